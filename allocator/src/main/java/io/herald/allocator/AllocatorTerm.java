@@ -19,6 +19,7 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
+import io.herald.actors.replication.ConfigurationReplica;
 import io.herald.actors.replication.NodeListReplica;
 import io.herald.actors.replication.PlanPublisher;
 import io.herald.actors.snapshot.ClusterSnapshot;
@@ -95,6 +96,7 @@ final class AllocatorTerm {
   private final TermPlanning planning;
   private final TermReports reports;
 
+  private final ConfigurationReplica lastValid;
   private final TermWatch watch;
 
   /** Whether this term is registered as holding the Lease. */
@@ -123,7 +125,8 @@ final class AllocatorTerm {
     TermPlanning.Outputs outputs = spawnPublishers(settings);
     planning = new TermPlanning(settings, api, Cluster.get(system), inputs, outputs, schedule);
     reports = new TermReports(settings, api, inputs, planning, ports.status());
-    watch = new TermWatch(api, context.getSelf());
+    lastValid = new ConfigurationReplica(system);
+    watch = new TermWatch(api, context.getSelf(), lastValid);
   }
 
   /** Creates the term; {@code api} must contend for the Lease. */
@@ -328,7 +331,7 @@ final class AllocatorTerm {
     runPass();
     if (watch.mayAllocate()) {
       // This waits for a periodic pass, since the configuration may be applied with the Service.
-      inputs.snapshot().ifPresent(reports::reportUnconfigured);
+      inputs.snapshot().ifPresent(now -> reports.reportServices(now, this::write));
       inputs
           .departedPoolReporters()
           .forEach(node -> PoolReplicas.forgetReport(context.getSystem(), node));
@@ -351,6 +354,7 @@ final class AllocatorTerm {
     if (allocates) {
       ClusterSnapshot now = inputs.snapshot().orElseThrow();
       reports.reportConfiguration(now);
+      lastValid.publish(api.lease().term());
       nodeList.publish(NodeList.of(api.lease().term(), now.nodes().values()));
     }
   }

@@ -155,6 +155,11 @@ final class Decisions {
         mayPlace
             ? Optional.of(place(now, named, routing, plans, speakers, nanos))
             : Optional.empty();
+    Optional<Map<ServiceKey, Unannounced>> unannounced =
+        placement.map(
+            placed ->
+                Reasons.withErrors(
+                    Reasons.ofServices(placed.unannouncedServices(), routing), now.problems()));
     Map<ServiceKey, String> unassigned = new HashMap<>();
     if (mayAllocate) {
       conditions
@@ -162,7 +167,7 @@ final class Decisions {
               now,
               service -> Allocation.isOurs(service, settings.loadBalancerClass()),
               allocation,
-              placement.map(placed -> Reasons.ofServices(placed.unannouncedServices(), routing)),
+              unannounced,
               nanos)
           .forEach(write);
     } else {

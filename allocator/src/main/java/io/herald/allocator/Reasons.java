@@ -1,5 +1,6 @@
 package io.herald.allocator;
 
+import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.snapshot.ServiceKey;
@@ -8,6 +9,7 @@ import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.allocator.routing.RoutingResult;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -32,6 +34,26 @@ public final class Reasons {
           }
         });
     return reasons;
+  }
+
+  /** Names an invalid object in the reasons that may be due to its absence. */
+  public static Map<ServiceKey, Unannounced> withErrors(
+      Map<ServiceKey, Unannounced> reasons, List<ConfigurationProblem> problems) {
+    Map<ServiceKey, Unannounced> all = new HashMap<>(reasons);
+    problems.stream()
+        .filter(ConfigurationProblem::isInvalidating)
+        .findFirst()
+        .ifPresent(
+            error ->
+                all.replaceAll(
+                    (service, why) ->
+                        Set.of(Cause.NO_MATCHING_ADVERTISEMENT, Cause.NO_PEER).contains(why.cause())
+                            ? new Unannounced(
+                                why.cause(),
+                                "%s, and %s is invalid (%s)"
+                                    .formatted(why.message(), error.object(), error.description()))
+                            : why));
+    return all;
   }
 
   /** Returns the reason for each address that neither protocol announces. */

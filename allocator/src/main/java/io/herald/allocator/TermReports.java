@@ -2,9 +2,11 @@ package io.herald.allocator;
 
 import io.herald.actors.api.ConfigurationReport;
 import io.herald.actors.api.KubernetesApi;
+import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Service;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.plan.Planner;
 import io.herald.allocator.report.NodeReports;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,8 +100,12 @@ final class TermReports {
             inputs.speakers().keySet(), now.nodes().keySet(), allProblems(now)));
   }
 
-  void reportUnconfigured(ClusterSnapshot now) {
-    unconfigured.update(now, service -> Allocation.isOurs(service, settings.loadBalancerClass()));
+  void reportServices(ClusterSnapshot now, Consumer<StatusUpdate> write) {
+    Predicate<Service> ours = service -> Allocation.isOurs(service, settings.loadBalancerClass());
+    unconfigured.update(now, ours);
+    if (!inputs.isConfigured() && planning.planner().filter(Planner::isFirst).isPresent()) {
+      Unconfigured.corrections(now, ours).forEach(write);
+    }
   }
 
   /** Updates the status resources, or runs {@code ifDelayed} if the rate limit prevents it. */

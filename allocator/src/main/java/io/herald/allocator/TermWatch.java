@@ -2,6 +2,7 @@ package io.herald.allocator;
 
 import akka.actor.typed.ActorRef;
 import io.herald.actors.api.ClusterListener;
+import io.herald.actors.api.ConfigurationMemory;
 import io.herald.actors.api.KubernetesApi;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.snapshot.ClusterSnapshot;
@@ -27,10 +28,10 @@ final class TermWatch {
   private KubernetesApi.Watch watch;
   private boolean readWithLease;
 
-  TermWatch(KubernetesApi api, ActorRef<AllocatorCommand> term) {
+  TermWatch(KubernetesApi api, ActorRef<AllocatorCommand> term, ConfigurationMemory memory) {
     this.api = api;
     this.term = term;
-    source = new Source(term, api.lease().term() > 0);
+    source = new Source(term, api.lease().term() > 0, memory);
     watch = api.watch(source);
   }
 
@@ -38,7 +39,7 @@ final class TermWatch {
   void restartIfAcquired() {
     if (!source.afterAcquisition && api.lease().term() > 0) {
       watch.stop();
-      source = new Source(term, true);
+      source = new Source(term, true, source.memory);
       watch = api.watch(source);
     }
   }
@@ -69,11 +70,14 @@ final class TermWatch {
   static final class Source implements ClusterListener {
     private final ActorRef<AllocatorCommand> term;
     private final boolean afterAcquisition;
+    private final ConfigurationMemory memory;
 
     /** Only the newest snapshot is kept, so that none pile up during a long pass. */
     private final AtomicReference<@Nullable ClusterSnapshot> latest = new AtomicReference<>();
 
-    private Source(ActorRef<AllocatorCommand> term, boolean afterAcquisition) {
+    private Source(
+        ActorRef<AllocatorCommand> term, boolean afterAcquisition, ConfigurationMemory memory) {
+      this.memory = memory;
       this.term = term;
       this.afterAcquisition = afterAcquisition;
     }
@@ -83,6 +87,11 @@ final class TermWatch {
       if (latest.getAndSet(seen) == null) {
         term.tell(new Changed(this));
       }
+    }
+
+    @Override
+    public ConfigurationMemory memory() {
+      return memory;
     }
 
     @Override

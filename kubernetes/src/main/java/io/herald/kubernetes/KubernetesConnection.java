@@ -130,7 +130,8 @@ public final class KubernetesConnection implements KubernetesApi {
             System::nanoTime,
             lease.inheritedNote().equals(FROM_RESOURCES),
             () -> !states.exist(),
-            resources -> lease.leave(resources ? FROM_RESOURCES : FROM_CONFIG_MAP));
+            resources -> lease.leave(resources ? FROM_RESOURCES : FROM_CONFIG_MAP),
+            listener.memory());
     ClusterWatch started = new ClusterWatch(connection, settings, configuration, listener);
     watches.add(started);
     if (lease.term() > 0) {

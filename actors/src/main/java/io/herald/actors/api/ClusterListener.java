@@ -10,4 +10,9 @@ public interface ClusterListener {
 
   /** Called when the API server's reachability changes. The last snapshot stays valid. */
   void onReachable(boolean reachable);
+
+  /** Returns where the watch keeps the last valid version of each configuration object. */
+  default ConfigurationMemory memory() {
+    return ConfigurationMemory.NONE;
+  }
 }

@@ -1,18 +1,27 @@
 package io.herald.actors.config;
 
 import io.herald.actors.meta.ObjectRef;
+import java.util.List;
 
 /**
  * A problem with the configuration, in words for the operator.
  *
  * @param field its path, such as {@code spec.addresses[1]}; may be empty
  * @param message what is wrong; names the other object if two disagree
+ * @param conflicting the other objects that it disagrees with
+ * @param missingKind the kind of an object that should exist, or an empty string
  */
 public record ConfigurationProblem(
-    ObjectRef object, String field, String message, String fix, Severity severity) {
+    ObjectRef object,
+    String field,
+    String message,
+    String fix,
+    Severity severity,
+    List<ObjectRef> conflicting,
+    String missingKind) {
 
   public enum Severity {
-    /** The affected part of the configuration is invalid, and its last valid state is kept. */
+    /** The object is invalid, and its last valid version stays in force. */
     ERROR,
     /** The field is ignored, and the rest of the configuration is applied. */
     REFUSED,
@@ -24,6 +33,25 @@ public record ConfigurationProblem(
 
   public ConfigurationProblem(ObjectRef object, String field, String message, String fix) {
     this(object, field, message, fix, Severity.ERROR);
+  }
+
+  public ConfigurationProblem(
+      ObjectRef object, String field, String message, String fix, Severity severity) {
+    this(object, field, message, fix, severity, List.of(), "");
+  }
+
+  public ConfigurationProblem conflictingWith(ObjectRef... others) {
+    return new ConfigurationProblem(
+        object, field, message, fix, severity, List.of(others), missingKind);
+  }
+
+  public ConfigurationProblem lacking(String kind) {
+    return new ConfigurationProblem(object, field, message, fix, severity, conflicting, kind);
+  }
+
+  /** Returns the field and what is wrong with it. */
+  public String description() {
+    return (field.isEmpty() ? "" : field + ": ") + message;
   }
 
   /** Reports a field that is ignored while the rest of its object is applied. */
@@ -46,13 +74,13 @@ public record ConfigurationProblem(
     return severity == Severity.ERROR || severity == Severity.REFUSED;
   }
 
-  /** Returns whether the problem blocks changes to all objects of its kind. */
+  /** Returns whether the problem makes its object invalid. */
   public boolean isInvalidating() {
     return severity == Severity.ERROR;
   }
 
   @Override
   public String toString() {
-    return object + (field.isEmpty() ? "" : ": " + field) + ": " + message + "; " + fix;
+    return object + ": " + description() + "; " + fix;
   }
 }

@@ -1,11 +1,17 @@
 package io.herald.allocator.report;
 
 import io.herald.actors.api.Event;
+import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceCondition;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.allocator.allocation.Annotations;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -15,6 +21,8 @@ import java.util.function.Predicate;
  * users look. Not thread-safe.
  */
 public final class Unconfigured {
+  private static final int MAX_WRITES = 50;
+
   private final Consumer<Event> publish;
   private final String node;
   private final Set<ServiceKey> notifiedServices = new HashSet<>();
@@ -30,17 +38,43 @@ public final class Unconfigured {
       return;
     }
     notifiedServices.retainAll(now.services().keySet());
-    String why =
-        now.problems().stream()
-            .filter(ConfigurationProblem::isInvalidating)
-            .findFirst()
-            .map(ConfigurationProblem::toString)
-            .orElse("there is no configuration yet");
+    String why = reason(now);
     now.services().values().stream()
         .filter(isManaged)
         .filter(service -> service.ingress().isEmpty() && !service.foreignIngress())
         .filter(service -> notifiedServices.add(service.key()))
         .forEach(service -> publish.accept(event(service, why)));
+  }
+
+  /**
+   * Returns some of the writes that end {@code Announced=True}, for a cluster in which no speaker
+   * has a plan.
+   */
+  public static List<StatusUpdate> corrections(ClusterSnapshot now, Predicate<Service> isManaged) {
+    ServiceCondition silent =
+        new ServiceCondition(
+            ServiceCondition.ANNOUNCED, false, "InvalidConfiguration", reason(now));
+    return now.services().values().stream()
+        .filter(isManaged)
+        .filter(service -> service.conditions().getOrDefault(silent.type(), silent).holds())
+        .limit(MAX_WRITES)
+        .map(
+            service -> {
+              Map<String, ServiceCondition> conditions = new HashMap<>(service.conditions());
+              conditions.put(silent.type(), silent);
+              return new StatusUpdate(
+                      service, service.ingress(), Annotations.allocatedFrom(service))
+                  .withConditions(conditions);
+            })
+        .toList();
+  }
+
+  private static String reason(ClusterSnapshot now) {
+    return now.problems().stream()
+        .filter(ConfigurationProblem::isInvalidating)
+        .findFirst()
+        .map(ConfigurationProblem::toString)
+        .orElse("there is no configuration yet");
   }
 
   private Event event(Service service, String why) {

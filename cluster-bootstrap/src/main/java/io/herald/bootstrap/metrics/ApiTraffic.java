@@ -2,6 +2,7 @@ package io.herald.bootstrap.metrics;
 
 import io.herald.actors.api.AllocatorLease;
 import io.herald.actors.api.ClusterListener;
+import io.herald.actors.api.ConfigurationMemory;
 import io.herald.actors.api.ConfigurationReport;
 import io.herald.actors.api.Event;
 import io.herald.actors.api.ExtrasAnswer;
@@ -182,6 +183,11 @@ public final class ApiTraffic {
     @Override
     public void onReachable(boolean reachable) {
       listener.onReachable(reachable);
+    }
+
+    @Override
+    public ConfigurationMemory memory() {
+      return listener.memory();
     }
   }
 }

@@ -123,7 +123,9 @@ public final class AllocatorDecisions {
     input = new PlacementInput(observed, announced, facts.speakers(), facts.plan(), Set.of());
     placement = Placement.place(input, placementSettings, new PlanVersion(1, 1));
     routing = RoutingDecision.decide(observed, announced, facts.routers(), placementSettings);
-    unannounced = Reasons.ofServices(placement.unannouncedServices(), routing);
+    unannounced =
+        Reasons.withErrors(
+            Reasons.ofServices(placement.unannouncedServices(), routing), observed.problems());
     routed = routing.addresses().stream().map(RoutedAddress::address).collect(Collectors.toSet());
     events =
         allocation.events().stream()

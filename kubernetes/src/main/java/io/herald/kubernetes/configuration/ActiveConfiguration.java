@@ -1,11 +1,15 @@
 package io.herald.kubernetes.configuration;
 
+import io.herald.actors.api.ConfigurationMemory;
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.meta.ObjectRef;
+import io.herald.actors.snapshot.Service;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -13,6 +17,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -21,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the active configuration. Pools, layer 2 and BGP each keep their last valid state. Custom
- * resources take precedence over the ConfigMap. Not thread-safe.
+ * Tracks the active configuration. An invalid object keeps its last valid version, as {@link
+ * AcceptedChanges} decides. Custom resources take precedence over the ConfigMap. Not thread-safe.
  *
  * <p>A change that removes something is debounced, because {@code kubectl apply} of several files
  * arrives as several changes, and no Service may lose its address in between. A new pool without an
@@ -48,14 +53,24 @@ public final class ActiveConfiguration {
   private final LongSupplier nanoTime;
   private final Consumer<Boolean> source;
   private final BooleanSupplier crdsRecreated;
+  private final ConfigurationMemory memory;
   private @Nullable Boolean recordedSource;
+
+  /** The objects from which {@link #active} was read. */
+  private @Nullable ConfigurationInput inForce;
+
+  /** The invalid pools of the latest input. */
+  private Set<String> invalidPools = Set.of();
+
+  /** The active pools that are invalid, because no valid version is known. */
+  private Set<String> unusablePools = Set.of();
 
   private Optional<Configuration> active = Optional.empty();
   private List<ConfigurationProblem> errors = List.of();
   private List<ConfigurationProblem> warnings = List.of();
   private boolean fromResources;
   private List<AddressPool> rejectedPools = List.of();
-  private Optional<Configuration> remainingPools = Optional.empty();
+  private Predicate<String> allocates = pool -> true;
 
   private @Nullable Pending pending;
   private @Nullable PendingWarnings pendingWarnings;
@@ -66,7 +81,7 @@ public final class ActiveConfiguration {
    * @param expectedConfigMap the ConfigMap to name in the error if there is no configuration
    */
   public ActiveConfiguration(ObjectRef expectedConfigMap, LongSupplier nanoTime) {
-    this(expectedConfigMap, nanoTime, false, () -> false, unused -> {});
+    this(expectedConfigMap, nanoTime, false, () -> false, unused -> {}, ConfigurationMemory.NONE);
   }
 
   /**
@@ -83,7 +98,9 @@ public final class ActiveConfiguration {
       LongSupplier nanoTime,
       boolean fromResources,
       BooleanSupplier crdsRecreated,
-      Consumer<Boolean> source) {
+      Consumer<Boolean> source,
+      ConfigurationMemory memory) {
+    this.memory = memory;
     this.expectedConfigMap = expectedConfigMap;
     this.nanoTime = nanoTime;
     this.fromResources = fromResources;
@@ -96,9 +113,19 @@ public final class ActiveConfiguration {
     return fromResources;
   }
 
-  /** Returns the last valid parts, or empty if there never were any. */
-  public Optional<Configuration> active() {
+  Optional<Configuration> active() {
     return active;
+  }
+
+  /**
+   * Returns the configuration in force, in which no Service loses its address to an invalid pool.
+   */
+  public Optional<Configuration> activeFor(Collection<Service> services) {
+    Set<String> invalid =
+        Stream.concat(invalidPools.stream(), unusablePools.stream()).collect(Collectors.toSet());
+    return invalid.isEmpty()
+        ? active
+        : active.map(known -> HeldAddresses.keep(known, invalid, services));
   }
 
   /** Returns the problems of the latest input, errors first. */
@@ -110,8 +137,30 @@ public final class ActiveConfiguration {
   public PendingConfiguration pending() {
     Pending next = pending;
     return next == null || active.isEmpty()
-        ? new PendingConfiguration(remainingPools, false, rejectedPools)
-        : new PendingConfiguration(Optional.of(next.configuration), true, rejectedPools);
+        ? new PendingConfiguration(
+            active
+                .map(all -> allocating(all, Set.of()))
+                .filter(some -> some.pools().size() < active.get().pools().size()),
+            false,
+            rejectedPools)
+        : new PendingConfiguration(
+            Optional.of(allocating(next.configuration, next.unusablePools)), true, rejectedPools);
+  }
+
+  /**
+   * Services keep their addresses from a deleted or unusable pool, but no other Service gets one.
+   */
+  private Configuration allocating(Configuration all, Set<String> alsoUnusable) {
+    return new Configuration(
+        all.pools().stream()
+            .filter(
+                pool ->
+                    allocates.test(pool.name())
+                        && !unusablePools.contains(pool.name())
+                        && !alsoUnusable.contains(pool.name()))
+            .toList(),
+        all.l2Advertisements(),
+        all.bgp());
   }
 
   public void onInput(ConfigurationInput input) {
@@ -122,48 +171,91 @@ public final class ActiveConfiguration {
       fromResources = false;
       recordSource(false);
     }
-    ParseResult reading = read(input);
-    rejectedPools = reading.rejectedPools();
-    remainingPools = reading.pools().isPresent() ? Optional.empty() : withoutDeletedPools(input);
-    onErrors(reading.errors());
+    boolean resources = ConfigurationReader.usesResources(input) || fromEmptiedResources(input);
+    List<ConfigurationProblem> problems = new ArrayList<>();
+    ConfigurationInput complete = withBlankKinds(input, problems);
+    ParseResult reading = read(complete, resources);
+    problems.addAll(reading.problems());
+    recordPools(input, reading);
     if (fromResources && active.isPresent() && isBlankOfPools(input)) {
       recordSource(false);
     }
     long now = nanoTime.getAsLong();
-    pendingWarnings = pendingWarnings(reading.warnings(), now);
-    boolean resources = ConfigurationReader.usesResources(input) || fromEmptiedResources(input);
-    // Parts of two sources cannot be mixed, so switch only when the new source is fully valid.
-    boolean otherSource = active.isPresent() && fromResources != resources;
-    Optional<Configuration> next =
-        otherSource ? reading.configuration() : reading.completedBy(active);
-    pending = next.map(found -> pending(found, resources, now)).orElse(null);
+    pending =
+        reading.configuration().isPresent()
+            ? pending(complete, reading, resources, now)
+            : despiteErrors(complete, reading, resources, problems);
+    onErrors(problems.stream().filter(ConfigurationProblem::isError).toList());
+    pendingWarnings =
+        pendingWarnings(problems.stream().filter(problem -> !problem.isError()).toList(), now);
     settle();
   }
 
-  private ParseResult read(ConfigurationInput input) {
-    ParseResult reading =
-        fromEmptiedResources(input)
-            ? CustomResourceReader.read(input)
-            : ConfigurationReader.read(input, expectedConfigMap);
-    return fromResources && active.isPresent() && ConfigurationReader.usesResources(input)
-        ? withoutBlank(reading, input, active.get())
-        : reading;
+  private ParseResult read(ConfigurationInput input, boolean resources) {
+    return resources && !ConfigurationReader.usesResources(input)
+        ? CustomResourceReader.read(input)
+        : ConfigurationReader.read(input, expectedConfigMap);
   }
 
-  /** Discards each part whose objects were deleted together with their CRD. */
-  private ParseResult withoutBlank(
-      ParseResult reading, ConfigurationInput input, Configuration last) {
-    ParseResult read = reading;
-    if (input.isBlank("L2Advertisement") && !last.l2Advertisements().isEmpty()) {
-      read = read.withoutLayer2(crdDeleted("L2Advertisement"));
+  private void recordPools(ConfigurationInput input, ParseResult reading) {
+    invalidPools = reading.invalidNames("IPAddressPool");
+    boolean whole = !reading.invalidNames("ConfigMap").isEmpty();
+    rejectedPools =
+        reading.read().pools().stream()
+            .filter(pool -> whole || invalidPools.contains(pool.name()))
+            .toList();
+    Set<String> present =
+        input.ofKind("IPAddressPool").stream()
+            .map(pool -> pool.ref().name())
+            .collect(Collectors.toSet());
+    boolean valid = reading.configuration().isPresent();
+    boolean hasConfigMap = input.configMap().isPresent();
+    allocates = pool -> valid || present.contains(pool) || (!fromResources && hasConfigMap);
+  }
+
+  /**
+   * Returns what takes effect of an invalid input, if anything, and adds warnings about the rest.
+   */
+  private @Nullable Pending despiteErrors(
+      ConfigurationInput input,
+      ParseResult reading,
+      boolean resources,
+      List<ConfigurationProblem> problems) {
+    if (inForce == null && (resources || input.configMap().isPresent())) {
+      memory.recall().ifPresent(json -> inherit(RememberedObjects.read(json, input)));
     }
-    if (input.isBlank("BGPAdvertisement") && !last.bgp().advertisements().isEmpty()) {
-      read = read.withoutBgp(crdDeleted("BGPAdvertisement"));
+    // A ConfigMap is valid as a whole or not at all, and custom resources replace it only as a
+    // whole.
+    if (!resources || (inForce != null && !fromResources)) {
+      return null;
     }
-    if (input.isBlank("BGPPeer") && !last.bgp().peers().isEmpty()) {
-      read = read.withoutBgp(crdDeleted("BGPPeer"));
+    AcceptedChanges changes =
+        new AcceptedChanges(input, reading, inForce == null ? input : inForce);
+    problems.addAll(changes.warnings(reading));
+    return pending(changes.objects(), read(changes.objects(), true), true, nanoTime.getAsLong());
+  }
+
+  /** Continues with the objects that were in force under the previous allocator. */
+  private void inherit(ConfigurationInput objects) {
+    boolean resources = objects.configMap().isEmpty();
+    activate(pending(objects, read(objects, resources), resources, 0));
+  }
+
+  /**
+   * Adds the objects that were deleted together with their CRD, and an error for each such kind.
+   */
+  private ConfigurationInput withBlankKinds(
+      ConfigurationInput input, List<ConfigurationProblem> problems) {
+    if (!fromResources || inForce == null || !ConfigurationReader.usesResources(input)) {
+      return input;
     }
-    return read;
+    List<ResourceSource> all = new ArrayList<>(input.resources());
+    for (String kind : List.of("L2Advertisement", "BGPAdvertisement", "BGPPeer")) {
+      if (input.isBlank(kind) && all.addAll(inForce.ofKind(kind))) {
+        problems.add(crdDeleted(kind));
+      }
+    }
+    return input.withResources(all);
   }
 
   private ConfigurationProblem crdDeleted(String kind) {
@@ -197,36 +289,11 @@ public final class ActiveConfiguration {
     }
   }
 
-  /**
-   * Returns the active pools without the deleted ones, for use while the new pools are invalid.
-   * Services keep their addresses from a deleted pool, but no other Service gets one.
-   */
-  private Optional<Configuration> withoutDeletedPools(ConfigurationInput input) {
-    if (active.isEmpty() || (!fromResources && input.configMap().isPresent())) {
-      return Optional.empty();
-    }
-    Configuration last = active.get();
-    Set<String> present =
-        input.ofKind("IPAddressPool").stream()
-            .map(source -> source.ref().name())
-            .collect(Collectors.toSet());
-    List<AddressPool> left =
-        last.pools().stream().filter(pool -> present.contains(pool.name())).toList();
-    return left.size() == last.pools().size()
-        ? Optional.empty()
-        : Optional.of(new Configuration(left, last.l2Advertisements(), last.bgp()));
-  }
-
   private void onErrors(List<ConfigurationProblem> found) {
     if (!found.equals(errors)) {
       errors = found;
-      String last = active.isPresent() ? "the last valid part" : "nothing, no Service is touched";
       found.forEach(
-          problem ->
-              log.atError()
-                  .addKeyValue("problem", problem)
-                  .addKeyValue("inForce", problem.isInvalidating() ? last : "the rest")
-                  .log("invalid configuration"));
+          problem -> log.atError().addKeyValue("problem", problem).log("invalid configuration"));
     }
   }
 
@@ -238,7 +305,9 @@ public final class ActiveConfiguration {
     return new PendingWarnings(found, warnings.containsAll(found) ? now : now + DEBOUNCE.toNanos());
   }
 
-  private Pending pending(Configuration next, boolean resources, long now) {
+  private Pending pending(
+      ConfigurationInput objects, ParseResult reading, boolean resources, long now) {
+    Configuration next = UsableObjects.of(reading);
     boolean waits =
         active
                 .map(old -> ConfigurationRules.losesSomething(old, next))
@@ -249,7 +318,8 @@ public final class ActiveConfiguration {
     // a backup may be being restored.
     Duration debounce = isEmptied(next) ? MAX_DEBOUNCE : DEBOUNCE;
     long due = Math.min(now + debounce.toNanos(), first + MAX_DEBOUNCE.toNanos());
-    return new Pending(next, resources, first, waits ? due : now);
+    return new Pending(
+        objects, next, reading.invalidNames("IPAddressPool"), resources, first, waits ? due : now);
   }
 
   private boolean isEmptied(Configuration next) {
@@ -268,9 +338,7 @@ public final class ActiveConfiguration {
     Pending next = pending;
     if (next != null && now - next.due >= 0) {
       pending = null;
-      fromResources = next.fromResources;
-      recordSource(fromResources);
-      activate(next.configuration);
+      activate(next);
     }
     PendingWarnings found = pendingWarnings;
     if (found != null && now - found.due >= 0) {
@@ -283,7 +351,13 @@ public final class ActiveConfiguration {
     }
   }
 
-  private void activate(Configuration next) {
+  private void activate(Pending change) {
+    fromResources = change.fromResources;
+    recordSource(fromResources);
+    inForce = change.objects;
+    unusablePools = change.unusablePools;
+    memory.remember(RememberedObjects.write(change.objects));
+    Configuration next = change.configuration;
     if (!active.equals(Optional.of(next))) {
       active = Optional.of(next);
       log.atInfo()
@@ -316,7 +390,12 @@ public final class ActiveConfiguration {
   }
 
   private record Pending(
-      Configuration configuration, boolean fromResources, long firstChange, long due) {}
+      ConfigurationInput objects,
+      Configuration configuration,
+      Set<String> unusablePools,
+      boolean fromResources,
+      long firstChange,
+      long due) {}
 
   private record PendingWarnings(List<ConfigurationProblem> warnings, long due) {}
 }

@@ -4,6 +4,7 @@ import io.herald.actors.config.BfdProfile;
 import io.herald.actors.config.BgpAdvertisement;
 import io.herald.actors.config.BgpCommunity;
 import io.herald.actors.meta.LabelSelector;
+import io.herald.actors.meta.ObjectRef;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ final class BgpAdvertisementReader {
         length,
         lengthV6,
         spec.number("localPref", 0, 0xffffffffL).orElse(0L),
-        communities(spec, aliases),
+        communities(source.ref(), spec, aliases),
         new HashSet<>(spec.distinctTexts("ipAddressPools")),
         SelectorReader.distinct(spec, "ipAddressPoolSelectors"),
         SelectorReader.distinct(spec, "nodeSelectors"),
@@ -41,7 +42,8 @@ final class BgpAdvertisementReader {
         serviceSelectors);
   }
 
-  private static Set<BgpCommunity> communities(Fields spec, CommunityAliases aliases) {
+  private static Set<BgpCommunity> communities(
+      ObjectRef object, Fields spec, CommunityAliases aliases) {
     List<String> given = spec.distinctTexts("communities");
     if (given.size() > MAX_COMMUNITIES) {
       spec.problem(
@@ -56,6 +58,7 @@ final class BgpAdvertisementReader {
       if (community.isEmpty() && !aliases.isDefined(text)) {
         unknown(spec, i, text);
       }
+      aliases.recordUse(object, spec.path("communities") + "[" + i + "]", text);
       community.ifPresent(communities::add);
     }
     return communities;
@@ -72,7 +75,7 @@ final class BgpAdvertisementReader {
       spec.itemProblem(
           "communities",
           index,
-          References.NO_COMMUNITY + "\"" + Value.shorten(text) + "\"",
+          "no Community defines \"" + Value.shorten(text) + "\"",
           "create a Community with this name among its communities, or remove it");
     }
   }

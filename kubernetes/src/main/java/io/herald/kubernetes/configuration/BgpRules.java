@@ -7,6 +7,7 @@ import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.LabelSelector;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpFamily;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Checks the BGP rules that span several objects. For example, two peers on one node must differ in
@@ -49,15 +51,18 @@ final class BgpRules {
       List<BgpAdvertisement> ads =
           read.bgp().advertisements().stream().filter(ad -> ad.covers(pool)).toList();
       checkAggregation(ads, pool);
-      checkLocalPref(ads, pool);
+      checkLocalPref(ads, pool, read.pools());
       checkEcho(ads, pool, read);
     }
     return problems.stream().distinct().limit(Problems.MAX_PROBLEMS).toList();
   }
 
-  private void add(String kind, String name, String field, String message, String fix) {
+  private void add(
+      String kind, String name, String field, String message, String fix, ObjectRef... others) {
     if (problems.size() < 10 * Problems.MAX_PROBLEMS) {
-      problems.add(new ConfigurationProblem(references.ref(kind, name), field, message, fix));
+      problems.add(
+          new ConfigurationProblem(references.ref(kind, name), field, message, fix)
+              .conflictingWith(others));
     }
   }
 
@@ -89,7 +94,8 @@ final class BgpRules {
         peer.name(),
         peer.neighbor() instanceof BgpPeer.Neighbor.At ? "spec.peerAddress" : "spec.interface",
         "is the same session as that of " + references.ref("BGPPeer", other.name()),
-        "remove one of them, or give them different nodeSelectors, vrf, myASN or routerID");
+        "remove one of them, or give them different nodeSelectors, vrf, myASN or routerID",
+        references.ref("BGPPeer", other.name()));
   }
 
   private boolean shareNode(List<LabelSelector> one, List<LabelSelector> other) {
@@ -125,7 +131,8 @@ final class BgpRules {
         family == IpFamily.IPV4 ? "spec.aggregationLength" : "spec.aggregationLengthV6",
         "/%d would announce more than the addresses of %s"
             .formatted(ad.aggregationLength(family), references.ref("IPAddressPool", pool.name())),
-        "give at least " + minLength);
+        "give at least " + minLength,
+        references.ref("IPAddressPool", pool.name()));
   }
 
   private void checkDuplicates(List<BgpAdvertisement> ads) {
@@ -143,7 +150,8 @@ final class BgpRules {
     }
   }
 
-  private void checkLocalPref(List<BgpAdvertisement> ads, AddressPool pool) {
+  private void checkLocalPref(
+      List<BgpAdvertisement> ads, AddressPool pool, List<AddressPool> pools) {
     List<BgpAdvertisement> plain =
         ads.stream().filter(ad -> ad.serviceSelectors().isEmpty()).toList();
     boolean allTheSame =
@@ -155,7 +163,7 @@ final class BgpRules {
       plain.subList(0, i).stream()
           .filter(earlier -> conflict(earlier, later, pool))
           .findFirst()
-          .ifPresent(earlier -> conflict(later, earlier));
+          .ifPresent(earlier -> reportConflict(later, earlier, pools));
     }
   }
 
@@ -173,7 +181,8 @@ final class BgpRules {
         ad.serviceSelectors());
   }
 
-  private void conflict(BgpAdvertisement ad, BgpAdvertisement other) {
+  private void reportConflict(
+      BgpAdvertisement ad, BgpAdvertisement other, List<AddressPool> pools) {
     add(
         "BGPAdvertisement",
         ad.name(),
@@ -183,7 +192,13 @@ final class BgpRules {
                 ad.localPref(),
                 other.localPref(),
                 references.ref("BGPAdvertisement", other.name())),
-        "make them equal, or give the two different aggregation lengths, peers or nodeSelectors");
+        "make them equal, or give the two different aggregation lengths, peers or nodeSelectors",
+        Stream.concat(
+                Stream.of(references.ref("BGPAdvertisement", other.name())),
+                pools.stream()
+                    .filter(pool -> ad.covers(pool) && other.covers(pool))
+                    .map(pool -> references.ref("IPAddressPool", pool.name())))
+            .toArray(ObjectRef[]::new));
   }
 
   private boolean conflict(BgpAdvertisement a, BgpAdvertisement b, AddressPool pool) {
@@ -226,7 +241,9 @@ final class BgpRules {
                 .formatted(
                     references.ref("BFDProfile", echo.get().name()),
                     references.ref("IPAddressPool", pool.name())),
-            "turn echoMode off, or do not announce that pool to this peer");
+            "turn echoMode off, or do not announce that pool to this peer",
+            references.ref("BFDProfile", echo.get().name()),
+            references.ref("IPAddressPool", pool.name()));
       }
     }
   }

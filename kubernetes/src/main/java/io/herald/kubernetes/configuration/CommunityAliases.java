@@ -1,10 +1,15 @@
 package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.BgpCommunity;
+import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.ObjectRef;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The aliases for BGP communities, from the custom resource Community. An alias with an invalid
@@ -19,6 +24,12 @@ final class CommunityAliases {
 
   private final Map<String, BgpCommunity> values = new HashMap<>();
   private final Map<String, ObjectRef> owners = new HashMap<>();
+  private final Map<ObjectRef, List<ObjectRef>> rivals = new HashMap<>();
+  private final Set<String> unusable = new HashSet<>();
+  private final Set<Use> undefined = new HashSet<>();
+  private final Set<String> incomplete = new HashSet<>();
+
+  private record Use(ObjectRef object, String field) {}
 
   void read(ObjectRef object, Fields spec, boolean strict) {
     for (Fields fields : spec.maps("communities")) {
@@ -26,6 +37,9 @@ final class CommunityAliases {
       Optional<BgpCommunity> value = value(fields);
       checkName(object, fields, alias);
       value.ifPresent(known -> values.putIfAbsent(alias, known));
+      if (value.isEmpty() || !value.get().equals(values.get(alias))) {
+        unusable.add(alias);
+      }
       if (strict) {
         fields.rejectUnknown();
       }
@@ -48,6 +62,7 @@ final class CommunityAliases {
     }
     ObjectRef owner = owners.putIfAbsent(alias, object);
     if (owner != null) {
+      rivals.computeIfAbsent(object, unused -> new ArrayList<>()).add(owner);
       fields.problem(
           "name",
           "\"" + Value.shorten(alias) + "\" appears twice, here and in " + owner,
@@ -62,5 +77,31 @@ final class CommunityAliases {
 
   Map<String, BgpCommunity> values() {
     return Map.copyOf(values);
+  }
+
+  void recordUse(ObjectRef advertisement, String field, String text) {
+    if (unusable.contains(text)) {
+      incomplete.add(advertisement.name());
+    } else if (!isDefined(text) && !text.contains(":")) {
+      undefined.add(new Use(advertisement, field));
+    }
+  }
+
+  /**
+   * Returns the names of the advertisements that use an alias with an invalid or ambiguous value.
+   */
+  Set<String> incompleteAdvertisements() {
+    return Set.copyOf(incomplete);
+  }
+
+  /** Adds what the problem has to do with other Community objects. */
+  ConfigurationProblem relate(ConfigurationProblem problem) {
+    if (problem.object().kind().equals("Community")) {
+      return problem.conflictingWith(
+          rivals.getOrDefault(problem.object(), List.of()).toArray(ObjectRef[]::new));
+    }
+    return undefined.contains(new Use(problem.object(), problem.field()))
+        ? problem.lacking("Community")
+        : problem;
   }
 }

@@ -40,4 +40,8 @@ public record ConfigurationInput(
   public List<ResourceSource> ofKind(String kind) {
     return resources.stream().filter(source -> source.ref().kind().equals(kind)).toList();
   }
+
+  ConfigurationInput withResources(List<ResourceSource> others) {
+    return new ConfigurationInput(configMap, others, nodeLabels, kindsWithoutCrd);
+  }
 }

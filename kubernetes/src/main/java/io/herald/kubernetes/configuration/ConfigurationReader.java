@@ -13,20 +13,16 @@ public final class ConfigurationReader {
 
   public static final String CONFIG_MAP = "config";
 
-  private static final String NO_CONFIGURATION =
-      "there is no configuration: neither an IPAddressPool nor this ConfigMap";
-
   private ConfigurationReader() {}
 
   /** Whether the problem is that there are no pools at all. */
   public static boolean isLackOfPools(ConfigurationProblem problem) {
-    return problem.message().equals(NO_CONFIGURATION);
+    return problem.missingKind().equals("IPAddressPool");
   }
 
   /** Whether the problem is a reference to a BFDProfile or Community that does not exist. */
   public static boolean isMissingReference(ConfigurationProblem problem) {
-    return problem.message().startsWith(References.NO_PROFILE)
-        || problem.message().startsWith(References.NO_COMMUNITY);
+    return !problem.missingKind().isEmpty() && !isLackOfPools(problem);
   }
 
   /** Returns whether the custom resources are used, which needs at least one IPAddressPool. */
@@ -68,12 +64,13 @@ public final class ConfigurationReader {
 
   private static ConfigurationProblem noConfiguration(ObjectRef expected) {
     return new ConfigurationProblem(
-        expected,
-        "",
-        NO_CONFIGURATION,
-        "create an IPAddressPool and an L2Advertisement in namespace "
-            + expected.namespace()
-            + ", the only one that Herald reads");
+            expected,
+            "",
+            "there is no configuration: neither an IPAddressPool nor this ConfigMap",
+            "create an IPAddressPool and an L2Advertisement in namespace "
+                + expected.namespace()
+                + ", the only one that Herald reads")
+        .lacking("IPAddressPool");
   }
 
   /** Reports which source is ignored if both exist. */

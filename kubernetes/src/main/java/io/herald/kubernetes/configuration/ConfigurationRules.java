@@ -1,6 +1,8 @@
 package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.AddressPool;
+import io.herald.actors.config.BgpAdvertisement;
+import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.L2Advertisement;
@@ -16,7 +18,10 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that pools do not overlap, and detects what a configuration change removes. */
@@ -31,23 +36,37 @@ public final class ConfigurationRules {
    *     Problems#MAX_PROBLEMS}
    */
   static List<ConfigurationProblem> overlaps(List<Entry> entries) {
+    return pairs(entries).stream()
+        .limit(Problems.MAX_PROBLEMS)
+        .map(pair -> overlap(pair.later(), pair.earlier()))
+        .toList();
+  }
+
+  /** Returns all objects that have an overlap, however many there are. */
+  static Set<ObjectRef> overlapping(List<Entry> entries) {
+    return pairs(entries).stream()
+        .flatMap(pair -> Stream.of(pair.later().object(), pair.earlier().object()))
+        .collect(Collectors.toSet());
+  }
+
+  private record Overlap(Entry later, Entry earlier) {}
+
+  private static List<Overlap> pairs(List<Entry> entries) {
     List<Entry> sorted =
         entries.stream()
             .sorted(Comparator.comparing(Entry::range).thenComparing(Entry::field))
             .toList();
-    List<ConfigurationProblem> problems = new ArrayList<>();
+    List<Overlap> pairs = new ArrayList<>();
     Entry widest = null;
     for (Entry entry : sorted) {
       if (widest != null && widest.range().overlaps(entry.range())) {
-        if (problems.size() < Problems.MAX_PROBLEMS) {
-          problems.add(overlap(entry, widest));
-        }
+        pairs.add(new Overlap(entry, widest));
       }
       if (widest == null || widest.range().last().compareTo(entry.range().last()) < 0) {
         widest = entry;
       }
     }
-    return problems;
+    return pairs;
   }
 
   private static ConfigurationProblem overlap(Entry entry, Entry other) {
@@ -56,11 +75,12 @@ public final class ConfigurationRules {
             ? other.field() + " (pool \"" + other.pool() + "\")"
             : other.field() + " of " + other.object();
     return new ConfigurationProblem(
-        entry.object(),
-        entry.field(),
-        "%s of pool \"%s\" overlaps %s in %s"
-            .formatted(entry.range(), entry.pool(), other.range(), where),
-        "leave the shared addresses in one of them");
+            entry.object(),
+            entry.field(),
+            "%s of pool \"%s\" overlaps %s in %s"
+                .formatted(entry.range(), entry.pool(), other.range(), where),
+            "leave the shared addresses in one of them")
+        .conflictingWith(other.object());
   }
 
   /** One entry of a pool's addresses. {@code field} is its path in {@code object}. */
@@ -104,7 +124,7 @@ public final class ConfigurationRules {
   }
 
   /** Merges overlapping and adjacent ranges. */
-  private static List<IpRange> merged(List<IpRange> ranges) {
+  static List<IpRange> merged(List<IpRange> ranges) {
     List<IpRange> merged = new ArrayList<>();
     for (IpRange range : ranges.stream().sorted().toList()) {
       IpRange last = merged.isEmpty() ? null : merged.get(merged.size() - 1);
@@ -134,7 +154,55 @@ public final class ConfigurationRules {
         .anyMatch(pool -> after.bgp().advertisements().stream().noneMatch(ad -> ad.covers(pool)));
   }
 
-  static boolean losesAnnouncing(Configuration before, Configuration after) {
+  /** Returns whether an L2Advertisement is gone, or no longer covers one of its pools. */
+  static boolean narrowsLayer2(Configuration before, Configuration after) {
+    Map<String, L2Advertisement> next = byName(after.l2Advertisements(), L2Advertisement::name);
+    Map<String, AddressPool> pools = byName(after.pools(), AddressPool::name);
+    return before.l2Advertisements().stream()
+        .anyMatch(
+            ad ->
+                !next.containsKey(ad.name())
+                    || losesPool(before, ad::covers, pools, next.get(ad.name())::covers));
+  }
+
+  /** Returns whether a BGPAdvertisement is gone, or no longer covers one of its pools or peers. */
+  static boolean narrowsBgp(Configuration before, Configuration after) {
+    Map<String, BgpAdvertisement> next =
+        byName(after.bgp().advertisements(), BgpAdvertisement::name);
+    Map<String, AddressPool> pools = byName(after.pools(), AddressPool::name);
+    return !peers(after, Set.of()).containsAll(peers(before, Set.of()))
+        || before.bgp().advertisements().stream()
+            .anyMatch(
+                ad ->
+                    !next.containsKey(ad.name())
+                        || !peers(after, next.get(ad.name()).peers())
+                            .containsAll(peers(before, ad.peers()))
+                        || losesPool(before, ad::covers, pools, next.get(ad.name())::covers));
+  }
+
+  private static boolean losesPool(
+      Configuration before,
+      Predicate<AddressPool> covered,
+      Map<String, AddressPool> after,
+      Predicate<AddressPool> covers) {
+    return before.pools().stream()
+        .filter(covered)
+        .map(pool -> after.get(pool.name()))
+        .anyMatch(pool -> pool == null || !covers.test(pool));
+  }
+
+  private static Set<String> peers(Configuration configuration, Set<String> named) {
+    return configuration.bgp().peers().stream()
+        .map(BgpPeer::name)
+        .filter(name -> named.isEmpty() || named.contains(name))
+        .collect(Collectors.toSet());
+  }
+
+  private static <T> Map<String, T> byName(List<T> all, Function<T, String> name) {
+    return all.stream().collect(Collectors.toMap(name, one -> one));
+  }
+
+  private static boolean losesAnnouncing(Configuration before, Configuration after) {
     return !announced(after).containsAll(announced(before));
   }
 

@@ -22,10 +22,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Reads all custom resources of group {@code metallb.io} as one configuration. An invalid object
- * invalidates its part. The checks of the CRD schemas are repeated, because other CRDs may be
- * installed. Unknown fields of objects from an API server are ignored, because a newer CRD may add
- * some.
+ * Reads all custom resources of group {@code metallb.io} as one configuration. The checks of the
+ * CRD schemas are repeated, because other CRDs may be installed. Unknown fields of objects from an
+ * API server are ignored, because a newer CRD may add some.
  */
 public final class CustomResourceReader {
 
@@ -35,6 +34,7 @@ public final class CustomResourceReader {
 
   private final ConfigurationInput input;
   private final List<ConfigurationProblem> problems = new ArrayList<>();
+  private final CommunityAliases aliases = new CommunityAliases();
 
   private CustomResourceReader(ConfigurationInput input) {
     this.input = input;
@@ -88,10 +88,14 @@ public final class CustomResourceReader {
     // Check the valid objects now, so that users see all errors in one pass.
     problems.addAll(
         new BgpRules(references, input.nodeLabels().values()).check(withoutInvalid(read)));
-    return ParseResult.of(read, problems);
+    return new ParseResult(
+        read,
+        problems.stream().map(aliases::relate).toList(),
+        ConfigurationRules.overlapping(entries),
+        aliases.incompleteAdvertisements());
   }
 
-  /** Returns the configuration without the objects that have an error. */
+  /** Returns the configuration without the BGP objects that have an error. */
   private Configuration withoutInvalid(Configuration read) {
     Set<String> invalid = new HashSet<>();
     problems.stream()
@@ -99,7 +103,7 @@ public final class CustomResourceReader {
         .forEach(problem -> invalid.add(problem.object().kind() + "/" + problem.object().name()));
     BgpConfiguration bgp = read.bgp();
     return new Configuration(
-        without(invalid, "IPAddressPool", read.pools(), AddressPool::name),
+        read.pools(),
         read.l2Advertisements(),
         new BgpConfiguration(
             without(invalid, "BGPPeer", bgp.peers(), BgpPeer::name),
@@ -119,7 +123,6 @@ public final class CustomResourceReader {
         each(
             "BFDProfile",
             (source, spec) -> BgpAdvertisementReader.bfdProfile(source.ref().name(), spec));
-    CommunityAliases aliases = new CommunityAliases();
     each(
         "Community",
         (source, fields) -> {

@@ -2,8 +2,11 @@ package io.herald.kubernetes.configuration;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import io.herald.actors.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,5 +41,21 @@ final class JsonTree {
     }
     boolean whole = text.matches("-?\\d{1,40}");
     return new Value.Scalar(text, whole ? Value.Form.INTEGER : Value.Form.OTHER, 0);
+  }
+
+  /** Reverses {@link #convert}. */
+  static JsonElement write(Value value) {
+    if (value instanceof Value.Mapping mapping) {
+      JsonObject object = new JsonObject();
+      mapping.entries().forEach((key, entry) -> object.add(key, write(entry)));
+      return object;
+    } else if (value instanceof Value.Sequence sequence) {
+      return Json.array(sequence.items(), JsonTree::write);
+    } else if (value instanceof Value.Scalar scalar) {
+      return scalar.form() == Value.Form.STRING
+          ? new JsonPrimitive(scalar.text())
+          : JsonParser.parseString(scalar.text());
+    }
+    return JsonNull.INSTANCE;
   }
 }

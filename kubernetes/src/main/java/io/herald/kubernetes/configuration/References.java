@@ -24,9 +24,6 @@ final class References {
 
   static final String NO_NEIGHBOR = "there is no BGP peer: " + UNANNOUNCED;
 
-  static final String NO_PROFILE = "there is no BFDProfile ";
-  static final String NO_COMMUNITY = "no Community defines ";
-
   private final Map<String, Map<String, ObjectRef>> objects = new HashMap<>();
 
   References(ConfigurationInput input) {
@@ -94,10 +91,11 @@ final class References {
             profile ->
                 problems.add(
                     new ConfigurationProblem(
-                        ref("BGPPeer", peer.name()),
-                        "spec.bfdProfile",
-                        NO_PROFILE + "\"" + Value.shorten(profile) + "\"",
-                        "create it, or remove the name")));
+                            ref("BGPPeer", peer.name()),
+                            "spec.bfdProfile",
+                            "there is no BFDProfile \"" + Value.shorten(profile) + "\"",
+                            "create it, or remove the name")
+                        .lacking("BFDProfile")));
   }
 
   private ConfigurationProblem unannounced(AddressPool pool, boolean overBgp) {

@@ -200,7 +200,7 @@ final class ClusterStore {
           endpoints,
           nodes,
           namespaceLabels,
-          configuration.active(),
+          configuration.activeFor(services.values()),
           configuration.problems(),
           configuration.pending());
     }

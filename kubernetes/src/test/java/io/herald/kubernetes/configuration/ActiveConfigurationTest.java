@@ -2,6 +2,7 @@ package io.herald.kubernetes.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.api.ConfigurationMemory;
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem.Severity;
@@ -67,7 +68,8 @@ class ActiveConfigurationTest {
   void noConfiguration_afterCustomResources_meansThatTheLastPoolWasDeleted() {
     List<Boolean> sources = new ArrayList<>();
     ActiveConfiguration next =
-        new ActiveConfiguration(EXPECTED, () -> now, true, () -> false, sources::add);
+        new ActiveConfiguration(
+            EXPECTED, () -> now, true, () -> false, sources::add, ConfigurationMemory.NONE);
     next.onInput(input(null, List.of(), List.of(announcesAll())));
     now += Duration.ofMillis(4900).toNanos();
     next.settle();
@@ -83,7 +85,8 @@ class ActiveConfigurationTest {
   void noConfiguration_withNewDefinitions_isNotTreatedAsADeletion() {
     List<Boolean> sources = new ArrayList<>();
     ActiveConfiguration next =
-        new ActiveConfiguration(EXPECTED, () -> now, true, () -> true, sources::add);
+        new ActiveConfiguration(
+            EXPECTED, () -> now, true, () -> true, sources::add, ConfigurationMemory.NONE);
     next.onInput(input(null, List.of(), List.of()));
     now += Duration.ofMinutes(1).toNanos();
     next.settle();
@@ -94,7 +97,8 @@ class ActiveConfigurationTest {
   @Test
   void poolsThatArriveLate_afterCustomResources_areActiveAndNothingIsLost() {
     ActiveConfiguration next =
-        new ActiveConfiguration(EXPECTED, () -> now, true, () -> false, unused -> {});
+        new ActiveConfiguration(
+            EXPECTED, () -> now, true, () -> false, unused -> {}, ConfigurationMemory.NONE);
     next.onInput(input(null, List.of(), List.of()));
     now += Duration.ofSeconds(3).toNanos();
     next.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of(announcesAll())));
@@ -107,7 +111,8 @@ class ActiveConfigurationTest {
   @Test
   void kindsUnknown_afterCustomResources_changesNothing() {
     ActiveConfiguration next =
-        new ActiveConfiguration(EXPECTED, () -> now, true, () -> false, unused -> {});
+        new ActiveConfiguration(
+            EXPECTED, () -> now, true, () -> false, unused -> {}, ConfigurationMemory.NONE);
     next.onInput(
         new ConfigurationInput(Optional.empty(), List.of(), Map.of(), Set.of("IPAddressPool")));
     now += Duration.ofMinutes(1).toNanos();
@@ -120,7 +125,8 @@ class ActiveConfigurationTest {
   void source_isReportedWithEachConfiguration() {
     List<Boolean> sources = new ArrayList<>();
     ActiveConfiguration next =
-        new ActiveConfiguration(EXPECTED, () -> now, false, () -> false, sources::add);
+        new ActiveConfiguration(
+            EXPECTED, () -> now, false, () -> false, sources::add, ConfigurationMemory.NONE);
     next.onInput(input(null, List.of(), List.of()));
     assertThat(sources).isEmpty();
     next.onInput(input(LAYER2, List.of(), List.of()));
@@ -303,10 +309,9 @@ class ActiveConfigurationTest {
             List.of(pool("a", "10.0.0.0/31"), pool("b", "10.0.0.0/24"), pool("c", "10.9.0.0/24")),
             List.of()));
 
-    assertThat(state.pending().successor()).isEmpty();
     assertThat(state.pending().rejectedPools())
         .extracting(AddressPool::name)
-        .containsExactly("a", "b", "c");
+        .containsExactly("a", "b");
   }
 
   // ---- parts
@@ -387,9 +392,10 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void badAdvertisement_fromTheStart_activatesNothing() {
+  void badAdvertisement_fromTheStart_isLeftOut() {
     given(pool("a", "10.0.0.0/24"), advertisement("all", "{'interfaces':'eth0'}"));
-    assertThat(state.active()).as("it would withdraw what is announced").isEmpty();
+    assertThat(pools()).containsExactly("a");
+    assertThat(state.active().orElseThrow().l2Advertisements()).isEmpty();
   }
 
   @Test
@@ -442,7 +448,8 @@ class ActiveConfigurationTest {
   void definitionsThatComeBackEmpty_keepTheLastConfiguration_untilThereIsAnObject() {
     List<Boolean> sources = new ArrayList<>();
     ActiveConfiguration state =
-        new ActiveConfiguration(EXPECTED, () -> now, true, () -> false, sources::add);
+        new ActiveConfiguration(
+            EXPECTED, () -> now, true, () -> false, sources::add, ConfigurationMemory.NONE);
     ResourceSource a = pool("a", "10.0.0.0/24");
     state.onInput(input(null, List.of(a), List.of(announcesAll())));
     state.onInput(input(null, List.of(a), List.of()));

@@ -234,7 +234,7 @@ class ConfigMapReaderTest {
     ParseResult reading = read(POOL + "---\n" + second);
 
     assertThat(reading.errors()).isEmpty();
-    assertThat(reading.pools().orElseThrow()).hasSize(1);
+    assertThat(reading.configuration().orElseThrow().pools()).hasSize(1);
     assertThat(reading.warnings()).singleElement().asString().contains(" is ignored; put");
   }
 

@@ -110,7 +110,8 @@ class CustomResourceReaderTest {
         .singleElement()
         .asString()
         .contains("spec.addresses[0]: \"" + entry + "\" is ");
-    assertThat(reading.pools().orElseThrow().get(0).ranges()).containsExactly(IpRange.parse(entry));
+    assertThat(reading.configuration().orElseThrow().pools().get(0).ranges())
+        .containsExactly(IpRange.parse(entry));
   }
 
   /** Some users allow Services to request any address. */
@@ -124,7 +125,7 @@ class CustomResourceReaderTest {
 
     assertThat(reading.errors()).isEmpty();
     assertThat(reading.warnings()).hasSize(2).allMatch(w -> w.message().endsWith("left out"));
-    AddressPool pool = reading.pools().orElseThrow().get(0);
+    AddressPool pool = reading.configuration().orElseThrow().pools().get(0);
     assertThat(List.of("0.0.0.1", "126.255.255.255", "128.0.0.0", "255.255.255.254", "fec0::"))
         .allMatch(address -> pool.contains(IpAddress.parse(address)));
     assertThat(List.of("0.0.0.0", "127.0.0.1", "239.1.1.1", "255.255.255.255", "::", "ff02::1"))
@@ -337,9 +338,9 @@ class CustomResourceReaderTest {
                 pool("bad", "{}"),
                 advertisement("all", null)));
     assertThat(reading.configuration()).isEmpty();
-    assertThat(reading.pools()).isEmpty();
-    assertThat(reading.layer2()).isPresent();
-    assertThat(reading.bgp()).as("its rules look at the pools").isEmpty();
+    assertThat(reading.invalidNames("IPAddressPool")).isNotEmpty();
+    assertThat(reading.invalidNames("L2Advertisement")).isEmpty();
+
     assertThat(reading.errors()).hasSize(1);
   }
 }

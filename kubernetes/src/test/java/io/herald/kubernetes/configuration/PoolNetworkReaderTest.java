@@ -18,7 +18,7 @@ class PoolNetworkReaderTest {
     ParseResult result = read(List.of(pool("p", "{dhcp: {}}").withGateway("10.0.0.1")));
 
     assertThat(result.errors()).isEmpty();
-    assertThat(result.pools().orElseThrow().get(0).network().dhcp())
+    assertThat(result.configuration().orElseThrow().pools().get(0).network().dhcp())
         .contains(PoolNetwork.Dhcp.DEFAULT);
   }
 
@@ -27,7 +27,16 @@ class PoolNetworkReaderTest {
   void suffixes_areRangesWithoutTheRoutersAnycastAddress(String written, String range) {
     ParseResult result = read(List.of(pool("p", "{ipv6Prefix: {suffixes: ['" + written + "']}}")));
 
-    assertThat(result.pools().orElseThrow().get(0).network().prefix().orElseThrow().suffixes())
+    assertThat(
+            result
+                .configuration()
+                .orElseThrow()
+                .pools()
+                .get(0)
+                .network()
+                .prefix()
+                .orElseThrow()
+                .suffixes())
         .containsExactly(IpRange.parse(range));
   }
 

@@ -123,7 +123,7 @@ class ReaderFuzzTest {
     ParseResult reading =
         read(source("IPAddressPool", listing("addresses", new JsonPrimitive(entry))));
     check(reading);
-    seenBoth(reading.pools().isPresent());
+    seenBoth(reading.configuration().isPresent());
   }
 
   /**
@@ -144,7 +144,7 @@ class ReaderFuzzTest {
     spec.add("ipAddressPoolSelectors", spec.get("nodeSelectors"));
     ParseResult reading = read(BadObjects.GOOD.get(0), source("L2Advertisement", spec));
     check(reading);
-    seenBoth(reading.layer2().isPresent());
+    seenBoth(reading.configuration().isPresent());
   }
 
   private static JsonObject listing(String field, JsonElement item) {

@@ -64,7 +64,8 @@ class TextDecoderTest {
 
     assertThat(
             ConfigMapReader.read(ConfigMapSource.of(ref, Optional.empty(), Optional.of(readable)))
-                .pools()
+                .configuration()
+                .map(all -> all.pools())
                 .orElseThrow())
         .singleElement()
         .satisfies(pool -> assertThat(pool.name()).isEqualTo("büro"));

@@ -1,0 +1,92 @@
+package io.herald.actors.replication;
+
+import akka.actor.typed.ActorSystem;
+import akka.cluster.ddata.LWWRegister;
+import akka.cluster.ddata.typed.javadsl.DistributedData;
+import akka.cluster.ddata.typed.javadsl.Replicator;
+import com.google.gson.JsonObject;
+import io.herald.actors.api.ConfigurationMemory;
+import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.serialization.Codec;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A {@link ConfigurationMemory} with a copy on every speaker. It lasts as long as any of them runs.
+ */
+public final class ConfigurationReplica implements ConfigurationMemory {
+
+  private static final Logger log = LoggerFactory.getLogger(ConfigurationReplica.class);
+  private static final ReplicatedTable TABLE = new ReplicatedTable("configuration-");
+  private static final String NAME = "objects";
+  private static final Codec<JsonObject> CODEC = Codec.json(json -> json, json -> json);
+
+  private final ActorSystem<?> system;
+  private volatile byte[] latest = ReplicatedTable.NOTHING;
+  private byte[] published = ReplicatedTable.NOTHING;
+  private PlanVersion version = PlanVersion.NONE;
+
+  public ConfigurationReplica(ActorSystem<?> system) {
+    this.system = system;
+  }
+
+  @Override
+  public void remember(JsonObject objects) {
+    latest = CODEC.write(objects);
+  }
+
+  @Override
+  public Optional<JsonObject> recall() {
+    try {
+      byte[] bytes = latest.length > 0 ? latest : read();
+      return bytes.length == 0 ? Optional.empty() : Optional.of(CODEC.read(bytes));
+    } catch (IOException | CompletionException e) {
+      log.atWarn().addKeyValue("reason", e).log("cannot read the last valid configuration");
+      return Optional.empty();
+    }
+  }
+
+  /** The local copy has to do if too few speakers answer. */
+  private byte[] read() {
+    return ReplicatedTable.read(
+            system, TABLE.key(NAME), new Replicator.ReadMajority(ReplicatedTable.TIMEOUT))
+        .exceptionallyCompose(
+            failure -> ReplicatedTable.read(system, TABLE.key(NAME), Replicator.readLocal()))
+        .toCompletableFuture()
+        .join()
+        .map(LWWRegister::getValue)
+        .orElse(ReplicatedTable.NOTHING);
+  }
+
+  /**
+   * Sends the objects to the other speakers if they have changed. Only the Lease's holder calls it,
+   * on one thread.
+   */
+  public void publish(long term) {
+    byte[] bytes = latest;
+    if (bytes.length == 0 || (Arrays.equals(bytes, published) && term == version.term())) {
+      return;
+    }
+    published = bytes;
+    version = new PlanVersion(term, version.sequence() + 1);
+    // Gossip can put several values into one message.
+    if (bytes.length > MessageSizes.of(system.settings().config()).limit() / 2) {
+      log.warn("the configuration is too large to be passed to the next allocator");
+      bytes = ReplicatedTable.NOTHING;
+    }
+    DistributedData data = DistributedData.get(system);
+    data.replicator()
+        .tell(
+            TABLE.write(
+                data.selfUniqueAddress(),
+                NAME,
+                version,
+                bytes,
+                LiveMembers.of(system).write(ReplicatedTable.TIMEOUT),
+                system.ignoreRef()));
+  }
+}
