@@ -37,7 +37,8 @@ function fill(id, items, cells) {
   const labels = [...document.querySelectorAll(`#${id} th`)].map(th => th.textContent);
   update(document.querySelector(`#${id} tbody`), items.slice(0, MAX_ROWS).map(item =>
     element('tr', '', ...cells(item).map((content, i) => {
-      const cell = element('td', '', content || '–');
+      const cell = element('td', '',
+        typeof content === 'string' && content ? element('span', '', ...unbroken(content)) : content || '–');
       cell.dataset.label = labels[i];
       return cell;
     }))));
@@ -60,6 +61,11 @@ function count(number, one, many) {
 
 function countAddresses(number) {
   return count(number, 'address', 'addresses');
+}
+
+/** Returns text whose words do not break at their hyphens, as node names would. */
+function unbroken(text) {
+  return text.split(/( )/).map(word => word.includes('-') ? element('span', 'name', word) : word);
 }
 
 function firstFew(names) {

@@ -1,9 +1,6 @@
 'use strict';
 
-// Turns the speakers' answers into nodes, addresses and problems. It does not touch the document.
-
-const CHECK_NODE =
-  'check whether that node has lost power or its network, hangs, or has Kubernetes stopped';
+// Turns the speakers' answers into nodes and addresses. It does not touch the document.
 
 function list(value) {
   return Array.isArray(value) ? value : [];
@@ -11,55 +8,29 @@ function list(value) {
 
 /** Returns the cluster's members and the nodes that are down, sorted by name. */
 function nodes(cluster) {
-  const named = new Map(list(cluster.speakers).map(report => [
-    report.lane.replace(/:\d+#.*$/, '').replace(/^\[|\]$/g, ''), report.node]));
-  const all = list(cluster.members).map(member =>
-    describeNode(named.get(member.host) || member.host, member.state || {}, member.silence || ''));
-  // A node that is down soon stops being a member.
-  downNodes(cluster, all).forEach((evidence, name) => {
-    if (!all.some(node => node.name === name)) {
-      all.push(describeNode(name, {}, evidence));
-    }
-    all.filter(node => node.name === name && node.silence).forEach(node => node.down = evidence);
-  });
-  for (const node of all.filter(one => one.silence)) {
-    const away = all.some(other => other.standsInFor.includes(node.name));
-    node.status = node.down ? 'down' : away ? 'silent' : 'unknown';
-  }
-  const failed = failures(all);
-  all.forEach(node => node.failure = node.down ? undefined : failed.get(node.name));
-  return all.sort((a, b) => a.name.localeCompare(b.name, 'en', {numeric: true}));
+  const members = list(cluster.members);
+  const failed = members.flatMap(member => list(member.state?.failedNodes));
+  return Object.entries(cluster.statuses).map(([name, status]) => ({
+    ...describeState(members.find(member => member.node === name)?.state || {}),
+    name,
+    status,
+    silent: !['ready', 'not ready'].includes(status),
+    down: status === 'down',
+    failure: failed.find(one => one.node === name && status !== 'down'),
+    problems: cluster.problems.filter(one => one.subject === name),
+  })).sort((a, b) => a.name.localeCompare(b.name, 'en', {numeric: true}));
 }
 
-/** The values of `status` are those of `herald status`. */
-function describeNode(name, state, silence) {
+function describeState(state) {
   return {
-    name: (state.speaker && state.speaker.node) || name,
-    silence,
-    down: '',
-    status: state.ready === false ? 'not ready' : 'ready',
     version: (state.speaker && state.speaker.version) || '',
     announced: list(state.announced).map(one => one.address),
     routes: list(state.bgp && state.bgp.routes).map(one => one.prefix),
-    problems: [...list(state.wire), ...list(state.apiWrites)],
     shares: list(state.spread && state.spread.addresses),
-    spreadProblem: (state.spread && state.spread.problem) || '',
-    downNodes: list(state.downNodes),
-    failedNodes: list(state.failedNodes),
     standsInFor: list(state.standsInFor),
     allocator: state.allocator && (state.allocator.holding || state.allocator.planning)
       ? state.allocator : null,
   };
-}
-
-/** Returns the most detailed evidence for each node that a speaker considers down. */
-function downNodes(cluster, all) {
-  return new Map([
-    ...all.flatMap(node => node.downNodes).map(name => [name, 'no speaker hears it']),
-    ...[...failures(all).values()].filter(one => one.check === 'kubelet')
-      .map(one => [one.node, one.message]),
-    ...list(cluster.deadNodes).map(one => [one.node, one.message]),
-  ]);
 }
 
 function hasStatus(all, name, status) {
@@ -69,43 +40,6 @@ function hasStatus(all, name, status) {
 /** A speaker that cannot be asked may be the allocator. */
 function anyUnknown(all) {
   return all.some(node => node.status === 'unknown');
-}
-
-/** Collects failed node checks from all speakers, because a failing node may not respond. */
-function failures(all) {
-  return new Map(all.flatMap(node => node.failedNodes).map(one => [one.node, one]));
-}
-
-function problems(cluster, all, allocator) {
-  const found = [];
-  const isUp = one => !hasStatus(all, one.node, 'down');
-  [...failures(all).values()].filter(isUp)
-    .forEach(one => found.push([one.node, `${one.message}; ${one.fix}`]));
-  if (allocator ? !allocator.holding : !anyUnknown(all)) {
-    found.push(['cluster', 'no speaker allocates: new Services get no address']);
-  }
-  for (const node of all) {
-    if (node.down) {
-      found.push([node.name, `the node is down; ${node.down}; ${CHECK_NODE}`]);
-    } else if (node.status === 'unknown') {
-      found.push([node.name, `the state of its speaker is unknown: ${node.silence}`]);
-    } else if (node.silence) {
-      found.push([node.name, `its speaker is silent: ${node.silence}`]);
-    }
-    node.problems.forEach(one => found.push([node.name, `${one.message}; ${one.fix}`]));
-    if (node.spreadProblem) {
-      found.push([node.name, `it cannot spread addresses: ${node.spreadProblem}`]);
-    }
-  }
-  list(cluster.deadNodes).filter(isUp).forEach(one => found.push([one.node, one.message]));
-  if (allocator) {
-    list(allocator.problems).forEach(one => found.push([
-      one.object, [one.field, one.message].filter(text => text).join(': ') + `; ${one.fix}`]));
-    list(allocator.unassigned).forEach(one => found.push([
-      `Service ${one.service}`, `no address: ${one.reason}`]));
-    list(allocator.unannounced).forEach(one => found.push([one.address, one.reason]));
-  }
-  return found;
 }
 
 /** Returns a key that sorts IPv4 addresses numerically, and before IPv6 addresses. */
@@ -182,7 +116,7 @@ function describeCluster(cluster) {
     nodes: all,
     allocatorNode,
     addresses: addresses(cluster, all),
-    problems: problems(cluster, all, allocator),
+    problems: cluster.problems,
     pools: list(allocator && allocator.pools),
     moves: list(allocator && allocator.moves),
   };

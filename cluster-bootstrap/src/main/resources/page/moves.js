@@ -4,6 +4,7 @@ const RECENT_MILLIS = 60000;
 const SAME_EVENT_MILLIS = 10000;
 const MAX_MOVES = 20000;
 const MAX_EVENTS = 30;
+const MAX_REASONS = 2;
 
 /**
  * The allocator knows why an address moved. But it keeps only the last move, and it may have died
@@ -57,15 +58,14 @@ class MoveLog {
   }
 }
 
-/** Joins the moves that left one node at one time for one reason. The newest event comes first. */
+/** Joins the moves that left one node at one time. The newest event comes first. */
 function events(moves) {
   const all = [];
   const open = new Map();
   for (const move of [...moves].sort((a, b) => b.time - a.time)) {
-    const reason = move.reason.replace(`${move.to} took over from `, 'Taken over from ');
-    const key = `${move.from} ${reason}`;
+    const key = move.from;
     if (!open.has(key) || open.get(key).time - move.time > SAME_EVENT_MILLIS) {
-      open.set(key, {time: move.time, from: move.from, reason, moves: []});
+      open.set(key, {time: move.time, from: move.from, moves: []});
       all.push(open.get(key));
     }
     open.get(key).moves.push(move);
@@ -77,13 +77,14 @@ function drawEvent(event, recent) {
   const date = new Date(event.time);
   const today = date.toDateString() === new Date().toDateString();
   const distinct = field => [...new Set(event.moves.map(move => move[field] || 'nobody'))];
+  const reasons = new Set(event.moves.map(move => move.reason || 'The allocator has not reported the reason.'));
   const targets = distinct('to');
   return element('li', event.moves.some(move => recent.has(move)) ? 'recent' : '',
     element('time', 'quiet', today ? date.toLocaleTimeString() : date.toLocaleString()),
     element('strong', '',
-      `${event.from} → ${targets.length > 3 ? `${targets.length} nodes` : targets.join(', ')}`),
+      ...unbroken(`${event.from} → ${targets.length > 3 ? `${targets.length} nodes` : targets.join(', ')}`)),
     element('span', 'address', firstFew(distinct('address'))),
-    element('span', 'quiet', event.reason || 'The allocator has not reported the reason.'));
+    ...[...reasons].slice(0, MAX_REASONS).map(reason => element('span', 'quiet', ...unbroken(reason))));
 }
 
 function drawTimeline(moves, recent) {

@@ -35,7 +35,8 @@ function showProblems(found) {
   document.getElementById('problems').hidden = found.length === 0;
   document.getElementById('alert').hidden = found.length === 0;
   setText('#alert', count(found.length, 'problem', 'problems'));
-  fill('problems', found, cells => cells);
+  fill('problems', found, one =>
+    [element('span', one.severity, one.code), one.subject, one.message, one.fix]);
   document.title = found.length ? `(${found.length}) Herald` : 'Herald';
 }
 

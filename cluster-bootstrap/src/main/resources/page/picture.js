@@ -65,7 +65,7 @@ function standbyGroup(node, rows, limit) {
 }
 
 function nodeCard(node, rows, dense, recent) {
-  const troubled = node.status !== 'ready' || node.problems.length > 0 || node.spreadProblem;
+  const troubled = node.status !== 'ready' || node.problems.length > 0;
   const arrived = new Set(recent.filter(move => move.to === node.name).map(move => move.address));
   const left = recent.filter(move => move.from === node.name).length;
   const owned = rows.filter(row => row.owners.includes(node.name));
@@ -76,7 +76,7 @@ function nodeCard(node, rows, dense, recent) {
     element('p', 'quiet', [node.allocator && 'allocator', node.version].filter(text => text).join(' · ')),
     node.failure && element('p', 'bad', `The node fails the ${node.failure.check} check.`),
     left > 0 && element('p', 'change', `${countAddresses(left)} moved away`),
-    mainGroup(node.silence ? 'Planned owner of' : 'Announces', owned, dense,
+    mainGroup(node.silent ? 'Planned owner of' : 'Announces', owned, dense,
       row => `owned ${row.presumed ? 'presumed' : arrived.has(row.address) ? 'moved' : ''}`),
     group('Advertises over BGP', routed, limit, row => chip(row, 'routed')),
     shareGroup(node, rows, limit),

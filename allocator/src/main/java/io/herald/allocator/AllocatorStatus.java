@@ -6,6 +6,7 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
+import io.herald.allocator.explain.LastDecision;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.plan.Move;
 import java.util.List;
@@ -38,7 +39,8 @@ public record AllocatorStatus(
     List<PoolUsage> pools,
     Map<IpAddress, Occupant> quarantined,
     Map<IpAddress, Move> moves,
-    double planMessageShare) {
+    double planMessageShare,
+    LastDecision decision) {
 
   /** The status on a node that does not run the allocator. */
   public static final AllocatorStatus ELSEWHERE = inactive(false, 0);
@@ -63,6 +65,7 @@ public record AllocatorStatus(
         List.of(),
         Map.of(),
         Map.of(),
-        0);
+        0,
+        LastDecision.NONE);
   }
 }

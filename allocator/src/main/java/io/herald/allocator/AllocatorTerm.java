@@ -23,8 +23,6 @@ import io.herald.actors.replication.ConfigurationReplica;
 import io.herald.actors.replication.NodeListReplica;
 import io.herald.actors.replication.PlanPublisher;
 import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ServiceCondition;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.observation.LocalTraffic;
 import io.herald.allocator.observation.SpeakerWatch;
 import io.herald.allocator.routing.RoutingTerm;
@@ -33,7 +31,6 @@ import io.herald.pools.ReplicaWriter;
 import io.herald.pools.tracking.PoolDemand;
 import io.herald.pools.tracking.PoolReport;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,8 +74,7 @@ final class AllocatorTerm {
 
   private record PlanSizeMeasured(double share) implements AllocatorCommand {}
 
-  private record Spread(Map<ServiceKey, List<ServiceCondition>> conditions)
-      implements AllocatorCommand {}
+  private record Spread(SpreadTerm.Report report) implements AllocatorCommand {}
 
   private record StatusWritten(StatusUpdate update, StatusResult result)
       implements AllocatorCommand {}
@@ -285,7 +281,7 @@ final class AllocatorTerm {
   }
 
   private Behavior<AllocatorCommand> onSpread(Spread spread) {
-    planning.recordSpreadConditions(spread.conditions());
+    planning.recordSpreading(spread.report());
     return Behaviors.same();
   }
 
@@ -376,8 +372,7 @@ final class AllocatorTerm {
     ActorRef<RoutingTerm.Command> routing = spawn(RoutingTerm.create(api, routed), "routing");
     ActorRef<SpreadTerm.Command> spreading =
         spawn(
-            SpreadTerm.create(
-                api.lease()::term, settings, conditions -> self.tell(new Spread(conditions))),
+            SpreadTerm.create(api.lease()::term, settings, report -> self.tell(new Spread(report))),
             "spreading");
     ActorRef<PlanPublisher.Command> plans =
         spawn(

@@ -8,7 +8,6 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ServiceCondition;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationResult;
@@ -17,6 +16,7 @@ import io.herald.allocator.allocation.Ledger;
 import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
+import io.herald.allocator.explain.DecisionPass;
 import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementResult;
 import io.herald.allocator.placement.Unannounced;
@@ -69,6 +69,7 @@ final class Decisions {
   private final Set<IpAddress> inUse = new HashSet<>();
 
   private Ledger ledger = Ledger.EMPTY;
+  private Map<ServiceKey, List<String>> leftOut = Map.of();
 
   /** The addresses that count as in use after the last pass. */
   private Ledger usage = Ledger.EMPTY;
@@ -81,8 +82,10 @@ final class Decisions {
       Map<ServiceKey, String> unassigned,
       Map<IpAddress, Unannounced> unannounced,
       List<RoutedAddress> routed,
-      Map<String, Set<ServiceKey>> waitingForLeases) {
-    static final Outcome NOTHING = new Outcome(Map.of(), Map.of(), List.of(), Map.of());
+      Map<String, Set<ServiceKey>> waitingForLeases,
+      Optional<DecisionPass> pass) {
+    static final Outcome NOTHING =
+        new Outcome(Map.of(), Map.of(), List.of(), Map.of(), Optional.empty());
   }
 
   /**
@@ -180,7 +183,18 @@ final class Decisions {
         unassigned,
         placement.map(placed -> Reasons.ofAddresses(placed, routing)).orElse(Map.of()),
         routing.addresses(),
-        allocation.waitingForLeases());
+        allocation.waitingForLeases(),
+        placement.map(
+            placed ->
+                new DecisionPass(
+                    allocating,
+                    allocation,
+                    settings.placement(),
+                    new PlacementInput(now, named, List.copyOf(speakers), plans.plan(), Set.of()),
+                    placed,
+                    routing,
+                    unannounced.orElseThrow(),
+                    leftOut)));
   }
 
   /** Predicts which Services would not be announced at the addresses about to be written. */
@@ -272,8 +286,9 @@ final class Decisions {
   }
 
   /** Updates the {@code Spread} conditions, and returns whether a pass has to write them. */
-  boolean recordSpreadConditions(Map<ServiceKey, List<ServiceCondition>> next) {
-    return conditions.spread(next);
+  boolean recordSpreading(SpreadTerm.Report next) {
+    leftOut = next.leftOut();
+    return conditions.spread(next.conditions());
   }
 
   /** Returns the addresses that Services have after the last pass. */

@@ -48,6 +48,10 @@ final class SpreadTerm {
   /** The cluster after a pass of the allocator. */
   record Update(SpreadInput input) implements Command {}
 
+  /** The conditions of each Service, and why nodes get no share of it. */
+  record Report(
+      Map<ServiceKey, List<ServiceCondition>> conditions, Map<ServiceKey, List<String>> leftOut) {}
+
   private record Replicated(List<SpreadAddress> table) implements Command {}
 
   private enum Step implements Command {
@@ -58,7 +62,7 @@ final class SpreadTerm {
 
   private final TimerScheduler<Command> timers;
   private final AllocatorSettings settings;
-  private final Consumer<Map<ServiceKey, List<ServiceCondition>>> conditions;
+  private final Consumer<Report> conditions;
   private final ActorRef<TablePublisher.Command<Done, SpreadAddress>> publisher;
   private final ActorRef<TablePublisher.Command<Done, ServedAddress>> servedPublisher;
   private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
@@ -73,7 +77,7 @@ final class SpreadTerm {
       TimerScheduler<Command> timers,
       LongSupplier term,
       AllocatorSettings settings,
-      Consumer<Map<ServiceKey, List<ServiceCondition>>> conditions) {
+      Consumer<Report> conditions) {
     this.timers = timers;
     this.settings = settings;
     this.conditions = conditions;
@@ -95,9 +99,7 @@ final class SpreadTerm {
 
   /** The actor; {@code conditions} gets the condition of each Service after every pass. */
   static Behavior<Command> create(
-      LongSupplier term,
-      AllocatorSettings settings,
-      Consumer<Map<ServiceKey, List<ServiceCondition>>> conditions) {
+      LongSupplier term, AllocatorSettings settings, Consumer<Report> conditions) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -155,12 +157,15 @@ final class SpreadTerm {
       var macs = new VirtualMacRequests(input, settings.spread());
       publishServed(input, macs.addresses());
       conditions.accept(
-          Stream.concat(
-                  result.conditions().entrySet().stream(), macs.conditions().entrySet().stream())
-              .collect(
-                  Collectors.groupingBy(
-                      Map.Entry::getKey,
-                      Collectors.mapping(Map.Entry::getValue, Collectors.toList()))));
+          new Report(
+              Stream.concat(
+                      result.conditions().entrySet().stream(),
+                      macs.conditions().entrySet().stream())
+                  .collect(
+                      Collectors.groupingBy(
+                          Map.Entry::getKey,
+                          Collectors.mapping(Map.Entry::getValue, Collectors.toList()))),
+              result.leftOut()));
       long now = System.nanoTime();
       throttle.recordPass(begun, CpuThrottle.cpuTime() - cpu, now);
       if (result.waiting()) {

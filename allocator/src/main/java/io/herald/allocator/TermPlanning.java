@@ -14,8 +14,6 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.replication.Members;
 import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ServiceCondition;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.allocation.Occupant;
@@ -158,8 +156,8 @@ final class TermPlanning {
     }
   }
 
-  void recordSpreadConditions(Map<ServiceKey, List<ServiceCondition>> conditions) {
-    if (decisions.recordSpreadConditions(conditions)) {
+  void recordSpreading(SpreadTerm.Report report) {
+    if (decisions.recordSpreading(report)) {
       schedule.request();
     }
   }

@@ -8,6 +8,8 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Service;
 import io.herald.allocator.allocation.Allocation;
+import io.herald.allocator.explain.LastDecision;
+import io.herald.allocator.explain.ProblemEvents;
 import io.herald.allocator.plan.Planner;
 import io.herald.allocator.report.NodeReports;
 import io.herald.allocator.report.ProblemReports;
@@ -36,6 +38,8 @@ final class TermReports {
   private final NodeReports nodes;
   private final ProblemReports problems;
   private final Unconfigured unconfigured;
+  private final ProblemEvents events;
+  private final LastDecision decision = new LastDecision();
   private boolean apiReachable;
   private double planMessageShare;
   private AllocatorStatus status;
@@ -56,6 +60,7 @@ final class TermReports {
     nodes = new NodeReports(api::publish);
     problems = new ProblemReports(api::publish, settings.node());
     unconfigured = new Unconfigured(api::publish, settings.node());
+    events = new ProblemEvents(api::publish);
     status = AllocatorStatus.waiting(0);
   }
 
@@ -79,7 +84,9 @@ final class TermReports {
   }
 
   void reportProblems() {
-    inputs.snapshot().ifPresent(now -> problems.report(allProblems(now), inputs.isConfigured()));
+    List<ConfigurationProblem> all = inputs.snapshot().map(this::allProblems).orElse(List.of());
+    problems.report(all, inputs.isConfigured());
+    decision.recordConfiguration(all);
   }
 
   void reportSpeakers() {
@@ -91,6 +98,8 @@ final class TermReports {
   }
 
   void reportChecks(ClusterSnapshot now) {
+    decision.recordSpeakers(
+        now.nodes(), inputs.speakersIncludingMissing().values(), inputs.missingSpeakers());
     nodes.reportChecks(inputs.view(), now.nodes().keySet(), inputs.speakers().keySet());
   }
 
@@ -103,6 +112,7 @@ final class TermReports {
   void reportServices(ClusterSnapshot now, Consumer<StatusUpdate> write) {
     Predicate<Service> ours = service -> Allocation.isOurs(service, settings.loadBalancerClass());
     unconfigured.update(now, ours);
+    decision.pass().ifPresent(pass -> events.update(pass, System.nanoTime()));
     if (!inputs.isConfigured() && planning.planner().filter(Planner::isFirst).isPresent()) {
       Unconfigured.corrections(now, ours).forEach(write);
     }
@@ -119,6 +129,7 @@ final class TermReports {
   }
 
   void publishStatus() {
+    decision.recordPass(planning.outcome().pass());
     AllocatorStatus next =
         new AllocatorStatus(
             true,
@@ -134,7 +145,8 @@ final class TermReports {
             inputs.snapshot().map(planning::pools).orElse(List.of()),
             planning.quarantined(),
             planning.planner().map(Planner::moves).orElse(Map.of()),
-            planMessageShare);
+            planMessageShare,
+            decision);
     if (!next.equals(status)) {
       status = next;
       listener.accept(next);

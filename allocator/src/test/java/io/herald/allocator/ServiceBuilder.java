@@ -254,6 +254,7 @@ public final class ServiceBuilder {
         externalIps,
         probePort,
         clientAffinity,
-        exposure);
+        exposure,
+        Map.of());
   }
 }

@@ -4,10 +4,12 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
+import io.herald.actors.problem.Problem;
 import io.herald.actors.state.ClusterState;
 import io.herald.announcer.AnnouncerListener;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -22,6 +24,11 @@ final class PrematureTakeovers implements AnnouncerListener {
   /** TCP would have carried the connections through an outage of this length. */
   static final Duration WINDOW = Duration.ofSeconds(10);
 
+  /** An operator should still see in the morning what a nightly backup did. */
+  private static final Duration LISTED_FOR = Duration.ofDays(1);
+
+  private record Report(Problem problem, long at) {}
+
   private record Takeover(IpAddress address, long at) {}
 
   private final ClusterState cluster;
@@ -29,6 +36,7 @@ final class PrematureTakeovers implements AnnouncerListener {
   private final Consumer<String> warn;
   private final LongSupplier nanoTime;
   private final Map<String, Takeover> byFormerOwner = new HashMap<>();
+  private final Map<String, Report> recent = new HashMap<>();
   private long count;
 
   /** {@code keepsConnections} says whether the node rules pass packets to a node. */
@@ -64,12 +72,21 @@ final class PrematureTakeovers implements AnnouncerListener {
     Takeover last = byFormerOwner.remove(node);
     if (last != null && now - last.at() < WINDOW.toNanos()) {
       count++;
-      warn.accept(
-          ("%s was back %d ms after this node took over %s, which reset the open connections;"
-                  + " to keep them, turn on the node rules (bin/install --node-rules, or the Helm value speaker.nodeRules.enabled),"
-                  + " or delay takeovers with HERALD_LIVENESS_TAKEOVER_DELAY")
-              .formatted(node, Duration.ofNanos(now - last.at()).toMillis(), last.address()));
+      Problem problem =
+          Problem.warning(
+              "PrematureTakeover",
+              node,
+              "%s was back %d ms after another node took over %s, which reset the open connections"
+                  .formatted(node, Duration.ofNanos(now - last.at()).toMillis(), last.address()),
+              "to keep them, turn on the node rules (bin/install --node-rules, or the Helm value speaker.nodeRules.enabled), or delay takeovers with HERALD_LIVENESS_TAKEOVER_DELAY");
+      recent.put(node, new Report(problem, now));
+      warn.accept(problem.line());
     }
+  }
+
+  synchronized List<Problem> problems() {
+    recent.values().removeIf(report -> nanoTime.getAsLong() - report.at() > LISTED_FOR.toNanos());
+    return recent.values().stream().map(Report::problem).toList();
   }
 
   synchronized long count() {

@@ -1,7 +1,9 @@
 package io.herald.bootstrap;
 
+import com.google.gson.JsonObject;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.NodeView;
+import io.herald.actors.problem.Problem;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.state.ClusterState;
 import io.herald.allocator.AllocatorHealth;
@@ -11,6 +13,7 @@ import io.herald.announcer.wire.WireException;
 import io.herald.announcer.wire.WireProblem;
 import io.herald.announcer.wire.WireSettings;
 import io.herald.bgp.node.NodeBgp;
+import io.herald.bgp.node.RouterProblems;
 import io.herald.bootstrap.http.StateSections;
 import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
@@ -22,11 +25,16 @@ import io.herald.bootstrap.metrics.BgpMetrics;
 import io.herald.bootstrap.metrics.Catalogue;
 import io.herald.bootstrap.metrics.DhcpMetrics;
 import io.herald.bootstrap.metrics.HelloMetrics;
+import io.herald.bootstrap.metrics.ProblemMetrics;
 import io.herald.bootstrap.metrics.Registrar;
 import io.herald.bootstrap.metrics.SpeakerState;
 import io.herald.bootstrap.metrics.SpreadMetrics;
 import io.herald.bootstrap.metrics.WireMetrics;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.bootstrap.survey.ClusterProblems;
+import io.herald.bootstrap.survey.SpeakerPod;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.datapath.DataPath;
 import io.herald.datapath.Nft;
 import io.herald.datapath.Shares;
@@ -38,6 +46,7 @@ import io.herald.health.hello.HelloSettings;
 import io.herald.health.peers.HelloKeys;
 import io.herald.health.peers.HelloPort;
 import io.herald.health.peers.PeerViews;
+import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -47,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -132,6 +142,8 @@ public final class ProcessParts implements AutoCloseable {
     speakerState.announced(addresses().announced()::values);
     registerMetrics(context, peers);
     StateSections.register(context.state(), speakerState, wire(), peers);
+    var node = context.settings().node();
+    StateSections.registerProblems(context.state(), node.name(), speakerState, wire(), peers);
     StateSections.register(context.state(), deadNodes);
     dataPath().ifPresent(path -> registerSpreadStatus(context, path));
     StateSections.register(context.state(), context.settings());
@@ -140,6 +152,9 @@ public final class ProcessParts implements AutoCloseable {
             router -> {
               speakerState.routed(router::announced);
               StateSections.register(context.state(), router);
+              context
+                  .state()
+                  .problems("bgp", new RouterProblems(router, node.name(), node.namespace()));
             });
   }
 
@@ -151,6 +166,8 @@ public final class ProcessParts implements AutoCloseable {
     StateSections.registerRings(context.state(), path.spreading()::rings);
     SpreadMetrics.register(new Registrar(context.metrics()), shares, problem);
     StateSections.register(context.state(), shares, problem);
+    StateSections.registerProblems(
+        context.state(), context.settings().node().name(), path, problem);
     SpreadMetrics.register(new Registrar(context.metrics()), path.served()::status);
     StateSections.registerRules(context.state(), path.served()::status);
   }
@@ -163,7 +180,8 @@ public final class ProcessParts implements AutoCloseable {
     return Stream.concat(path.table().stream().map(SpreadAddress::address), ordinary).toList();
   }
 
-  private void watchTakeovers(Registrar registrar, Settings settings) {
+  private void watchTakeovers(Registrar registrar, SpeakerContext context) {
+    Settings settings = context.settings();
     var premature =
         new PrematureTakeovers(
             clusterState,
@@ -174,6 +192,7 @@ public final class ProcessParts implements AutoCloseable {
             message -> NodeEvents.warn(settings, "PrematureTakeover", message),
             System::nanoTime);
     speakerState.takeoverListener(premature);
+    context.state().problems("takeovers", premature::problems);
     registrar.value(Catalogue.PREMATURE_TAKEOVERS, premature::count);
   }
 
@@ -181,7 +200,8 @@ public final class ProcessParts implements AutoCloseable {
     var registrar = new Registrar(context.metrics());
     AllocatorMetrics.register(registrar, speakerState);
     AnnouncementMetrics.register(registrar, speakerState, context.settings().node().name());
-    watchTakeovers(registrar, context.settings());
+    watchTakeovers(registrar, context);
+    ProblemMetrics.register(registrar, () -> problems(context));
     apiTraffic.register(registrar);
     dhcpMetrics.register(registrar);
     HelloMetrics.register(registrar, hello().service()::stats, peers);
@@ -194,6 +214,22 @@ public final class ProcessParts implements AutoCloseable {
     registrar.value(Catalogue.ALLOCATOR_FAILURES, allocatorHealth::failures);
     registrar.value(Catalogue.WITHDRAWN_PODS, deadNodes::pods);
     registrar.perKey(Catalogue.ERRORS, closeOnExit(ErrorCount.begin())::errors);
+  }
+
+  /** Adds what this speaker sees of the other nodes to the problems of its parts. */
+  private static List<Problem> problems(SpeakerContext context) {
+    JsonObject sections = new JsonObject();
+    context
+        .state()
+        .state(Set.of("downNodes", "failedNodes", "deadNodes", "standsInFor"))
+        .forEach(sections::add);
+    var own =
+        new SpeakerView(
+            SpeakerPod.running(context.settings().node().name(), true), Tree.of(sections), "");
+    return Stream.concat(
+            context.state().problems().stream(),
+            ClusterProblems.ofNodes(new Speakers(List.of(own))).stream())
+        .toList();
   }
 
   private void openDataPath(Wire open, Settings settings) {

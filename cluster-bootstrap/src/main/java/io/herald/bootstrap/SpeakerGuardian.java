@@ -8,7 +8,9 @@ import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.typed.Cluster;
 import io.herald.actors.api.PodWithdrawal;
+import io.herald.actors.json.Json;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.replication.Replicas;
@@ -280,6 +282,15 @@ public final class SpeakerGuardian {
   }
 
   private void startMembership() {
+    var cluster = Cluster.get(system);
+    speaker
+        .state()
+        .section(
+            "unreachable",
+            () ->
+                Json.array(
+                    cluster.state().getUnreachable(),
+                    member -> Json.object(Json.field("node", member.address()))));
     children.spawn(MembershipRelay.create(), "membership");
     children.spawn(
         ClusterMerge.create(settings, speaker.cluster(), speaker.keys(), speaker.control()),
@@ -288,7 +299,8 @@ public final class SpeakerGuardian {
         OutsiderWatch.create(
             settings,
             speaker.cluster(),
-            message -> NodeEvents.warn(settings, "SpeakersUnreachable", message)),
+            message -> NodeEvents.warn(settings, "SpeakersUnreachable", message),
+            found -> speaker.state().problems("outsiders", () -> found)),
         "outsider-watch");
   }
 }

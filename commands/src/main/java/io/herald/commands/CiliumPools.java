@@ -1,6 +1,6 @@
 package io.herald.commands;
 
-import io.herald.commands.operator.Finding;
+import io.herald.actors.problem.Problem;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import java.util.List;
@@ -13,7 +13,7 @@ final class CiliumPools {
   private CiliumPools() {}
 
   /** Returns a warning for the first pool. A cluster without their CRD has none. */
-  static List<Finding> findings(ClusterAccess cluster, ProgressLine progress)
+  static List<Problem> findings(ClusterAccess cluster, ProgressLine progress)
       throws AccessException {
     for (String version : VERSIONS) {
       try {
@@ -46,9 +46,9 @@ final class CiliumPools {
     }
   }
 
-  private static Finding warning(String pool) {
-    return new Finding(
-        false,
+  private static Problem warning(String pool) {
+    return Problem.warning(
+        "OtherLoadBalancer",
         "CiliumLoadBalancerIPPool " + pool,
         "Cilium assigns addresses as well: both would overwrite the status of the same Services",
         "delete Cilium's pools and put their ranges in an IPAddressPool, or let one of the two serve a spec.loadBalancerClass of its own");

@@ -1,20 +1,20 @@
 package io.herald.commands;
 
-import io.herald.actors.config.Configuration;
+import io.herald.actors.problem.Problem;
+import io.herald.allocator.explain.AllocatorProblems;
+import io.herald.bootstrap.survey.Attendance;
+import io.herald.bootstrap.survey.ReportedChecks;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.commands.operator.ApiServerAddress;
-import io.herald.commands.operator.Attendance;
 import io.herald.commands.operator.DeadEndpointsCheck;
 import io.herald.commands.operator.DoctorChecks;
-import io.herald.commands.operator.Finding;
 import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.ReplyPaths;
-import io.herald.commands.operator.ReportedChecks;
 import io.herald.commands.operator.RulesStatus;
 import io.herald.commands.operator.SettingsCheck;
-import io.herald.commands.operator.Speakers;
-import io.herald.commands.operator.SpreadStatus;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.watch.StoredCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,10 +30,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "doctor",
     description = {
-      "Finds what keeps addresses from being announced, and says how to fix it: speakers that do"
-          + " not run, ports closed between nodes, IPVS without strictARP, strict rp_filter,"
-          + " interfaces that receive nothing, machines with the same hardware address, other hosts"
-          + " with a Service's address, a second load balancer, several versions.",
+      "Lists the problems that 'status' shows, each with its fix. It also checks what takes longer or needs more permissions: the settings, the pod network, interfaces that receive nothing, a second load balancer, and mixed versions.",
       "",
       "It changes nothing, and connects only to the API server."
     },
@@ -62,11 +59,10 @@ final class DoctorCommand extends OperatorCommand {
             .map(node -> node.at("metadata").text("name"))
             .collect(Collectors.toSet());
     List<Tree> workloads = workloads(client, progress);
-    List<Finding> findings = new ArrayList<>(settings(client, progress, workloads));
+    List<Problem> findings = new ArrayList<>(settings(client, progress, workloads));
     findings.addAll(
         DoctorChecks.findings(
-            new DoctorChecks.Evidence(
-                speakers, nodes, client.metrics(speakers), client.members(speakers), workloads)));
+            new DoctorChecks.Evidence(speakers, nodes, client.metrics(speakers), workloads)));
     deadEndpointPermissions(client, progress, workloads)
         .flatMap(
             DeadEndpointsCheck.isEnabled(speakers)
@@ -74,23 +70,25 @@ final class DoctorCommand extends OperatorCommand {
                 : DeadEndpointsCheck::leftover)
         .ifPresent(findings::add);
     findings.addAll(CiliumPools.findings(client.cluster(), progress));
-    findings.addAll(SpreadStatus.findings(list(client, progress, "/api/v1/services"), speakers));
-    Optional<Configuration> configuration = configuration(client, progress, speakers);
-    configuration.ifPresent(known -> findings.addAll(ReplyPaths.findings(known, speakers)));
-    List<String> notes =
-        new ArrayList<>(
-            configuration.map(known -> ReplyPaths.notes(known, speakers)).orElse(List.of()));
+    if (speakers.allocator().filter(view -> view.state().has("problems")).isEmpty()) {
+      findings.addAll(
+          Problem.summarize(
+              list(client, progress, "/api/v1/services").stream()
+                  .flatMap(
+                      one -> AllocatorProblems.ofObject(StoredCluster.service(one.json())).stream())
+                  .toList()));
+    }
+    List<String> notes = new ArrayList<>(replies(client, progress, speakers));
     RulesStatus.note(speakers).ifPresent(notes::add);
     ApiServerAddress.finding(kubeProxyConfig(client), speakers.plan()).ifPresent(findings::add);
-    findings.sort(Comparator.comparing(finding -> !finding.error()));
+    findings.sort(Comparator.comparing(Problem::severity));
     ReportedChecks checks = new ReportedChecks(speakers);
     Recorded recorded = Recorded.read(client, progress, attendance);
     if (findings.isEmpty() && output.isTable()) {
       printLine("No problems found with " + count(speakers.all().size(), "speaker") + ".");
     }
     if (output.isTable()) {
-      // A table of whole sentences would be wider than any terminal.
-      findings.forEach(this::printFinding);
+      ProblemOutput.print(out(), findings);
       recorded.print(out());
       checks.note().ifPresent(this::printLine);
       notes.forEach(this::printLine);
@@ -100,26 +98,26 @@ final class DoctorCommand extends OperatorCommand {
           recorded.addTo(
               Output.row(
                   "problems",
-                  findings.stream().map(DoctorCommand::row).toList(),
+                  findings.stream().map(ProblemOutput::row).toList(),
                   "replies",
                   notes,
                   "forwardingUnknown",
                   checks.unknown())));
     }
-    if (findings.stream().anyMatch(Finding::error)) {
+    if (findings.stream().anyMatch(Problem::isError)) {
       return PROBLEMS;
     }
     return attendance.unknown().isEmpty() ? SUCCESS : UNKNOWN;
   }
 
   /** The other checks are still useful if the configuration cannot be read. */
-  private static Optional<Configuration> configuration(
+  private static List<String> replies(
       HeraldClient client, ProgressLine progress, Speakers speakers) {
     try {
-      return client.decisions(speakers).facts().snapshot().configuration();
+      return ReplyPaths.notes(client.allocator(speakers, progress::note).placement(""), speakers);
     } catch (IOException e) {
       progress.note("not checked: the way of the replies; " + e.getMessage());
-      return Optional.empty();
+      return List.of();
     }
   }
 
@@ -163,7 +161,7 @@ final class DoctorCommand extends OperatorCommand {
   }
 
   /** Checks the settings that the speakers' DaemonSet takes from a ConfigMap. */
-  private static List<Finding> settings(
+  private static List<Problem> settings(
       HeraldClient client, ProgressLine progress, List<Tree> workloads) throws IOException {
     String namespacePath = "/namespaces/" + client.namespace();
     Optional<Tree> daemonSet = daemonSet(client, workloads);
@@ -244,19 +242,5 @@ final class DoctorCommand extends OperatorCommand {
       progress.note("not checked: " + e.getMessage());
       return List.of();
     }
-  }
-
-  private void printFinding(Finding finding) {
-    printLine(
-        (finding.error() ? "ERROR    " : "WARNING  ") + finding.about() + ": " + finding.reason());
-    printLine("         Fix: " + finding.fix());
-  }
-
-  private static Map<String, Object> row(Finding finding) {
-    return Output.row(
-        "severity", finding.error() ? "error" : "warning",
-        "about", finding.about(),
-        "reason", finding.reason(),
-        "fix", finding.fix());
   }
 }

@@ -3,16 +3,15 @@ package io.herald.commands;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.Node;
 import io.herald.allocator.allocation.Annotations;
-import io.herald.allocator.placement.Unannounced;
+import io.herald.allocator.explain.PlacementAnswer.Situation;
+import io.herald.bootstrap.survey.SpeakerPod;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.MoveForecast;
 import io.herald.commands.operator.Rebalancer;
 import io.herald.commands.operator.Rebalancer.Move;
-import io.herald.commands.operator.SpeakerPod;
-import io.herald.commands.operator.SpeakerView;
-import io.herald.commands.operator.Speakers;
 import io.herald.commands.operator.SpreadStatus;
-import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -107,14 +107,13 @@ final class DrainCommand extends OperatorCommand {
       return SUCCESS;
     }
     Speakers before = client.speakers();
-    AllocatorDecisions cluster = client.decisions(before);
-    if (cluster.facts().settings().ignoreExcludeLabel()) {
+    if (before.settings().flag("ignoreExcludeLabel")) {
       printLine(
           "The label has no effect in this cluster: herald.services.ignore-exclude-label is set."
               + " Cordon the node and delete its speaker's pod instead: the speaker then hands its addresses over.");
       return PROBLEMS;
     }
-    AllocatorDecisions without = cluster.without(node);
+    Map<IpAddress, Situation> without = client.allocator(before, progress::note).placement(node);
     Map<String, String> unmovable = unmovableAddresses(without);
     List<Move> moves = Rebalancer.movesOffNode(node, before.plan(), targets(without, nodes));
     moves.forEach(move -> move.addresses().forEach(at -> unmovable.remove(at.toString())));
@@ -179,15 +178,18 @@ final class DrainCommand extends OperatorCommand {
    * announcements.
    */
   private boolean forecast(
-      Speakers speakers, AllocatorDecisions without, List<Move> moves, ProgressLine progress) {
+      Speakers speakers,
+      Map<IpAddress, Situation> without,
+      List<Move> moves,
+      ProgressLine progress) {
     Map<IpAddress, String> targets = new TreeMap<>();
     speakers
         .plan()
         .assignments()
         .forEach(
             (address, planned) ->
-                without
-                    .owner(address)
+                Optional.ofNullable(without.get(address))
+                    .map(Situation::owner)
                     .filter(to -> planned.isOwnedBy(node) && !to.equals(node))
                     .ifPresent(to -> targets.put(address, to)));
     moves.forEach(move -> move.addresses().forEach(address -> targets.put(address, move.to())));
@@ -289,9 +291,14 @@ final class DrainCommand extends OperatorCommand {
   }
 
   /** Returns the addresses that no other node may announce, with the reason. */
-  private Map<String, String> unmovableAddresses(AllocatorDecisions without) {
+  private Map<String, String> unmovableAddresses(Map<IpAddress, Situation> without) {
     Map<String, String> unmovable = new HashMap<>();
-    without.ownedBy(node).forEach(at -> unmovable.put(at.toString(), reason(without, at)));
+    without.forEach(
+        (address, situation) -> {
+          if (situation.owner().equals(node)) {
+            unmovable.put(address.toString(), reason(situation));
+          }
+        });
     return unmovable;
   }
 
@@ -300,7 +307,7 @@ final class DrainCommand extends OperatorCommand {
    * have it too. Only control plane nodes qualify, because a drained node is about to go down.
    */
   private Map<IpAddress, Set<String>> targets(
-      AllocatorDecisions without, Map<String, DrainLabels> nodes) {
+      Map<IpAddress, Situation> without, Map<String, DrainLabels> nodes) {
     Set<String> others = new HashSet<>();
     nodes.forEach(
         (name, labels) -> {
@@ -308,24 +315,17 @@ final class DrainCommand extends OperatorCommand {
             others.add(name);
           }
         });
-    Map<IpAddress, Set<String>> bestRanked = without.bestRanked();
     Map<IpAddress, Set<String>> targets = new HashMap<>();
-    for (IpAddress address : without.ownedBy(node)) {
-      if (!isPinned(without, address)) {
-        Set<String> able = new HashSet<>(bestRanked.getOrDefault(address, Set.of()));
-        able.retainAll(others);
-        targets.put(address, able);
-      }
-    }
+    without.forEach(
+        (address, situation) -> {
+          // A move would overwrite the annotation with which a user chose a node.
+          if (situation.owner().equals(node) && !situation.pinned()) {
+            targets.put(
+                address,
+                situation.best().stream().filter(others::contains).collect(Collectors.toSet()));
+          }
+        });
     return targets;
-  }
-
-  /** A move would overwrite the annotation with which a user chose a node. */
-  private static boolean isPinned(AllocatorDecisions cluster, IpAddress address) {
-    return cluster.facts().plan().assignment(address).stream()
-        .flatMap(assignment -> assignment.services().stream())
-        .flatMap(key -> Stream.ofNullable(cluster.facts().snapshot().services().get(key)))
-        .anyMatch(service -> Annotations.preferredNode(service).isPresent());
   }
 
   /** Moves addresses. Those that stay are reported later, with all that the node announces. */
@@ -338,12 +338,12 @@ final class DrainCommand extends OperatorCommand {
     }
   }
 
-  private static String reason(AllocatorDecisions cluster, IpAddress address) {
-    if (isPinned(cluster, address)) {
+  private static String reason(Situation situation) {
+    if (situation.pinned()) {
       return "no other node is better, and its Service has the annotation "
           + Annotations.PREFERRED_NODE;
     }
-    String why = Unannounced.listed(cluster.refusals(address));
+    String why = situation.refusals();
     return "no other node is better" + (why.isEmpty() ? "" : ": " + why);
   }
 

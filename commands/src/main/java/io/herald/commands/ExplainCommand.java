@@ -3,20 +3,22 @@ package io.herald.commands;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Candidate;
 import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceCondition;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Annotations;
-import io.herald.allocator.allocation.PoolVerdict;
+import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.commands.operator.AddressHistory;
 import io.herald.commands.operator.Diagnosis;
 import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.NodeEligibility;
 import io.herald.commands.operator.ReplyPaths;
 import io.herald.commands.operator.RulesStatus;
-import io.herald.commands.operator.Speakers;
 import io.herald.commands.operator.SpreadStatus;
-import io.herald.commands.preview.AllocatorDecisions;
+import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.ApiConnection;
+import io.herald.kubernetes.watch.StoredCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,46 +69,40 @@ final class ExplainCommand extends OperatorCommand {
   @Override
   int run(HeraldClient client, ProgressLine progress) throws IOException {
     ServiceKey key = key();
-    client.prefetch();
     Speakers speakers = client.speakersAndNodes();
-    AllocatorDecisions cluster = client.decisions(speakers);
-    Service written = cluster.facts().snapshot().services().get(key);
-    if (written == null) {
-      throw new IOException("there is no Service " + key + "; name its namespace with -n");
-    }
-    Diagnosis diagnosis = Diagnosis.of(written, cluster, speakers);
-    Service found = cluster.asAnnounced(written);
+    Tree object = read(client, key);
+    Service written = StoredCluster.service(object.json());
+    ServiceAnswer decision =
+        client.allocator(speakers, progress::note).service(key, written.resourceVersion()::equals);
+    Diagnosis diagnosis = Diagnosis.of(written, decision, speakers);
+    Service found = decision.asAnnounced(written);
     List<Map<String, Object>> addresses = new ArrayList<>();
     for (IpAddress address : found.ingress()) {
       addresses.add(address(address, found, client, speakers));
     }
-    String path = "/api/v1/namespaces/%s/services/%s".formatted(key.namespace(), key.name());
-    Tree object = client.cluster().get(path);
     Optional<String> externalIps = Diagnosis.ofExternalIps(object);
-    boolean ours = cluster.isOurs(found);
+
     List<Map<String, Object>> nodes =
-        ours || cluster.announcesForeign(key)
-            ? NodeEligibility.of(found, cluster, speakers).stream()
+        decision.ours() || !decision.foreign().isEmpty()
+            ? NodeEligibility.of(found, decision, speakers).stream()
                 .map(ExplainCommand::node)
                 .toList()
             : List.of();
-    List<Map<String, Object>> pools =
-        ours && found.ingress().isEmpty()
-            ? cluster.pools(found).stream().map(ExplainCommand::pool).toList()
-            : List.of();
+    List<Map<String, Object>> pools = decision.pools().stream().map(ExplainCommand::pool).toList();
     List<Map<String, Object>> shares =
         SpreadStatus.shares(found, speakers).stream().map(ExplainCommand::share).toList();
     List<Map<String, Object>> leases = new NetworkRows(speakers.allocation()).leases(found);
-    List<String> replies =
-        ReplyPaths.explain(found, cluster.facts().snapshot().configuration(), speakers);
+    List<String> replies = ReplyPaths.explain(found, decision, speakers);
     Recorded recorded =
         diagnosis.isUnknown()
             ? Recorded.read(client, progress, one -> one.service().equals(key.toString()))
             : Recorded.NONE;
     if (output.isTable()) {
       printLine(diagnosis.line());
-      SpreadStatus.fallback(object).ifPresent(cause -> printLine("It is not spread: " + cause));
-      SpreadStatus.leftOut(object).forEach(cause -> printLine("A node is left out: " + cause));
+      found
+          .failure(ServiceCondition.SPREAD)
+          .ifPresent(cause -> printLine("It is not spread: " + cause));
+      decision.leftOut().forEach(cause -> printLine("A node is left out: " + cause));
       RulesStatus.explain(found, speakers).forEach(this::printLine);
       replies.forEach(this::printLine);
       if (!speakers.attendance().isAllUnknown()) {
@@ -143,14 +139,26 @@ final class ExplainCommand extends OperatorCommand {
                   "replies",
                   replies,
                   "leftOut",
-                  SpreadStatus.leftOut(object),
+                  decision.leftOut(),
                   "notSpread",
-                  SpreadStatus.fallback(object).orElse(""))));
+                  found.failure(ServiceCondition.SPREAD).orElse(""))));
     }
     if (diagnosis.isUnknown()) {
       return UNKNOWN;
     }
     return diagnosis.isAnnounced() ? SUCCESS : PROBLEMS;
+  }
+
+  private static Tree read(HeraldClient client, ServiceKey key) throws IOException {
+    try {
+      return client
+          .cluster()
+          .get("/api/v1/namespaces/%s/services/%s".formatted(key.namespace(), key.name()));
+    } catch (AccessException e) {
+      throw e.isNotFound()
+          ? new IOException("there is no Service " + key + "; name its namespace with -n", e)
+          : e;
+    }
   }
 
   private ServiceKey key() throws IOException {
@@ -213,14 +221,14 @@ final class ExplainCommand extends OperatorCommand {
         one.bytes());
   }
 
-  private static Map<String, Object> node(NodeEligibility one) {
+  private static Map<String, Object> node(ServiceAnswer.Eligibility one) {
     return Output.row("node", one.node(), "mayAnnounce", one.may(), "reason", one.reason());
   }
 
-  private static Map<String, Object> pool(PoolVerdict verdict) {
+  private static Map<String, Object> pool(ServiceAnswer.Pool verdict) {
     return Output.row(
         "pool", verdict.pool(),
         "usable", verdict.objection().isEmpty() ? "yes" : "no",
-        "reason", verdict.objection().orElse(""));
+        "reason", verdict.objection());
   }
 }

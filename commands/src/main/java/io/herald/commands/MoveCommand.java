@@ -3,11 +3,11 @@ package io.herald.commands;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.allocator.allocation.Annotations;
-import io.herald.allocator.placement.Refusal;
+import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.MoveForecast;
-import io.herald.commands.operator.SpeakerView;
-import io.herald.commands.operator.Speakers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -66,9 +66,13 @@ final class MoveCommand extends OperatorCommand {
       throw new IOException("no speaker answers on node \"" + node + "\"");
     }
     IpAddress moving = assignment.get().address();
-    Refusal refusal = client.decisions(speakers).refusals(moving).get(node);
-    if (refusal != null) {
-      printLine(node + " may not announce " + moving + ": " + refusal);
+    Optional<ServiceAnswer.Refused> refusal =
+        client
+            .allocator(speakers, progress::note)
+            .service(assignment.get().services().first(), version -> true)
+            .refusal(moving, node);
+    if (refusal.isPresent()) {
+      printLine(node + " may not announce " + moving + ": " + refusal.get().reason());
       return PROBLEMS;
     }
     boolean moved =

@@ -5,7 +5,6 @@ import io.herald.actors.snapshot.Service;
 import io.herald.kubernetes.access.Tree;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -55,22 +54,6 @@ final class NetworkRows {
                 Output.row(
                     "pool", pool.text("pool"), "ipv6Prefix", pool.at("network").text("ipv6Prefix")))
         .toList();
-  }
-
-  /** Returns why leases were not renewed, by address. */
-  Map<String, String> problems() {
-    Map<String, String> problems = new TreeMap<>();
-    pools.stream()
-        .flatMap(NetworkRows::leasesOf)
-        .filter(lease -> lease.has("address") && lease.has("problem"))
-        .forEach(
-            lease ->
-                problems.put(
-                    lease.text("address"),
-                    "its lease was not renewed: "
-                        + lease.text("problem")
-                        + "; check the DHCP server"));
-    return problems;
   }
 
   private static Stream<Tree> leasesOf(Tree pool) {

@@ -1,17 +1,20 @@
 package io.herald.commands;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.MoveForecast;
 import io.herald.commands.operator.Rebalancer;
 import io.herald.commands.operator.Rebalancer.Move;
-import io.herald.commands.operator.SpeakerView;
-import io.herald.commands.operator.Speakers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,7 +51,12 @@ final class RebalanceCommand extends OperatorCommand {
   @Override
   int run(HeraldClient client, ProgressLine progress) throws IOException {
     Speakers speakers = client.speakers().requireAnswer();
-    List<Move> moves = Rebalancer.moves(speakers.plan(), client.decisions(speakers).bestRanked());
+    SortedMap<IpAddress, Set<String>> bestRanked = new TreeMap<>();
+    client
+        .allocator(speakers, progress::note)
+        .placement("")
+        .forEach((address, situation) -> bestRanked.put(address, Set.copyOf(situation.best())));
+    List<Move> moves = Rebalancer.moves(speakers.plan(), bestRanked);
     List<Map<String, Object>> rows = new ArrayList<>();
     boolean complete = !dryRun;
     Mover mover = new Mover(client, progress, seconds);

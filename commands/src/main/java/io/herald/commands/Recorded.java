@@ -1,7 +1,7 @@
 package io.herald.commands;
 
+import io.herald.bootstrap.survey.Attendance;
 import io.herald.commands.operator.ApiRecords;
-import io.herald.commands.operator.Attendance;
 import io.herald.commands.operator.HeraldClient;
 import java.io.PrintWriter;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.herald.commands;
 
+import io.herald.actors.problem.Problem;
 import io.herald.bootstrap.DefaultTls;
 import io.herald.bootstrap.SpeakerProcess;
 import io.herald.bootstrap.lifecycle.ExitCode;
@@ -128,7 +129,7 @@ final class SpeakerCommand implements Callable<Integer> {
   private Settings settings(Logger log) {
     var environment = System.getenv();
     var loader = new SettingsLoader(environment, flags(), Optional.ofNullable(file));
-    loader.suspectVariables().forEach(log::warn);
+    loader.suspectVariables("environment").stream().map(Problem::line).forEach(log::warn);
     var ignored = metalLb.ignored(spec.commandLine().getParseResult(), environment);
     if (!ignored.isEmpty()) {
       log.info("ignored MetalLB's settings that have no effect here: {}", ignored);

@@ -1,18 +1,18 @@
 package io.herald.commands;
 
+import io.herald.actors.problem.Problem;
 import io.herald.actors.state.FailedNode;
-import io.herald.commands.operator.Attendance;
-import io.herald.commands.operator.DepartingNodes;
+import io.herald.bootstrap.survey.Attendance;
+import io.herald.bootstrap.survey.ClusterProblems;
+import io.herald.bootstrap.survey.DepartingNodes;
+import io.herald.bootstrap.survey.ReportedChecks;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.commands.operator.HeraldClient;
-import io.herald.commands.operator.ReportedChecks;
-import io.herald.commands.operator.SpeakerView;
-import io.herald.commands.operator.Speakers;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -39,11 +39,7 @@ final class StatusCommand extends OperatorCommand {
   int run(HeraldClient client, ProgressLine progress) throws IOException {
     Speakers speakers = client.speakersAndNodes();
     Attendance attendance = speakers.attendance();
-    List<Map<String, Object>> found = problems(speakers, attendance);
-    List<Map<String, Object>> problems = new ArrayList<>(found);
-    attendance
-        .unknownFindings()
-        .forEach(one -> problems.add(problem(one.about(), one.reason() + "; " + one.fix())));
+    List<Problem> problems = ClusterProblems.of(speakers);
     List<Map<String, Object>> nodes =
         speakers.all().stream()
             .map(view -> node(view, speakers, attendance.status(view), problems))
@@ -57,8 +53,12 @@ final class StatusCommand extends OperatorCommand {
     Recorded recorded = Recorded.read(client, progress, attendance);
     if (output.isTable()) {
       printLine(summary(client.namespace(), speakers, attendance));
-      List.of(nodes, pools, network.leases(), network.prefixes(), retiring, problems)
+      List.of(nodes, pools, network.leases(), network.prefixes(), retiring)
           .forEach(rows -> Output.section(out(), rows));
+      if (!problems.isEmpty()) {
+        out().println();
+        ProblemOutput.print(out(), problems);
+      }
       recorded.print(out());
       checks.note().ifPresent(note -> out().printf("%n%s%n", note));
     } else {
@@ -85,13 +85,13 @@ final class StatusCommand extends OperatorCommand {
               "forwardingUnknown",
               checks.unknown(),
               "problems",
-              problems);
+              problems.stream().map(ProblemOutput::row).toList());
       if (attendance.isAllUnknown()) {
         document.remove("addresses");
       }
       output.print(out(), recorded.addTo(document));
     }
-    if (!found.isEmpty()) {
+    if (problems.stream().anyMatch(one -> one.severity() != Problem.Severity.WARNING)) {
       return PROBLEMS;
     }
     return attendance.unknown().isEmpty() ? SUCCESS : UNKNOWN;
@@ -116,18 +116,14 @@ final class StatusCommand extends OperatorCommand {
   }
 
   private Map<String, Object> node(
-      SpeakerView view,
-      Speakers speakers,
-      Attendance.Status status,
-      List<Map<String, Object>> problems) {
+      SpeakerView view, Speakers speakers, Attendance.Status status, List<Problem> problems) {
     Map<String, Object> row =
         Output.row(
             "node", view.node(),
             "speaker", status.label(),
             "version", speakers.version(view),
             "addresses", view.announced().size() + view.routes().size(),
-            "problems",
-                problems.stream().filter(one -> view.node().equals(one.get("about"))).count());
+            "problems", problems.stream().filter(one -> view.node().equals(one.subject())).count());
     if (status == Attendance.Status.UNKNOWN) {
       // Scripts expect a number or nothing.
       row.compute("addresses", (name, number) -> output.isTable() ? status.label() : null);
@@ -158,58 +154,5 @@ final class StatusCommand extends OperatorCommand {
         "ipv4Free", pool.number("availableIPv4"),
         "ipv6InUse", pool.number("assignedIPv6"),
         "ipv6Free", pool.number("availableIPv6"));
-  }
-
-  private static List<Map<String, Object>> problems(Speakers speakers, Attendance attendance) {
-    List<Map<String, Object>> problems = new ArrayList<>();
-    if (speakers.all().isEmpty()) {
-      problems.add(problem("cluster", "no speaker is running: install Herald"));
-    } else if (attendance.lacksAllocator()) {
-      problems.add(problem("cluster", "no speaker allocates: new Services get no address"));
-    }
-    Map<String, String> down = attendance.down();
-    down.forEach((node, text) -> problems.add(problem(node, text + "; " + Attendance.CHECK_NODE)));
-    speakers.failedNodes().values().stream()
-        .filter(failed -> !down.containsKey(failed.node()))
-        .forEach(failed -> problems.add(problem(failed.node(), failed.line())));
-    Stream.concat(
-            speakers.writeProblems().stream(), new ReportedChecks(speakers).kubeProxies().stream())
-        .forEach(one -> problems.add(problem(one.about(), one.reason() + "; " + one.fix())));
-    Map<String, String> away = DepartingNodes.describeStandIns(speakers);
-    for (SpeakerView view : speakers.all()) {
-      if (attendance.status(view) == Attendance.Status.SILENT) {
-        away.merge(
-            view.node(),
-            "its speaker does not answer: " + view.error(),
-            (standIns, silence) -> standIns + " (" + view.error() + ")");
-      }
-      for (var one : view.document().wire()) {
-        problems.add(problem(view.node(), one.message() + "; " + one.fix()));
-      }
-    }
-    away.forEach((node, text) -> problems.add(problem(node, text)));
-    speakers.deadNodes().entrySet().stream()
-        .filter(dead -> !down.containsKey(dead.getKey()))
-        .forEach(dead -> problems.add(problem(dead.getKey(), dead.getValue())));
-    Tree allocator = speakers.allocation();
-    for (Tree one : allocator.objects("problems")) {
-      String field = one.text("field").isEmpty() ? "" : one.text("field") + ": ";
-      problems.add(
-          problem(one.text("object"), field + one.text("message") + "; " + one.text("fix")));
-    }
-    for (Tree one : allocator.objects("unassigned")) {
-      problems.add(problem("Service " + one.text("service"), "no address: " + one.text("reason")));
-    }
-    new NetworkRows(allocator)
-        .problems()
-        .forEach((address, text) -> problems.add(problem(address, text)));
-    for (Tree one : allocator.objects("unannounced")) {
-      problems.add(problem(one.text("address"), one.text("reason")));
-    }
-    return problems;
-  }
-
-  private static Map<String, Object> problem(String about, String text) {
-    return Output.row("about", about, "problem", text);
   }
 }

@@ -140,7 +140,8 @@ class NodeChecksTest {
 
     assertThat(herald("status")).as(out).isEqualTo(1);
     assertThat(out)
-        .contains("n2 plans, and waits for the Lease", "n2 webhook \"policy\" failed; check it");
+        .contains(
+            "n2 plans, and waits for the Lease", "n2: webhook \"policy\" failed", "Fix: check it");
     assertThat(herald("doctor")).as(out).isEqualTo(1);
     assertThat(out).contains("n2: webhook \"policy\" failed", "no speaker allocates");
     assertThat(herald("explain", "default/web")).as(out).isZero();
@@ -161,7 +162,7 @@ class NodeChecksTest {
     checked("n2", "works", "healthy", ALLOCATES, ANNOUNCES, PLAN.formatted("n2"));
 
     assertThat(herald("status")).as(out).isEqualTo(1);
-    assertThat(out).contains("n1 its kube-proxy is not healthy");
+    assertThat(out).contains("n1: its kube-proxy is not healthy");
     assertThat(herald("doctor")).as(out).isZero();
     assertThat(out).contains("n1: its kube-proxy is not healthy");
   }
@@ -220,7 +221,7 @@ class NodeChecksTest {
     says("n2", ALLOCATES, ANNOUNCES, PLAN.formatted("n2"), N1_FAILS);
 
     assertThat(herald("status")).as(out).isEqualTo(1);
-    assertThat(out).contains("n1 it fails the forwarding check; check kube-proxy");
+    assertThat(out).contains("n1: it fails the forwarding check", "Fix: check kube-proxy");
     assertThat(herald("doctor")).as(out).isEqualTo(1);
     assertThat(out).contains("n1: it fails the forwarding check", "Fix: check kube-proxy");
     assertThat(herald("explain", "default/web")).as(out).isZero();

@@ -12,6 +12,7 @@ import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.api.WriteProblem;
 import io.herald.actors.meta.ObjectRef;
+import io.herald.actors.problem.Problem;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Fence;
 import io.herald.kubernetes.client.KubernetesSettings;
@@ -27,6 +28,8 @@ import io.herald.kubernetes.secrets.PasswordReader;
 import io.herald.kubernetes.watch.ClusterWatch;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -106,6 +109,28 @@ public final class KubernetesConnection implements KubernetesApi {
   /** Returns why writes are slow or refused, if they are. */
   public Optional<WriteProblem> writeProblem() {
     return connection.writeHealth().problem();
+  }
+
+  @Override
+  public List<Problem> accessProblems() {
+    String kinds =
+        Stream.concat(
+                watches.stream().flatMap(ClusterWatch::forbiddenKinds),
+                Stream.of("the Lease").filter(unused -> lease.isForbidden()))
+            .sorted()
+            .collect(Collectors.joining(", "));
+    List<Problem> problems = new ArrayList<>();
+    if (!kinds.isEmpty()) {
+      problems.add(
+          Problem.error(
+              "PermissionMissing",
+              Problem.CLUSTER,
+              "the speakers have no permission to read " + kinds,
+              "install Herald again, or bind the ClusterRole and the Role herald-speaker to its service account in "
+                  + settings.namespace()));
+    }
+    writeProblem().ifPresent(found -> problems.add(found.on(settings.lease().identity())));
+    return problems;
   }
 
   public Duration silence() {

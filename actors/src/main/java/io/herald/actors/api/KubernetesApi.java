@@ -1,5 +1,7 @@
 package io.herald.actors.api;
 
+import io.herald.actors.problem.Problem;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -62,6 +64,11 @@ public interface KubernetesApi extends AutoCloseable {
    * empty if the connection works, and also while the server does not respond.
    */
   String problem();
+
+  /** Returns missing permissions, and writes that are slow or refused. */
+  default List<Problem> accessProblems() {
+    return List.of();
+  }
 
   /**
    * Stops watching, releases the Lease and closes the connections. It is idempotent, and takes a

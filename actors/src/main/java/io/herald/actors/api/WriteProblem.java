@@ -1,5 +1,7 @@
 package io.herald.actors.api;
 
+import io.herald.actors.problem.Problem;
+
 /**
  * Why the allocator's writes to the API server do not work normally.
  *
@@ -25,5 +27,16 @@ public record WriteProblem(Kind kind, String detail) {
             + " webhooks and policies, and Herald's permissions"
         : "existing addresses stay announced, but new Services wait; check the latency of etcd"
             + " and of the admission webhooks";
+  }
+
+  public Problem on(String node) {
+    return problem(kind == Kind.REFUSED, node, message(), fix());
+  }
+
+  /** Creates the problem from its texts, as an earlier release reports them. */
+  public static Problem problem(boolean refused, String node, String message, String fix) {
+    return refused
+        ? Problem.error("WritesRefused", node, message, fix)
+        : Problem.degraded("WritesSlow", node, message, fix);
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps records to JSON and back, by the names of their components. A component is a string, a long,
- * a boolean, a list or another record. A missing or wrongly typed field reads as empty, so
+ * a boolean, an enum, a list or another record. A missing or wrongly typed field reads as empty, so
  * documents of other releases can be read.
  */
 public final class Records {
@@ -47,6 +47,9 @@ public final class Records {
       return json instanceof Number number ? number.longValue() : 0L;
     } else if (type == boolean.class) {
       return Boolean.TRUE.equals(json);
+    } else if (type instanceof Class<?> named && named.isEnum()) {
+      Object known = json instanceof String text ? GSON.fromJson(write(text), named) : null;
+      return known == null ? named.getEnumConstants()[0] : known;
     }
     Map<?, ?> fields = json instanceof Map<?, ?> map ? map : Map.of();
     RecordComponent[] parts = ((Class<?>) type).getRecordComponents();

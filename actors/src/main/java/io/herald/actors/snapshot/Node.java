@@ -2,6 +2,7 @@ package io.herald.actors.snapshot;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +65,21 @@ public record Node(
   public Node withReadyUnknown(boolean unknown) {
     return new Node(
         name, labels, networkUnavailable, leaving, addresses, unknown, failure, links, frozenRules);
+  }
+
+  public Node withLabel(String label) {
+    Map<String, String> all = new HashMap<>(labels);
+    all.put(label, "");
+    return new Node(
+        name,
+        all,
+        networkUnavailable,
+        leaving,
+        addresses,
+        readyUnknown,
+        failure,
+        links,
+        frozenRules);
   }
 
   public Node withNetworkAvailable() {

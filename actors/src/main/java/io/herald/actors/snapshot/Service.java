@@ -31,6 +31,7 @@ import java.util.Optional;
  * @param externalIps empty unless the Service wants them announced
  * @param probePort its first TCP port; 0 if it has none, or if source ranges or session affinity
  *     make it unsuitable for the forwarding check
+ * @param misspelt annotations that have no effect, each with the one that was probably meant
  * @param clientAffinity whether {@code spec.sessionAffinity} is {@code ClientIP}
  */
 public record Service(
@@ -57,7 +58,8 @@ public record Service(
     List<IpAddress> externalIps,
     int probePort,
     boolean clientAffinity,
-    Exposure exposure) {
+    Exposure exposure,
+    Map<String, String> misspelt) {
 
   /** The maximum number of a Service's {@code externalIPs} that are announced. */
   public static final int MAX_EXTERNAL_IPS = 16;
@@ -78,6 +80,13 @@ public record Service(
   public boolean isSpread() {
     ServiceCondition spread = conditions.get(ServiceCondition.SPREAD);
     return spread != null && spread.holds();
+  }
+
+  /** Returns the message of a condition that is false. */
+  public Optional<String> failure(String type) {
+    return Optional.ofNullable(conditions.get(type))
+        .filter(condition -> !condition.holds())
+        .map(ServiceCondition::message);
   }
 
   public Service withClusterIps(List<IpAddress> others) {
@@ -113,7 +122,8 @@ public record Service(
         externalIps,
         probePort,
         clientAffinity,
-        exposure);
+        exposure,
+        misspelt);
   }
 
   /**

@@ -27,9 +27,6 @@ public record ServiceCondition(String type, boolean holds, String reason, String
   /** The conditions of the features that need the speakers' rules. */
   public static final List<String> OF_DATA_PATH = List.of(SPREAD, VIRTUAL_MAC);
 
-  /** In the message of {@link #SPREAD}, this precedes each reason why a node gets no share. */
-  public static final String LEFT_OUT = "; left out: ";
-
   /** Whether a condition of this type is Herald's. Herald leaves others in a status alone. */
   public static boolean isOurs(String type) {
     return type.equals(ALLOCATED) || type.equals(ANNOUNCED) || OF_DATA_PATH.contains(type);

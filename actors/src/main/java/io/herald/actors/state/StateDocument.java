@@ -1,5 +1,6 @@
 package io.herald.actors.state;
 
+import io.herald.actors.problem.Problem;
 import io.herald.actors.served.GatewayStatus;
 import java.util.List;
 
@@ -11,6 +12,7 @@ import java.util.List;
  * @param standsInFor the nodes whose speaker is down and that this one answers for
  * @param downNodes the nodes that have not answered since their heartbeats stopped
  * @param wire what prevents this node from announcing
+ * @param problems what the parts of this speaker report
  * @param defaultRoutes the interface of this node's default route, for each IP family that has one
  */
 public record StateDocument(
@@ -22,12 +24,13 @@ public record StateDocument(
     List<String> downNodes,
     List<FailedNode> failedNodes,
     List<DeadNode> deadNodes,
-    List<Problem> wire,
+    List<WireFault> wire,
     List<DefaultRoute> defaultRoutes,
     Spread spread,
     Rules rules,
     Rings rings,
-    List<PodProbe> podProbes) {
+    List<PodProbe> podProbes,
+    List<Problem> problems) {
 
   /** Which pods of an address answer this speaker's probes through another node. */
   public record PodProbe(String node, String address, String reach) {}
@@ -48,7 +51,7 @@ public record StateDocument(
   public record DeadNode(
       String node, String at, String by, long podsWithdrawn, long podsLeft, String message) {}
 
-  public record Problem(String kind, String subject, String message, String fix) {}
+  public record WireFault(String kind, String subject, String message, String fix) {}
 
   public record DefaultRoute(String family, String link) {}
 

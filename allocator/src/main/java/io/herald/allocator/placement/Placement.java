@@ -11,6 +11,7 @@ import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.snapshot.ServiceKey;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,18 +45,25 @@ public final class Placement {
         plan, new TreeMap<>(), new TreeMap<>(), Map.of(), Map.of(), List.of());
   }
 
-  /** Returns the reason for each node that may not announce {@code address}, if it is in use. */
-  public static SortedMap<String, Refusal> refusals(
-      PlacementInput input, PlacementSettings settings, IpAddress address) {
-    SortedSet<ServiceKey> services = byAddress(input).get(address);
-    return services == null
-        ? new TreeMap<>()
-        : input
-            .snapshot()
-            .configuration()
-            .map(configuration -> new Eligibility(input, configuration, settings))
-            .map(eligibility -> eligibility.refusals(address, services))
-            .orElseGet(TreeMap::new);
+  /**
+   * Returns the reason for each node that may not announce these addresses, as far as they are in
+   * use.
+   */
+  public static SortedMap<IpAddress, SortedMap<String, Refusal>> refusals(
+      PlacementInput input, PlacementSettings settings, Collection<IpAddress> addresses) {
+    SortedMap<IpAddress, SortedSet<ServiceKey>> services = byAddress(input);
+    services.keySet().retainAll(Set.copyOf(addresses));
+    SortedMap<IpAddress, SortedMap<String, Refusal>> refusals = new TreeMap<>();
+    input
+        .snapshot()
+        .configuration()
+        .map(configuration -> new Eligibility(input, configuration, settings))
+        .ifPresent(
+            eligibility ->
+                services.forEach(
+                    (address, users) ->
+                        refusals.put(address, eligibility.refusals(address, users))));
+    return refusals;
   }
 
   /** The nodes of the highest rank for each address. */

@@ -48,6 +48,13 @@ public final class SpreadPlanner {
   /** A condition explains why at most this many nodes are left out. */
   private static final int MAX_CAUSES = 3;
 
+  private static final ServiceCondition FULLY_SPREAD =
+      new ServiceCondition(
+          ServiceCondition.SPREAD,
+          true,
+          "PathVerified",
+          "connections are spread over the nodes that can serve them");
+
   private record Absence(IpAddress address, String node) {}
 
   /**
@@ -55,9 +62,13 @@ public final class SpreadPlanner {
    *
    * @param conditions the condition of each Service that should have one
    * @param waiting whether the result will change with time alone
+   * @param leftOut why nodes get no share of a Service that is spread
    */
   public record Result(
-      List<SpreadAddress> table, Map<ServiceKey, ServiceCondition> conditions, boolean waiting) {}
+      List<SpreadAddress> table,
+      Map<ServiceKey, ServiceCondition> conditions,
+      boolean waiting,
+      Map<ServiceKey, List<String>> leftOut) {}
 
   private final PlacementSettings settings;
   private final SpreadSettings spread;
@@ -92,12 +103,14 @@ public final class SpreadPlanner {
             .toList()
             .contains(true);
     boolean settling = widths.endPass(table.keySet(), now);
-    return new Result(List.copyOf(table.values()), pass.conditions, waiting || settling);
+    return new Result(
+        List.copyOf(table.values()), pass.conditions, waiting || settling, pass.leftOut);
   }
 
   private final class Pass {
     final Map<IpAddress, SpreadAddress> next = new TreeMap<>();
     final Map<ServiceKey, ServiceCondition> conditions = new HashMap<>();
+    final Map<ServiceKey, List<String>> leftOut = new HashMap<>();
     private final ClusterSnapshot snapshot;
     private final long now;
     private final SpreadNodes nodes;
@@ -180,7 +193,7 @@ public final class SpreadPlanner {
       next.put(address, previous.filter(entry::equals).orElse(entry));
       ServiceCondition condition =
           active && pending.isEmpty()
-              ? condition(entry, division, proofs)
+              ? condition(request, entry, division, proofs)
               : fallback
                   .orElseGet(() -> Fallback.verifying(pending.orElse(announcers.firstKey())))
                   .condition();
@@ -197,7 +210,8 @@ public final class SpreadPlanner {
     }
 
     /** An active address counts as spread, unless every node but one is left out. */
-    private ServiceCondition condition(SpreadAddress entry, Division division, Proofs proofs) {
+    private ServiceCondition condition(
+        SpreadRequest request, SpreadAddress entry, Division division, Proofs proofs) {
       List<Fallback> causes =
           division.eligible().stream().flatMap(node -> proofs.objection(node).stream()).toList();
       if (entry.backends().stream().filter(Backend::isActive).count() < 2) {
@@ -212,18 +226,20 @@ public final class SpreadPlanner {
           return cause.get().condition();
         }
       }
-      String leftOut =
-          causes.stream()
-              .limit(MAX_CAUSES)
-              .map(cause -> ServiceCondition.LEFT_OUT + cause.message())
-              .collect(Collectors.joining());
+      List<String> reasons = causes.stream().limit(MAX_CAUSES).map(Fallback::message).toList();
+      if (reasons.isEmpty()) {
+        return FULLY_SPREAD;
+      }
+      request.services().forEach(service -> leftOut.putIfAbsent(service.key(), reasons));
       String more =
           causes.size() > MAX_CAUSES ? "; and " + (causes.size() - MAX_CAUSES) + " more" : "";
       return new ServiceCondition(
           ServiceCondition.SPREAD,
           true,
-          "PathVerified",
-          "connections are spread over the nodes that can serve them" + leftOut + more);
+          FULLY_SPREAD.reason(),
+          FULLY_SPREAD.message()
+              + reasons.stream().map("; left out: "::concat).collect(Collectors.joining())
+              + more);
     }
 
     private Optional<Fallback> obstacle(
@@ -307,6 +323,6 @@ public final class SpreadPlanner {
     if (!condition.holds()) {
       return 2;
     }
-    return condition.message().contains(ServiceCondition.LEFT_OUT) ? 1 : 0;
+    return condition.equals(FULLY_SPREAD) ? 0 : 1;
   }
 }

@@ -160,7 +160,8 @@ final class Apiserver {
         service.externalIps(),
         0,
         false,
-        Exposure.NONE);
+        Exposure.NONE,
+        Map.of());
   }
 
   /** Runs one pass, applies its writes, and returns their number. */

@@ -288,7 +288,8 @@ final class Site {
   }
 
   Map<String, Refusal> refusals(String address) {
-    return Placement.refusals(input(), settings, IpAddress.parse(address));
+    return Placement.refusals(input(), settings, List.of(IpAddress.parse(address)))
+        .getOrDefault(IpAddress.parse(address), new TreeMap<>());
   }
 
   SortedMap<IpAddress, String> owners() {

@@ -74,7 +74,8 @@ class SpreadPlannerTest {
   private SpreadPlanner planner =
       new SpreadPlanner(
           List.of(), SETTINGS, new SpreadSettings(true, Set.of(), Set.of(), Duration.ofSeconds(5)));
-  private SpreadPlanner.Result result = new SpreadPlanner.Result(List.of(), Map.of(), false);
+  private SpreadPlanner.Result result =
+      new SpreadPlanner.Result(List.of(), Map.of(), false, Map.of());
   private final Set<String> slow = new HashSet<>();
   private long now;
 

@@ -4,11 +4,13 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.herald.actors.api.Event;
 import io.herald.actors.meta.ObjectRef;
+import io.herald.actors.problem.Problem;
 import io.herald.allocator.AllocatorHealth;
 import io.herald.bootstrap.http.StateRegistry;
 import io.herald.bootstrap.settings.Settings;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +39,19 @@ final class AllocatorAlarm {
     this.health = health;
     this.publish = publish;
     state.readiness("allocator", () -> problem);
+    state.problems(
+        "allocator-health",
+        () ->
+            Stream.of(problem)
+                .filter(text -> !text.isEmpty())
+                .map(
+                    text ->
+                        Problem.error(
+                            "AllocatorFailed",
+                            settings.node().name(),
+                            text,
+                            "read the log of its speaker"))
+                .toList());
   }
 
   /** Creates the actor. {@code publish} must not block. */

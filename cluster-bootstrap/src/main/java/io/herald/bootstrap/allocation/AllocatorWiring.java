@@ -53,6 +53,7 @@ public final class AllocatorWiring {
       return system.ignoreRef();
     }
     state.section("apiWrites", () -> describe(traffic.writeProblem()));
+    state.problems("api", traffic::problems);
     KubernetesSettings kubernetes = kubernetesSettings(settings);
     ActorRef<Elector.Command> elector =
         context.spawn(

@@ -17,7 +17,12 @@ import akka.http.javadsl.server.Route;
 import akka.management.javadsl.ManagementRouteProvider;
 import akka.management.javadsl.ManagementRouteProviderSettings;
 import com.google.gson.JsonObject;
+import io.herald.actors.json.Json;
+import io.herald.actors.json.Records;
+import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.watchdog.Threads;
+import io.herald.allocator.explain.PlacementAnswer;
+import io.herald.allocator.explain.ServiceExplainer;
 import io.herald.bootstrap.forming.QueuePlace;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
@@ -27,6 +32,7 @@ import io.herald.bootstrap.metrics.Exposition;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +42,8 @@ import java.util.function.Supplier;
 /**
  * Adds Herald's routes to Akka Management, as configured in {@code herald-akka.conf}: {@code
  * /metrics} (Prometheus text format), {@code /state} (this speaker's view, as JSON), {@code
- * /herald/bgp} (the node's BGP sessions and routes) and {@code /herald/cluster} (for speakers of
- * another Akka cluster).
+ * /herald/bgp} (the node's BGP sessions and routes), {@code /herald/decision} (for the commands)
+ * and {@code /herald/cluster} (for speakers of another Akka cluster).
  */
 public final class HeraldRoutes extends AllDirectives implements ManagementRouteProvider {
   private static final ContentType METRICS =
@@ -79,6 +85,14 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
             () ->
                 concat(
                     path("cluster", () -> get(this::cluster)),
+                    path(
+                        "decision",
+                        () ->
+                            get(
+                                () ->
+                                    access.guarded(
+                                        () ->
+                                            parameterMap(query -> render(() -> decision(query)))))),
                     path("bgp", () -> get(() -> access.guarded(() -> render(this::bgp)))))));
   }
 
@@ -108,6 +122,22 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
     JsonObject sections = new JsonObject();
     (names.isEmpty() ? state.state() : state.state(Set.copyOf(names))).forEach(sections::add);
     return json(sections);
+  }
+
+  /** Explains one Service, or else places all addresses, possibly without one node. */
+  private Route decision(Map<String, String> query) {
+    return state
+        .lastPass()
+        .<Record>flatMap(
+            pass ->
+                query.containsKey("service")
+                    ? ServiceExplainer.explain(
+                        pass,
+                        new ServiceKey(
+                            query.getOrDefault("namespace", "default"), query.get("service")))
+                    : Optional.of(PlacementAnswer.of(pass, query.getOrDefault("without", ""))))
+        .map(answer -> json(Json.object(Json.field("decision", Records.write(answer)))))
+        .orElseGet(() -> complete(StatusCodes.NOT_FOUND));
   }
 
   /** Serves the {@code bgp} section of {@code /state}, which a node without FRR lacks. */

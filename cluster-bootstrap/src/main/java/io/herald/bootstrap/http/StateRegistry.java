@@ -1,9 +1,13 @@
 package io.herald.bootstrap.http;
 
 import com.google.gson.JsonElement;
+import io.herald.actors.problem.Problem;
+import io.herald.allocator.explain.DecisionPass;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +26,26 @@ public final class StateRegistry {
   private final Map<String, Supplier<String>> readiness = new ConcurrentSkipListMap<>();
   private final Set<String> expensiveSections = ConcurrentHashMap.newKeySet();
   private final Map<String, Supplier<String>> liveness = new ConcurrentSkipListMap<>();
+
+  private final Map<String, Supplier<List<Problem>>> problems = new ConcurrentSkipListMap<>();
+  private volatile Supplier<Optional<DecisionPass>> lastPass = Optional::empty;
+
+  /** Adds what one part of the speaker contributes to the list of problems. */
+  public void problems(String part, Supplier<List<Problem>> found) {
+    problems.put(part, found);
+  }
+
+  public List<Problem> problems() {
+    return problems.values().stream().flatMap(part -> part.get().stream()).toList();
+  }
+
+  void lastPass(Supplier<Optional<DecisionPass>> source) {
+    lastPass = source;
+  }
+
+  Optional<DecisionPass> lastPass() {
+    return lastPass.get();
+  }
 
   /** Adds a field to the object that {@code /state} serves. */
   public void section(String name, Supplier<JsonElement> value) {

@@ -10,9 +10,11 @@ import com.google.gson.JsonPrimitive;
 import io.herald.actors.json.Records;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.NodeView;
+import io.herald.actors.problem.Problem;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
 import io.herald.actors.state.ClusterState;
 import io.herald.actors.state.FailedNode;
+import io.herald.actors.state.NodeProblems;
 import io.herald.actors.state.PlanEntry;
 import io.herald.actors.state.ReportEntry;
 import io.herald.actors.state.StateDocument;
@@ -21,11 +23,11 @@ import io.herald.actors.state.StateDocument.DeadNode;
 import io.herald.actors.state.StateDocument.Failure;
 import io.herald.actors.state.StateDocument.Peer;
 import io.herald.actors.state.StateDocument.PodProbe;
-import io.herald.actors.state.StateDocument.Problem;
 import io.herald.actors.state.StateDocument.Rules;
 import io.herald.actors.state.StateDocument.Share;
 import io.herald.actors.state.StateDocument.Skipped;
 import io.herald.actors.state.StateDocument.Spread;
+import io.herald.actors.state.StateDocument.WireFault;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.wire.Wire;
 import io.herald.announcer.wire.WireProblem;
@@ -35,9 +37,11 @@ import io.herald.bootstrap.settings.Settings;
 import io.herald.datapath.RingStatus;
 import io.herald.datapath.Shares;
 import io.herald.datapath.served.AddressRules;
+import io.herald.datapath.served.NodeRules;
 import io.herald.health.deadnodes.WithdrawnPods;
 import io.herald.health.deadnodes.WithdrawnText;
 import io.herald.health.hello.PeerView;
+import io.herald.health.peers.PeerViews;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -99,6 +103,44 @@ public final class StateSections {
                 route ->
                     new StateDocument.DefaultRoute(
                         route.getKey().toString(), route.getValue().name())));
+  }
+
+  /**
+   * Registers the list of problems, with those of the allocator, the interfaces and the heartbeats.
+   */
+  public static void registerProblems(
+      StateRegistry state,
+      String node,
+      SpeakerState speaker,
+      Optional<Wire> wire,
+      PeerViews peers) {
+    state.section("problems", () -> write(Problem.summarize(state.problems())));
+    state.lastPass(() -> speaker.allocator().decision().pass());
+    state.problems("allocator", () -> speaker.allocator().decision().problems());
+    state.problems("conflicts", () -> speaker.conflicts(node));
+    state.problems(
+        "heartbeats",
+        () ->
+            peers.problems(node, host -> nodesByHost(speaker.cluster()).getOrDefault(host, host)));
+    wire.ifPresent(
+        open ->
+            state.problems(
+                "wire",
+                () ->
+                    NodeProblems.ofInterfaces(
+                        node, open.problems().stream().map(StateSections::problem).toList())));
+  }
+
+  public static void registerProblems(
+      StateRegistry state, String node, NodeRules rules, Supplier<String> spreadProblem) {
+    state.problems(
+        "rules",
+        () ->
+            NodeProblems.ofRules(
+                node,
+                rules(rules.served().status()),
+                rings(rules.spreading().rings()),
+                spreadProblem.get()));
   }
 
   public static void register(StateRegistry state, WithdrawnPods withdrawnPods) {
@@ -222,12 +264,17 @@ public final class StateSections {
         Records.texts(one.assignment().services()));
   }
 
-  private static List<Peer> peers(Collection<PeerView> peers, ClusterState cluster) {
+  private static Map<String, String> nodesByHost(ClusterState cluster) {
     Map<String, String> nodes = new HashMap<>();
     cluster
         .speakers()
         .values()
         .forEach(report -> nodes.putIfAbsent(report.lane().host(), report.node()));
+    return nodes;
+  }
+
+  private static List<Peer> peers(Collection<PeerView> peers, ClusterState cluster) {
+    Map<String, String> nodes = nodesByHost(cluster);
     return peers.stream()
         .map(peer -> peer(peer, nodes))
         .sorted(Comparator.comparing(Peer::address))
@@ -245,8 +292,8 @@ public final class StateSections {
         peer.listed());
   }
 
-  private static Problem problem(WireProblem problem) {
-    return new Problem(
+  private static WireFault problem(WireProblem problem) {
+    return new WireFault(
         problem.kind().name().toLowerCase(Locale.ROOT),
         problem.subject(),
         problem.message(),

@@ -1,5 +1,6 @@
 package io.herald.bootstrap.merge;
 
+import io.herald.actors.problem.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,7 +59,8 @@ final class BlockedPorts {
               boolean down = !open.management() && !open.mesh() && formerMembers.contains(host);
               if (!finding.reported() && !down && nanos - finding.since() >= wait.toNanos()) {
                 findings.put(host, new Finding(open, finding.since(), true));
-                due.computeIfAbsent(cause(open), unused -> new ArrayList<>()).add(host);
+                due.computeIfAbsent(problem(host, open).line(), unused -> new ArrayList<>())
+                    .add(host);
               }
             });
     return due.entrySet().stream()
@@ -69,15 +71,34 @@ final class BlockedPorts {
         .toList();
   }
 
-  private String cause(Open open) {
+  /** Returns the findings that were reported and still hold. */
+  List<Problem> problems() {
+    return findings.entrySet().stream()
+        .filter(entry -> entry.getValue().reported())
+        .map(entry -> problem(entry.getKey(), entry.getValue().open()))
+        .toList();
+  }
+
+  private Problem problem(String host, Open open) {
     if (open.management() != open.mesh()) {
-      return "TCP port %d is blocked there; open it between the nodes"
-          .formatted(open.mesh() ? managementPort : meshPort);
+      return Problem.error(
+          "PortBlocked",
+          host,
+          "TCP port %d is blocked there".formatted(open.mesh() ? managementPort : meshPort),
+          "open it between the nodes");
     }
-    return (open.mesh()
-            ? "they accept connections; check that they can reach TCP ports %d and %d of this node, and read their logs"
-            : "TCP ports %d and %d do not answer there; if their pods are running, open both between the nodes")
-        .formatted(meshPort, managementPort);
+    String ports = "TCP ports %d and %d".formatted(meshPort, managementPort);
+    return open.mesh()
+        ? Problem.error(
+            "ClusterSplit",
+            host,
+            "speakers there accept connections, but do not join",
+            "check that they can reach " + ports + " of the other nodes, and read their logs")
+        : Problem.warning(
+            "PortBlocked",
+            host,
+            ports + " do not answer there",
+            "if their pods are running, open both between the nodes");
   }
 
   private static String names(List<String> hosts) {

@@ -11,6 +11,7 @@ import akka.discovery.Discovery;
 import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery;
 import akka.discovery.ServiceDiscovery.Resolved;
+import io.herald.actors.problem.Problem;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.forming.AkkaConfig;
 import io.herald.bootstrap.settings.Settings;
@@ -20,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -54,6 +56,7 @@ public final class OutsiderWatch {
   private final ActorContext<Command> context;
   private final Settings settings;
   private final Consumer<String> warn;
+  private final Consumer<List<Problem>> problems;
   private final BlockedPorts blocked;
   private final ClusterView clusterView;
   private final Cluster cluster;
@@ -65,10 +68,12 @@ public final class OutsiderWatch {
       ActorContext<Command> context,
       Settings settings,
       ClusterView clusterView,
-      Consumer<String> warn) {
+      Consumer<String> warn,
+      Consumer<List<Problem>> problems) {
     this.context = context;
     this.settings = settings;
     this.warn = warn;
+    this.problems = problems;
     var network = settings.network();
     this.blocked = new BlockedPorts(network.managementPort(), network.meshPort());
     this.clusterView = clusterView;
@@ -78,10 +83,14 @@ public final class OutsiderWatch {
 
   /** Creates the actor. {@code warn} gets the text of each event, and must not block. */
   public static Behavior<Command> create(
-      Settings settings, ClusterView clusterView, Consumer<String> warn) {
+      Settings settings,
+      ClusterView clusterView,
+      Consumer<String> warn,
+      Consumer<List<Problem>> problems) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(timers -> start(context, timers, settings, clusterView, warn)));
+            Behaviors.withTimers(
+                timers -> start(context, timers, settings, clusterView, warn, problems)));
   }
 
   private static Behavior<Command> start(
@@ -89,9 +98,10 @@ public final class OutsiderWatch {
       TimerScheduler<Command> timers,
       Settings settings,
       ClusterView clusterView,
-      Consumer<String> warn) {
+      Consumer<String> warn,
+      Consumer<List<Problem>> problems) {
     timers.startTimerWithFixedDelay(Tick.CHECK, settings.cluster().outsiderCheckInterval());
-    var watch = new OutsiderWatch(context, settings, clusterView, warn);
+    var watch = new OutsiderWatch(context, settings, clusterView, warn, problems);
     akka.cluster.typed.Cluster.get(context.getSystem())
         .subscriptions()
         .tell(Subscribe.create(context.messageAdapter(SelfUp.class, up -> Tick.UP), SelfUp.class));
@@ -111,6 +121,8 @@ public final class OutsiderWatch {
   private Behavior<Command> onCheck() {
     if (membership().isOldestReachable()) {
       context.pipeToSelf(discovery.lookup(lookup, LOOKUP_TIMEOUT), Found::new);
+    } else {
+      problems.accept(List.of());
     }
     return Behaviors.same();
   }
@@ -158,6 +170,7 @@ public final class OutsiderWatch {
       log.warn(message);
       warn.accept(message);
     }
+    problems.accept(blocked.problems());
     return Behaviors.same();
   }
 

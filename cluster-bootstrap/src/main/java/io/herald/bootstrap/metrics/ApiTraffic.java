@@ -13,6 +13,7 @@ import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
 import io.herald.actors.api.WriteProblem;
 import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.problem.Problem;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import java.time.Duration;
 import java.util.List;
@@ -76,6 +77,10 @@ public final class ApiTraffic {
   /** Returns why the writes of this speaker's allocator are slow or refused, if they are. */
   public Optional<WriteProblem> writeProblem() {
     return openConnection.get().flatMap(observed -> observed.writeProblem.get());
+  }
+
+  public List<Problem> problems() {
+    return openConnection.get().map(observed -> observed.api.accessProblems()).orElse(List.of());
   }
 
   private static String label(Event.Type type) {

@@ -250,6 +250,12 @@ public final class Catalogue {
       ANNOUNCING.counter(
           "herald_premature_takeovers_total",
           "Times that a node returned within 10 s of a takeover that cut its connections");
+  public static final Metric LISTED_PROBLEMS =
+      ANNOUNCING.gauge(
+          "herald_problems",
+          "Problems that this speaker knows of, by the codes that the commands show",
+          "code",
+          "severity");
   public static final Metric TAKEOVER_SECONDS =
       ANNOUNCING.histogram(
           "herald_takeover_seconds",

@@ -1,7 +1,9 @@
 package io.herald.bootstrap.metrics;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
+import io.herald.actors.problem.Problem;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.state.ClusterState;
 import io.herald.allocator.AllocatorStatus;
@@ -19,6 +21,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** This speaker's current activity, for metrics and {@code /state}. Thread-safe. */
 public final class SpeakerState implements AnnouncerListener {
@@ -122,6 +125,34 @@ public final class SpeakerState implements AnnouncerListener {
   /** Returns the other hosts that claim an address that this node announces. */
   Set<MacAddress> rivals(IpAddress address) {
     return conflictingHosts.others(address, nanoTime.getAsLong());
+  }
+
+  /**
+   * Reports the hosts that claim this node's addresses. Another speaker does that briefly in every
+   * move.
+   */
+  public List<Problem> conflicts(String node) {
+    Set<MacAddress> speakers =
+        cluster.speakers().values().stream()
+            .flatMap(report -> report.links().stream())
+            .flatMap(Link::macs)
+            .collect(Collectors.toSet());
+    return announced.get().stream()
+        .map(AnnouncedAddress::address)
+        .flatMap(
+            address ->
+                rivals(address).stream()
+                    .filter(mac -> !speakers.contains(mac))
+                    .map(mac -> conflict(node, address.toString(), mac.toString())))
+        .toList();
+  }
+
+  public static Problem conflict(String node, String address, String mac) {
+    return Problem.error(
+        "AddressConflict",
+        node,
+        "another host, with MAC %s, answers for %s as well".formatted(mac, address),
+        "find it, and give it another address or take this one out of the pool. This error ends 150 s after the host's last answer");
   }
 
   PoolTrend trend() {

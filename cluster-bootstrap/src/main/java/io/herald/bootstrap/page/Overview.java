@@ -7,6 +7,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
+import io.herald.actors.json.Records;
 import io.herald.actors.net.Hosts;
 import io.herald.actors.plan.Lane;
 import io.herald.bootstrap.http.StateRegistry;
@@ -14,15 +15,24 @@ import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.bootstrap.survey.Attendance;
+import io.herald.bootstrap.survey.ClusterProblems;
+import io.herald.bootstrap.survey.SpeakerPod;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
+import io.herald.kubernetes.access.Tree;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the state of all cluster members on demand, at most once a second. Thread-safe. */
@@ -40,7 +50,12 @@ final class Overview {
           "ready",
           "downNodes",
           "failedNodes",
-          "standsInFor");
+          "standsInFor",
+          "deadNodes",
+          "peers",
+          "cluster",
+          "unreachable",
+          "problems");
 
   /** The sections that are the same on all speakers, and are read locally. */
   private static final Set<String> SHARED = Set.of("plan", "speakers", "deadNodes");
@@ -106,8 +121,62 @@ final class Overview {
             all -> {
               JsonObject cluster = sections(SHARED);
               cluster.add("members", Json.array(answers, CompletableFuture::join));
+              addVerdicts(cluster);
               return cluster;
             });
+  }
+
+  /** Adds the problems and the nodes' states, as the commands derive them. */
+  static void addVerdicts(JsonObject cluster) {
+    Map<String, String> names = new HashMap<>();
+    Json.objects(cluster, "speakers")
+        .forEach(
+            report ->
+                names.put(new Lane(Json.text(report, "lane")).host(), Json.text(report, "node")));
+    List<SpeakerView> views = new ArrayList<>();
+    for (JsonObject member : Json.objects(cluster, "members")) {
+      JsonObject state = Json.child(member, "state");
+      String host = Json.text(member, "host");
+      String node =
+          state.has("speaker")
+              ? Json.text(Json.child(state, "speaker"), "node")
+              : names.getOrDefault(host, host);
+      member.addProperty("node", node);
+      views.add(
+          new SpeakerView(
+              SpeakerPod.running(node, !Json.text(state, "ready").equals("false")),
+              abridge(state, cluster),
+              Json.text(member, "silence")));
+    }
+    Speakers speakers = new Speakers(views);
+    Attendance attendance = speakers.attendance();
+    JsonObject statuses = new JsonObject();
+    views.forEach(view -> statuses.addProperty(view.node(), attendance.status(view).label()));
+    attendance
+        .down()
+        .keySet()
+        .forEach(node -> statuses.addProperty(node, Attendance.Status.DOWN.label()));
+    cluster.add("statuses", statuses);
+    cluster.add("problems", Records.write(ClusterProblems.of(speakers)));
+  }
+
+  /**
+   * Leaves out the lists that grow with the number of Services, because a speaker's heap is small.
+   */
+  private static Tree abridge(JsonObject state, JsonObject cluster) {
+    JsonObject abridged = new JsonObject();
+    abridged.asMap().putAll(state.asMap());
+    abridged.add("speakers", cluster.get("speakers"));
+    abridged.remove("announced");
+    if (state.has("problems")) {
+      JsonObject allocator = new JsonObject();
+      Stream.of("holding", "planning", "term")
+          .forEach(name -> allocator.add(name, Json.child(state, "allocator").get(name)));
+      abridged.add("allocator", allocator);
+      abridged.remove("bgp");
+      abridged.remove("spread");
+    }
+    return Tree.of(abridged);
   }
 
   private Set<String> hosts() {

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
+import io.herald.actors.problem.Problem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,13 +72,19 @@ public final class SettingsLoader {
   }
 
   /** Returns a warning for each unknown {@code HERALD_} variable, with the nearest known one. */
-  public List<String> suspectVariables() {
+  public List<Problem> suspectVariables(String subject) {
     var known = KnownKeys.ALL.keySet().stream().map(KnownKeys::variable).toList();
     return environment.keySet().stream()
         .filter(name -> name.startsWith("HERALD_") && !known.contains(name))
         .filter(name -> !SERVICE_LINK.matcher(name).matches())
         .sorted()
-        .map(name -> name + " is not a setting; did you mean " + nearestVariable(name) + "?")
+        .map(
+            name ->
+                Problem.error(
+                    "InvalidSetting",
+                    subject,
+                    name + " is not a setting",
+                    "did you mean " + nearestVariable(name) + "?"))
         .toList();
   }
 

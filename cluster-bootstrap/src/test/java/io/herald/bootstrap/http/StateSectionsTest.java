@@ -25,6 +25,7 @@ import io.herald.actors.state.ClusterState;
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
+import io.herald.allocator.explain.LastDecision;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.plan.Move;
 import io.herald.announcer.takeover.AnnouncedAddress;
@@ -87,7 +88,8 @@ class StateSectionsTest {
             List.of(new PoolUsage("lan", 2, 0, 9, 0)),
             Map.of(VIP, new Occupant(new MacAddress(9), Optional.empty())),
             Map.of(VIP, new Move("n1", "n2", Instant.EPOCH, "n2 stood by for n1")),
-            0.1));
+            0.1,
+            LastDecision.NONE));
 
     assertThat(section("allocator"))
         .isEqualTo(
@@ -206,6 +208,6 @@ class StateSectionsTest {
 
   private static PeerView peer(String host, PeerStatus status) {
     return new PeerView(
-        new InetSocketAddress(host, 7946), true, true, true, status, 1, ClusterIdentity.NONE);
+        new InetSocketAddress(host, 7946), true, true, true, status, 1, ClusterIdentity.NONE, 0);
   }
 }

@@ -187,7 +187,8 @@ class ApiTrafficTest {
             List.of(),
             0,
             false,
-            Exposure.NONE);
+            Exposure.NONE,
+            Map.of());
     return new StatusUpdate(service, List.of(), Optional.empty());
   }
 

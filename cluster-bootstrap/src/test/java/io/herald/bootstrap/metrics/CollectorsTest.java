@@ -19,6 +19,7 @@ import io.herald.actors.state.ClusterState;
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
+import io.herald.allocator.explain.LastDecision;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.wire.AddressStats;
@@ -146,7 +147,8 @@ class CollectorsTest {
         pools,
         Map.of(ONE, new Occupant(OTHER_HOST, Optional.empty())),
         Map.of(),
-        0.1);
+        0.1,
+        LastDecision.NONE);
   }
 
   @Test
@@ -353,6 +355,7 @@ class CollectorsTest {
         true,
         status,
         1,
-        ClusterIdentity.NONE);
+        ClusterIdentity.NONE,
+        0);
   }
 }

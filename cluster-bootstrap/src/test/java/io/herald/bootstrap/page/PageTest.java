@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
+import io.herald.actors.problem.Problem;
 import io.herald.bootstrap.Loopback;
 import io.herald.bootstrap.SpeakerThread;
 import io.herald.bootstrap.http.StateRegistry;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +95,21 @@ class PageTest {
          "moves": [{"address": "192.168.1.211", "from": "node-1", "to": "node-2",
                     "at": "2026-12-20T15:17:01Z", "reason": "node-1 was silent"}]}
         """);
+    state(second)
+        .problems(
+            "allocator",
+            () ->
+                List.of(
+                    Problem.error(
+                        "NoAddress",
+                        "Service default/wish",
+                        "no address: no available IPs",
+                        "add addresses"),
+                    Problem.error(
+                        "NotAnnounced",
+                        "Service default/web",
+                        "no node may announce it",
+                        "make one eligible")));
     browser.look(1280, 900, "light");
     browser.open("http://%s:%d/herald/ui".formatted(Loopback.host(1), NETWORK.managementPort()));
     await().until(() -> browser.text("#freshness").equals("Live"));
@@ -142,7 +159,7 @@ class PageTest {
     await().until(() -> browser.text("#problems tbody").contains("node-3"));
     assertThat(browser.text("#problems tbody"))
         .contains(
-            "node-1 it fails the forwarding check; check kube-proxy's rules",
+            "node-1 it fails the forwarding check check kube-proxy's rules",
             "node-3 the node is down; it fails the kubelet check");
     assertThat(browser.line("#cards"))
         .contains("The node fails the forwarding check", "node-2 ready");

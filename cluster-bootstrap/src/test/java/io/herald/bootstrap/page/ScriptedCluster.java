@@ -1,6 +1,7 @@
 package io.herald.bootstrap.page;
 
 import com.google.gson.Gson;
+import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -89,9 +90,10 @@ final class ScriptedCluster implements AutoCloseable {
         IntStream.range(failed ? 1 : 0, nodes)
             .mapToObj(node -> Map.of("host", name(node), "state", state(node)))
             .toList();
-    return new Gson()
-        .toJson(Map.of("plan", plan, "members", members))
-        .getBytes(StandardCharsets.UTF_8);
+    JsonObject cluster =
+        new Gson().toJsonTree(Map.of("plan", plan, "members", members)).getAsJsonObject();
+    Overview.addVerdicts(cluster);
+    return cluster.toString().getBytes(StandardCharsets.UTF_8);
   }
 
   private Map<String, Object> assignment(int index) {

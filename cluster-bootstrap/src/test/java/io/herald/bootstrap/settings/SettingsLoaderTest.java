@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.herald.actors.problem.Problem;
 import io.herald.bootstrap.settings.Settings.Discovery.Method;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -247,7 +248,9 @@ class SettingsLoaderTest {
     environment.put("HERALD_PORT", "tcp://10.96.0.9:80");
     environment.put("HERALD_PORT_80_TCP_ADDR", "10.96.0.9");
 
-    assertThat(new SettingsLoader(environment, Map.of(), Optional.empty()).suspectVariables())
+    assertThat(
+            new SettingsLoader(environment, Map.of(), Optional.empty())
+                .suspectVariables("environment").stream().map(Problem::line))
         .containsExactly(
             "HERALD_NETWORK_MESHPORT is not a setting; did you mean HERALD_NETWORK_MESH_PORT?");
   }

@@ -118,6 +118,7 @@ final class Services {
         List.of(),
         0,
         false,
-        Exposure.NONE);
+        Exposure.NONE,
+        Map.of());
   }
 }

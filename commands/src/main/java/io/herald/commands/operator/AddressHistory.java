@@ -1,6 +1,7 @@
 package io.herald.commands.operator;
 
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;

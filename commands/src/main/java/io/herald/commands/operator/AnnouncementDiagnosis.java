@@ -6,9 +6,9 @@ import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.state.FailedNode;
-import io.herald.allocator.placement.Refusal;
-import io.herald.allocator.placement.Unannounced;
-import io.herald.commands.preview.AllocatorDecisions;
+import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.bootstrap.survey.DepartingNodes;
+import io.herald.bootstrap.survey.Speakers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,16 +23,12 @@ import java.util.stream.Stream;
 /** Finds out whether a Service that has addresses is announced, and why not. Pure. */
 final class AnnouncementDiagnosis {
 
-  /** These causes may only be the effect of a failed check, or of a speaker that is down. */
-  private static final Set<Unannounced.Cause> INDIRECT =
-      Set.of(Unannounced.Cause.NO_ELIGIBLE_NODE, Unannounced.Cause.NODE_CHECK_FAILED);
-
   private final Service service;
   private final String about;
-  private final AllocatorDecisions cluster;
+  private final ServiceAnswer decision;
   private final Speakers speakers;
   private final Plan plan;
-  private final Optional<Unannounced> refusal;
+  private final Optional<Diagnosis> refusal;
 
   /** The owners for which other speakers stand in, each with a description. */
   private final SortedMap<String, String> absentOwners = new TreeMap<>();
@@ -40,14 +36,16 @@ final class AnnouncementDiagnosis {
   /** The addresses for which neither their owner nor a stand-in answers. */
   private final List<IpAddress> unanswered = new ArrayList<>();
 
-  AnnouncementDiagnosis(
-      Service service, String about, AllocatorDecisions cluster, Speakers speakers) {
+  AnnouncementDiagnosis(Service service, String about, ServiceAnswer decision, Speakers speakers) {
     this.service = service;
     this.about = about;
-    this.cluster = cluster;
+    this.decision = decision;
     this.speakers = speakers;
     plan = speakers.plan();
-    refusal = cluster.unannounced(service.key());
+    refusal =
+        Optional.of(decision.unannounced())
+            .filter(ServiceAnswer.Reason::exists)
+            .map(why -> Diagnosis.because(about, why));
     Map<String, String> absent = DepartingNodes.describeStandIns(speakers);
     withoutAnnouncer()
         .forEach(
@@ -62,7 +60,7 @@ final class AnnouncementDiagnosis {
   /** Returns the first explanation that applies. */
   Diagnosis diagnose() {
     return unknownOwner()
-        .or(() -> refusal.filter(why -> !INDIRECT.contains(why.cause())).map(this::refused))
+        .or(() -> refusal.filter(why -> !decision.unannouncedByNodes()))
         .or(this::failedCheck)
         .or(this::unknownAllocator)
         .or(this::noEligibleNode)
@@ -98,19 +96,18 @@ final class AnnouncementDiagnosis {
 
   /** The reports of the nodes that cannot be reached come from the allocator. */
   private Optional<Diagnosis> unknownAllocator() {
-    boolean needsReports =
-        !unanswered.isEmpty() && (refusal.isPresent() || !cluster.isRouted(service.key()));
+    boolean needsReports = !unanswered.isEmpty() && (refusal.isPresent() || !decision.routed());
     return needsReports ? Diagnosis.unknownAllocator(service, speakers) : Optional.empty();
   }
 
   /** An owner whose speaker is down may have no report, and then only appears ineligible. */
   private Optional<Diagnosis> noEligibleNode() {
     boolean standInsAnswerAll = !absentOwners.isEmpty() && unanswered.isEmpty();
-    return standInsAnswerAll ? Optional.empty() : refusal.map(this::refused);
+    return standInsAnswerAll ? Optional.empty() : refusal;
   }
 
   private Optional<Diagnosis> nobodyAnswers() {
-    if (unanswered.isEmpty() || cluster.isRouted(service.key())) {
+    if (unanswered.isEmpty() || decision.routed()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -148,19 +145,20 @@ final class AnnouncementDiagnosis {
         new TreeSet<>(speakers.announcers().getOrDefault(address.toString(), Set.of()));
     owner(address).ifPresent(servers::add);
     Set<String> possible = new TreeSet<>();
-    if (cluster.isRouted(service.key())) {
+    if (decision.routed()) {
       possible.addAll(speakers.routers());
     } else if (servers.isEmpty()) {
       speakers.reports().forEach(report -> possible.add(report.node()));
-      Map<String, Refusal> refusals = cluster.refusals(address);
-      possible.removeAll(refusals.keySet());
+      possible.removeIf(node -> decision.refusal(address, node).isPresent());
       // A failed node is rejected because of the failure itself, or has no report.
       speakers.failedNodes().keySet().stream()
-          .filter(node -> refusals.get(node) != Refusal.NOT_SELECTED)
+          .filter(
+              node ->
+                  decision.refusal(address, node).map(ServiceAnswer.Refused::selected).orElse(true))
           .forEach(possible::add);
     }
     if (service.localTrafficOnly()) {
-      possible.retainAll(cluster.facts().snapshot().endpointsOf(service.key()).readyNodes());
+      possible.retainAll(decision.readyNodes());
     }
     servers.addAll(possible);
     return servers;
@@ -176,34 +174,5 @@ final class AnnouncementDiagnosis {
                 .map(one -> "; " + one.node() + ": " + one.message())
                 .collect(Collectors.joining()),
         failed.stream().map(FailedNode::fix).distinct().collect(Collectors.joining("; ")));
-  }
-
-  /** If all nodes are rejected for the same reason, reports that reason as the cause. */
-  private Diagnosis refused(Unannounced why) {
-    String cause = why.cause().toString();
-    String fix = why.cause().fix();
-    if (why.cause() == Unannounced.Cause.NO_ELIGIBLE_NODE) {
-      Set<Refusal> refusals = new TreeSet<>();
-      service.ingress().forEach(at -> refusals.addAll(cluster.refusals(at).values()));
-      if (refusals.equals(Set.of(Refusal.NO_LOCAL_ENDPOINT))) {
-        cause = "NoLocalEndpoint";
-        fix = "run its pods on a node that may announce it, or set externalTrafficPolicy: Cluster";
-        if (why.message().contains(Refusal.NO_SPEAKER.toString())) {
-          fix = "\"doctor\" finds what keeps that speaker from working; otherwise " + fix;
-        }
-      } else if (refusals.equals(Set.of(Refusal.NOT_SELECTED))) {
-        cause = "NoNodeSelected";
-        fix = "correct spec.nodeSelectors of the L2Advertisement, or label a node accordingly";
-      } else if (refusals.equals(Set.of(Refusal.EXCLUDED))) {
-        cause = "NodesExcluded";
-        fix = "remove the label from a node: drain NODE --undo";
-      }
-    }
-    // A single address does not need to be named.
-    String message =
-        service.ingress().size() == 1
-            ? why.message().replaceFirst("^nobody announces IP \"\\S+\": ", "")
-            : why.message();
-    return new Diagnosis(cause, about + message, fix);
   }
 }

@@ -2,6 +2,7 @@ package io.herald.commands.operator;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Plan;
+import io.herald.actors.problem.Problem;
 import io.herald.kubernetes.access.Tree;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -19,7 +20,7 @@ public final class ApiServerAddress {
   private ApiServerAddress() {}
 
   /** Returns a warning if the ConfigMap names an address of the plan as the API server. */
-  public static Optional<Finding> finding(Tree configMap, Plan plan) {
+  public static Optional<Problem> finding(Tree configMap, Plan plan) {
     Tree data = configMap.at("data");
     return data.fields().keySet().stream()
         .flatMap(key -> SERVER.matcher(data.text(key)).results())
@@ -28,7 +29,8 @@ public final class ApiServerAddress {
         .findFirst()
         .map(
             address ->
-                Finding.warning(
+                Problem.warning(
+                    "ApiServerBehindHerald",
                     "kube-proxy",
                     "it reaches the API server at "
                         + address

@@ -1,5 +1,8 @@
 package io.herald.commands.operator;
 
+import io.herald.bootstrap.survey.SpeakerPod;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;

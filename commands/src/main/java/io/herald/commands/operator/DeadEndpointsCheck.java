@@ -1,5 +1,7 @@
 package io.herald.commands.operator;
 
+import io.herald.actors.problem.Problem;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.kubernetes.access.Tree;
 import java.util.List;
 import java.util.Optional;
@@ -71,12 +73,13 @@ public final class DeadEndpointsCheck {
   }
 
   /** Checks that disabling the feature has not left the permission without its policy. */
-  public static Optional<Finding> leftover(Permissions permissions) {
+  public static Optional<Problem> leftover(Permissions permissions) {
     if (!permissions.mayPatch() || permissions.hasPolicy()) {
       return Optional.empty();
     }
     return Optional.of(
-        Finding.warning(
+        Problem.warning(
+            "DeadEndpointsSetup",
             "cluster",
             UNRESTRICTED,
             "kubectl delete clusterrolebinding "
@@ -85,10 +88,11 @@ public final class DeadEndpointsCheck {
   }
 
   /** Checks that the permission and its policy are both installed. */
-  public static Optional<Finding> finding(Permissions permissions) {
+  public static Optional<Problem> finding(Permissions permissions) {
     if (permissions.policyBindings().isEmpty()) {
       return Optional.of(
-          Finding.warning(
+          Problem.warning(
+              "DeadEndpointsSetup",
               "cluster",
               "withdrawing dead endpoints needs Kubernetes 1.30 or newer" + CONSEQUENCE,
               "update Kubernetes, or set HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS to false"));
@@ -103,6 +107,8 @@ public final class DeadEndpointsCheck {
             : "the speakers have no permission to withdraw dead endpoints" + CONSEQUENCE;
     String folder =
         permissions.namespace().equals("metallb-system") ? "right-in-metallb-system" : "right";
-    return Optional.of(Finding.warning("cluster", reason, FOLDER + "policy && " + FOLDER + folder));
+    return Optional.of(
+        Problem.warning(
+            "DeadEndpointsSetup", "cluster", reason, FOLDER + "policy && " + FOLDER + folder));
   }
 }

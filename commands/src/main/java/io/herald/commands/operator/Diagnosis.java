@@ -1,16 +1,17 @@
 package io.herald.commands.operator;
 
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.problem.Problem;
 import io.herald.actors.snapshot.Service;
 import io.herald.allocator.allocation.Annotations;
-import io.herald.allocator.allocation.Unassigned;
-import io.herald.commands.preview.AllocatorDecisions;
+import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.bootstrap.survey.Attendance;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.kubernetes.access.Tree;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -39,32 +40,26 @@ public record Diagnosis(String cause, String message, String fix) {
     return fix.isEmpty() ? message : message + "; " + fix;
   }
 
-  public static Diagnosis of(Service service, AllocatorDecisions cluster, Speakers speakers) {
+  public static Diagnosis of(Service service, ServiceAnswer decision, Speakers speakers) {
     Attendance attendance = speakers.attendance();
     // Without any answer, not even the class that Herald serves is known.
-    if (attendance.isAllUnknown()
-        && (service.loadBalancer() || cluster.announcesForeign(service.key()))) {
+    if (attendance.isAllUnknown() && (service.loadBalancer() || !decision.foreign().isEmpty())) {
       return unknown(
-          cluster.asAnnounced(service), "no speaker can be reached", attendance.unknown().get(0));
+          decision.asAnnounced(service), "no speaker can be reached", attendance.unknown().get(0));
     }
-    Diagnosis diagnosis = ofKnown(service, cluster, speakers);
-    return diagnosis.isAnnounced() || !cluster.isOurs(service)
-        ? cluster
-            .foreignRefused(service.key())
-            .map(
-                why ->
-                    new Diagnosis(
-                        "ForeignAddressRefused",
-                        service.key() + " has an address from elsewhere: " + why,
-                        ""))
-            .orElse(diagnosis)
+    Diagnosis diagnosis = ofKnown(service, decision, speakers);
+    return !decision.foreignRefused().isEmpty() && (diagnosis.isAnnounced() || !decision.ours())
+        ? new Diagnosis(
+            "ForeignAddressRefused",
+            service.key() + " has an address from elsewhere: " + decision.foreignRefused(),
+            "")
         : diagnosis;
   }
 
-  private static Diagnosis ofKnown(Service service, AllocatorDecisions cluster, Speakers speakers) {
+  private static Diagnosis ofKnown(Service service, ServiceAnswer decision, Speakers speakers) {
     String name = service.key().toString();
-    if (cluster.announcesForeign(service.key())) {
-      return announced(cluster.asAnnounced(service), cluster, speakers);
+    if (!decision.foreign().isEmpty()) {
+      return announced(decision.asAnnounced(service), decision, speakers);
     }
     if (!service.loadBalancer()) {
       return new Diagnosis(
@@ -72,22 +67,24 @@ public record Diagnosis(String cause, String message, String fix) {
           name + " asks for no address: it is not of type LoadBalancer",
           "set spec.type to LoadBalancer");
     }
-    if (!cluster.isOurs(service)) {
-      return otherClass(service, cluster.facts().settings().loadBalancerClass());
+    if (!decision.ours()) {
+      return otherClass(
+          service,
+          Optional.of(speakers.settings().text("loadBalancerClass"))
+              .filter(text -> !text.isEmpty()));
     }
-    return announced(service, cluster, speakers);
+    return announced(service, decision, speakers);
   }
 
-  private static Diagnosis announced(
-      Service service, AllocatorDecisions cluster, Speakers speakers) {
+  private static Diagnosis announced(Service service, ServiceAnswer decision, Speakers speakers) {
     String name = service.key().toString();
     String summary = service.ingress().isEmpty() ? " has no address: " : " is not announced: ";
     if (speakers.answering().isEmpty()) {
       return noSpeaker(name + summary, speakers);
     }
     return service.ingress().isEmpty()
-        ? unassigned(service, name + summary, cluster, speakers)
-        : new AnnouncementDiagnosis(service, name + summary, cluster, speakers).diagnose();
+        ? unassigned(service, name + summary, decision, speakers)
+        : new AnnouncementDiagnosis(service, name + summary, decision, speakers).diagnose();
   }
 
   /** Returns a hint if the Service has spec.externalIPs that Herald does not announce. */
@@ -161,38 +158,28 @@ public record Diagnosis(String cause, String message, String fix) {
   }
 
   private static Diagnosis unassigned(
-      Service service, String about, AllocatorDecisions cluster, Speakers speakers) {
-    Optional<Finding> refusal =
-        speakers.writeProblems().stream().filter(found -> found.error()).findFirst();
+      Service service, String about, ServiceAnswer decision, Speakers speakers) {
+    Optional<Problem> refusal =
+        speakers.answering().stream()
+            .flatMap(view -> view.problems().stream())
+            .filter(found -> Set.of("WritesRefused", "PermissionMissing").contains(found.code()))
+            .findFirst();
     if (speakers.attendance().lacksAllocator()) {
       return new Diagnosis(
           "NoAllocator",
           about
               + "no speaker holds the Lease herald-allocator, so no addresses are allocated"
-              + refusal.map(found -> "; " + found.reason()).orElse(""),
+              + refusal.map(found -> "; " + found.message()).orElse(""),
           refusal
-              .map(Finding::fix)
+              .map(Problem::fix)
               .orElse(
                   "if that lasts longer than 20 s, see in the speakers' logs whether they can write to the API server"));
     }
-    ClusterSnapshot snapshot = cluster.facts().snapshot();
-    Optional<ConfigurationProblem> invalid =
-        snapshot.problems().stream().filter(ConfigurationProblem::isInvalidating).findFirst();
-    if (invalid.isPresent() && snapshot.configuration().isEmpty()) {
-      ConfigurationProblem first = invalid.get();
-      if (isMissing(first.object())) {
-        return new Diagnosis("NoPool", about + first.message(), first.fix());
-      }
-      return new Diagnosis(
-          "InvalidConfiguration",
-          "%sthe configuration is invalid: %s: %s %s"
-              .formatted(about, first.object(), first.field(), first.message()),
-          first.fix());
+    if (decision.unassigned().exists()) {
+      return because(about, decision.unassigned());
     }
-    Optional<Unassigned> reason = cluster.unassigned(service.key());
-    if (reason.isPresent()) {
-      return new Diagnosis(
-          name(reason.get().cause()), about + reason.get().reason(), reason.get().fix());
+    if (refusal.isPresent()) {
+      return new Diagnosis("Pending", about + refusal.get().message(), refusal.get().fix());
     }
     Optional<Diagnosis> unknown = unknownAllocator(service, speakers);
     if (unknown.isPresent()) {
@@ -213,25 +200,7 @@ public record Diagnosis(String cause, String message, String fix) {
             "check the connection between the allocator's node and the API server");
   }
 
-  private static String name(Unassigned.Cause cause) {
-    return switch (cause) {
-      case NO_POOL -> "NoPool";
-      case POOL_NOT_FOR_SERVICE -> "NoPoolForService";
-      case POOL_FULL -> "PoolFull";
-      case UNKNOWN_POOL -> "UnknownPool";
-      case WRONG_FAMILY -> "WrongFamily";
-      case OUTSIDE_POOLS -> "AddressOutsidePools";
-      case NOT_SHARED -> "AddressNotShared";
-      case PORT_IN_USE -> "PortInUse";
-      case OCCUPIED -> "AddressOccupied";
-      case CONFIGURATION_REFUSED -> "InvalidConfiguration";
-      case WAITING_FOR_NETWORK -> "WaitingForNetwork";
-      case IMPOSSIBLE_REQUEST -> "ImpossibleRequest";
-    };
-  }
-
-  /** If there is no configuration, the problem names the expected ConfigMap, without a UID. */
-  private static boolean isMissing(ObjectRef object) {
-    return object.kind().equals("ConfigMap") && object.uid().isEmpty();
+  static Diagnosis because(String about, ServiceAnswer.Reason reason) {
+    return new Diagnosis(reason.cause(), about + reason.message(), reason.fix());
   }
 }

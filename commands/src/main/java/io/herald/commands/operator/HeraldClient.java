@@ -1,16 +1,13 @@
 package io.herald.commands.operator;
 
 import io.herald.actors.watchdog.Threads;
-import io.herald.commands.preview.AllocatorDecisions;
-import io.herald.commands.preview.PreviewSettings;
+import io.herald.bootstrap.survey.SpeakerPod;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
-import io.herald.kubernetes.configuration.ConfigurationReader;
-import io.herald.kubernetes.documents.ClusterReading;
-import io.herald.kubernetes.documents.Documents;
-import io.herald.kubernetes.documents.LiveCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,14 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Finds Herald in a cluster, and queries its speakers and the API server. */
 public final class HeraldClient implements AutoCloseable {
@@ -52,7 +47,6 @@ public final class HeraldClient implements AutoCloseable {
   private final ExecutorService threads;
   private final ScatterGather scatterGather;
   private final String namespace;
-  private @Nullable Future<Documents> prefetched;
 
   /** The speakers' pods, if the search for the namespace has just listed them. */
   private List<SpeakerPod> discoveredPods;
@@ -316,54 +310,12 @@ public final class HeraldClient implements AutoCloseable {
   /** A file of the page, or the reason why a pod did not serve it. */
   private record PageReply(String pod, boolean served, String text, boolean denied) {}
 
-  /** Computes the allocator's decisions for the current state of the cluster. */
-  public AllocatorDecisions decisions(Speakers speakers) throws IOException {
-    Tree own =
-        speakers
-            .allocator()
-            .or(() -> speakers.answering().stream().findFirst())
-            .map(view -> view.state().at("speaker"))
-            .orElse(Tree.EMPTY);
-    String configMap =
-        own.text("configMap").isEmpty() ? ConfigurationReader.CONFIG_MAP : own.text("configMap");
-    return new AllocatorDecisions(
-        new AllocatorDecisions.Facts(
-            new ClusterReading(namespace, configMap).read(documents(configMap)).snapshot(),
-            speakers.reports(),
-            speakers.plan(),
-            speakers.quarantined(),
-            Optional.of(speakers.routers()),
-            new PreviewSettings(
-                Optional.of(own.text("loadBalancerClass")).filter(text -> !text.isEmpty()),
-                own.flag("ignoreExcludeLabel"),
-                own.flag("honourExcludeLabelStrictly"))));
-  }
-
-  /** Starts reading the objects that {@link #decisions} needs in the background. */
-  public void prefetch() {
-    prefetched = threads.submit(() -> read(ConfigurationReader.CONFIG_MAP));
-  }
-
-  private Documents documents(String configMap) throws IOException {
-    if (prefetched == null || !configMap.equals(ConfigurationReader.CONFIG_MAP)) {
-      return read(configMap);
-    }
-    try {
-      return prefetched.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof IOException failure) {
-        throw failure;
-      }
-      throw new IllegalStateException(e.getCause());
-    }
-  }
-
-  /** Uses a separate connection, so that a long list does not delay the speakers' responses. */
-  private Documents read(String configMap) throws IOException {
-    return LiveCluster.read(kubeconfig, namespace, configMap).documents();
+  /**
+   * Returns what answers questions about the allocator's decisions. {@code note} is told if they
+   * are only estimated.
+   */
+  public AllocatorClient allocator(Speakers speakers, Consumer<String> note) {
+    return new AllocatorClient(client, speakers, kubeconfig, namespace, note);
   }
 
   @Override

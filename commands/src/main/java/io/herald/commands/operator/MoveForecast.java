@@ -6,6 +6,8 @@ import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.state.StateDocument;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,6 @@
 package io.herald.commands.operator;
 
+import io.herald.actors.problem.Problem;
 import io.herald.kubernetes.access.Tree;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ final class OtherLoadBalancers {
   private OtherLoadBalancers() {}
 
   /** Searches DaemonSets, Deployments and pods, and reports each product once. */
-  static List<Finding> in(List<Tree> workloads) {
+  static List<Problem> in(List<Tree> workloads) {
     Map<String, String> found = new LinkedHashMap<>();
     for (Tree workload : workloads) {
       program(workload)
@@ -37,7 +38,8 @@ final class OtherLoadBalancers {
     return found.entrySet().stream()
         .map(
             entry ->
-                Finding.warning(
+                Problem.warning(
+                    "OtherLoadBalancer",
                     entry.getValue(),
                     entry.getKey()
                         + " runs as well: both would assign addresses to the same Services",

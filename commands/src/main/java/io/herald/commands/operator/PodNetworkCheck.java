@@ -5,7 +5,11 @@ import io.herald.actors.net.IpFamily;
 import io.herald.actors.plan.CheckReport.Result;
 import io.herald.actors.plan.PodReach;
 import io.herald.actors.plan.ReachComparison;
+import io.herald.actors.problem.Problem;
 import io.herald.actors.state.StateDocument.PodProbe;
+import io.herald.bootstrap.survey.ReportedChecks;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +25,7 @@ final class PodNetworkCheck {
   private PodNetworkCheck() {}
 
   /** These are warnings, because a NetworkPolicy can have the same effect on the probes. */
-  static List<Finding> findings(Speakers speakers) {
+  static List<Problem> findings(Speakers speakers) {
     ReachComparison comparison = compare(speakers);
     return speakers.answering().stream()
         .filter(view -> !view.announced().isEmpty() || !view.routes().isEmpty())
@@ -57,8 +61,9 @@ final class PodNetworkCheck {
     return new ReachComparison(byNode);
   }
 
-  private static Finding finding(String node, ReachComparison.Deficit deficit) {
-    return Finding.warning(
+  private static Problem finding(String node, ReachComparison.Deficit deficit) {
+    return Problem.warning(
+        "PodNetworkBroken",
         node,
         "its pod network seems broken: probes for %s reach no pod on another node, and do better through %s"
             .formatted(deficit.address(), deficit.reference()),

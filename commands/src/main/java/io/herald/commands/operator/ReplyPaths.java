@@ -1,36 +1,34 @@
 package io.herald.commands.operator;
 
 import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.Configuration;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.served.GatewayStatus;
 import io.herald.actors.snapshot.Service;
+import io.herald.allocator.explain.PlacementAnswer;
+import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Says by which way the replies from announced addresses leave the nodes. Pure. */
 public final class ReplyPaths {
 
-  private static final String NO_OVERLAY =
-      "install the overlay spread, of version 0.3.0 or later, on every node; it needs kube-proxy";
-
   private ReplyPaths() {}
 
   /** Describes the way back from each of a Service's addresses, unless it is the obvious one. */
-  public static List<String> explain(
-      Service service, Optional<Configuration> configuration, Speakers speakers) {
+  public static List<String> explain(Service service, ServiceAnswer decision, Speakers speakers) {
     Announcers announcers = new Announcers(speakers);
     List<String> lines = new ArrayList<>();
     for (IpAddress address : service.ingress()) {
-      Optional<IpAddress> gateway = configuration.flatMap(known -> known.gatewayOf(address));
+      Optional<IpAddress> gateway =
+          decision.address(address).flatMap(one -> IpAddress.tryParse(one.gateway()));
       announcers
           .of(address)
           .flatMap(
@@ -44,62 +42,23 @@ public final class ReplyPaths {
   }
 
   /** Returns a note for each pool without a gateway that is announced beside the default route. */
-  public static List<String> notes(Configuration configuration, Speakers speakers) {
+  public static List<String> notes(
+      Map<IpAddress, PlacementAnswer.Situation> placement, Speakers speakers) {
     Announcers announcers = new Announcers(speakers);
     Map<String, String> notes = new TreeMap<>();
-    for (IpAddress address : announcers.byAddress().keySet()) {
-      announcers
-          .of(address)
-          .flatMap(view -> byDefaultRoute(view, address))
-          .filter(way -> configuration.gatewayOf(address).isEmpty())
-          .ifPresent(
-              way ->
-                  configuration.pools().stream()
-                      .filter(pool -> pool.contains(address))
-                      .forEach(
-                          pool ->
-                              notes.putIfAbsent(
-                                  pool.name(),
-                                  "Note: replies from the pool %s %s."
-                                      .formatted(pool.name(), way))));
-    }
+    placement.forEach(
+        (address, situation) ->
+            announcers
+                .of(address)
+                .filter(view -> situation.gateway().isEmpty())
+                .flatMap(view -> byDefaultRoute(view, address))
+                .ifPresent(
+                    way ->
+                        notes.putIfAbsent(
+                            situation.pool(),
+                            "Note: replies from the pool %s %s."
+                                .formatted(situation.pool(), way))));
     return List.copyOf(notes.values());
-  }
-
-  /** Reports the gateways that do not work, or that an announcing node knows nothing of. */
-  public static List<Finding> findings(Configuration configuration, Speakers speakers) {
-    Set<Finding> findings = new LinkedHashSet<>();
-    for (SpeakerView view : speakers.answering()) {
-      view.document().rules().gateways().stream()
-          .filter(one -> !one.problem().isEmpty())
-          .forEach(
-              one ->
-                  findings.add(
-                      Finding.warning(
-                          view.node(),
-                          "the gateway "
-                              + one.gateway()
-                              + (one.active() ? ": " : " is not used: ")
-                              + one.problem(),
-                          one.fix())));
-    }
-    new Announcers(speakers)
-        .byAddress()
-        .forEach(
-            (address, view) ->
-                configuration
-                    .gatewayOf(address)
-                    .filter(gateway -> status(view, gateway).isEmpty())
-                    .ifPresent(
-                        gateway ->
-                            findings.add(
-                                Finding.warning(
-                                    view.node(),
-                                    "the gateway "
-                                        + gateway
-                                        + " is not used: the speaker has no rules for it",
-                                    NO_OVERLAY))));
-    return List.copyOf(findings);
   }
 
   private record Announcers(SortedMap<IpAddress, SpeakerView> byAddress) {
@@ -128,7 +87,8 @@ public final class ReplyPaths {
     GatewayStatus status =
         status(view, gateway)
             .orElse(
-                new GatewayStatus("", "", false, "its speaker has no rules for it", NO_OVERLAY));
+                new GatewayStatus(
+                    "", "", false, "its speaker has no rules for it", "turn on the node rules"));
     String problem =
         status.problem().isEmpty() ? "" : ": " + status.problem() + "; " + status.fix();
     return status.active()

@@ -5,8 +5,8 @@ import io.herald.actors.plan.CheckReport.KubeProxy;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceCondition;
 import io.herald.actors.state.StateDocument;
-import io.herald.allocator.allocation.Annotations;
-import io.herald.kubernetes.access.Tree;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,43 +53,6 @@ public final class RulesStatus {
     return lines;
   }
 
-  /**
-   * Reports rules that cannot be loaded, and Services that lack the virtual MAC address they ask
-   * for.
-   */
-  static List<Finding> findings(List<Tree> services, Speakers speakers) {
-    List<Finding> findings = new ArrayList<>();
-    for (SpeakerView view : speakers.answering()) {
-      if (lacksOptionalRules(view)) {
-        continue;
-      }
-      for (var failure : view.document().rules().failures()) {
-        findings.add(
-            Finding.warning(
-                view.node(),
-                "it cannot " + failure.purpose() + ": " + failure.error(),
-                "see docs/failover.md for the requirements"));
-      }
-    }
-    for (Tree service : services) {
-      String name =
-          service.at("metadata").text("namespace") + "/" + service.at("metadata").text("name");
-      service.at("status").objects("conditions").stream()
-          .filter(
-              one ->
-                  one.text("type").equals(ServiceCondition.VIRTUAL_MAC)
-                      && one.text("status").equals("False"))
-          .forEach(
-              one ->
-                  findings.add(
-                      Finding.warning(
-                          "Service " + name,
-                          "no virtual MAC address: " + one.text("message"),
-                          "remove the cause, or the annotation " + Annotations.VIRTUAL_MAC)));
-    }
-    return findings;
-  }
-
   /** Returns a note if the node rules are on by default, but do not work. */
   public static Optional<String> note(Speakers speakers) {
     return speakers.answering().stream()
@@ -111,8 +74,9 @@ public final class RulesStatus {
 
   private static List<String> withoutKubeProxy(Speakers speakers) {
     return speakers.answering().stream()
-            .flatMap(view -> view.document().rules().failures().stream())
-            .anyMatch(failure -> failure.error().equals(KubeProxy.REPLACED))
+            .filter(view -> !view.document().rules().failures().isEmpty())
+            .flatMap(view -> view.document().speakers().stream())
+            .anyMatch(report -> report.checks().kubeProxy() == KubeProxy.ABSENT)
         ? List.of(
             "Spreading, skipping dead pods, virtual MAC addresses and ping are unsupported, because "
                 + KubeProxy.REPLACED

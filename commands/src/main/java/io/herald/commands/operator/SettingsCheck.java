@@ -1,5 +1,6 @@
 package io.herald.commands.operator;
 
+import io.herald.actors.problem.Problem;
 import io.herald.bootstrap.settings.MetalLbVariables;
 import io.herald.bootstrap.settings.SettingsException;
 import io.herald.bootstrap.settings.SettingsLoader;
@@ -33,7 +34,7 @@ public final class SettingsCheck {
   private final Map<String, String> settings;
   private final List<Tree> roles;
   private final String about;
-  private final List<Finding> findings = new ArrayList<>();
+  private final List<Problem> findings = new ArrayList<>();
 
   private SettingsCheck(Tree daemonSet, Tree configMap, List<Tree> roles) {
     container = container(daemonSet);
@@ -44,7 +45,7 @@ public final class SettingsCheck {
   }
 
   /** Checks the speakers' DaemonSet against its settings ConfigMap and the namespace's Roles. */
-  public static List<Finding> findings(Tree daemonSet, Tree configMap, List<Tree> roles) {
+  public static List<Problem> findings(Tree daemonSet, Tree configMap, List<Tree> roles) {
     SettingsCheck check = new SettingsCheck(daemonSet, configMap, roles);
     check.names();
     check.values();
@@ -55,7 +56,7 @@ public final class SettingsCheck {
   }
 
   private void error(String reason, String fix) {
-    findings.add(Finding.error(about, reason, fix));
+    findings.add(Problem.error("InvalidSetting", about, reason, fix));
   }
 
   private static Tree container(Tree daemonSet) {
@@ -78,19 +79,14 @@ public final class SettingsCheck {
   }
 
   private void names() {
-    loader(settings)
-        .suspectVariables()
-        .forEach(
-            text -> {
-              String[] parts = text.split("; ", 2);
-              error(parts[0], parts[1]);
-            });
+    findings.addAll(loader(settings).suspectVariables(about));
     MetalLbVariables.WITHOUT_EFFECT.stream()
         .filter(settings::containsKey)
         .forEach(
             name ->
                 findings.add(
-                    Finding.warning(
+                    Problem.warning(
+                        "InvalidSetting",
                         about,
                         name + " is MetalLB's, and has no effect here",
                         "remove it; docs/settings.md lists the settings")));

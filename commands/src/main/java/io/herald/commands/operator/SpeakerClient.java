@@ -3,6 +3,7 @@ package io.herald.commands.operator;
 import io.herald.bootstrap.keys.Keyring;
 import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.keys.TokenSecret;
+import io.herald.bootstrap.survey.SpeakerPod;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
@@ -67,6 +68,11 @@ final class SpeakerClient {
   /** Returns the Akka cluster as this speaker sees it. */
   Tree members(SpeakerPod pod) throws AccessException {
     return Tree.parse(get(pod, "/cluster/members"));
+  }
+
+  /** Asks the allocator about its last decision. */
+  Tree decision(SpeakerPod pod, String query) throws AccessException {
+    return Tree.parse(get(pod, "/herald/decision?" + query));
   }
 
   /** Returns the metrics in the Prometheus text format. */

@@ -10,7 +10,6 @@ import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
@@ -20,15 +19,14 @@ import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.Ledger;
 import io.herald.allocator.allocation.Occupant;
-import io.herald.allocator.allocation.PoolVerdict;
 import io.herald.allocator.allocation.Unassigned;
+import io.herald.allocator.explain.DecisionPass;
 import io.herald.allocator.observation.ObservedNodes;
 import io.herald.allocator.placement.AddressHolders;
 import io.herald.allocator.placement.Placement;
 import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementResult;
 import io.herald.allocator.placement.PlacementSettings;
-import io.herald.allocator.placement.Refusal;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.routing.RoutingDecision;
 import io.herald.allocator.routing.RoutingResult;
@@ -40,11 +38,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The allocator's decisions for a cluster, computed with the allocator's own functions. Pure. */
+/**
+ * An estimate of the allocator's decisions, with its own functions but without its memory. Pure.
+ */
 public final class AllocatorDecisions {
 
   private static final String NODE = "herald";
@@ -139,13 +138,17 @@ public final class AllocatorDecisions {
     return facts;
   }
 
-  /** Returns whether the Service prefers same-node traffic but has ready pods only elsewhere. */
-  public boolean lacksLocalPods(Service service, String node) {
-    Set<String> ready = facts.snapshot().endpointsOf(service.key()).readyNodes();
-    return service.prefersSameNode()
-        && !service.localTrafficOnly()
-        && !ready.isEmpty()
-        && !ready.contains(node);
+  /** Returns the decisions in the form in which a running allocator has them. */
+  public DecisionPass pass() {
+    return new DecisionPass(
+        allocationSettings,
+        allocation,
+        placementSettings,
+        input,
+        placement,
+        routing,
+        unannounced,
+        Map.of());
   }
 
   /** Returns whether Herald allocates this Service's addresses. */
@@ -181,18 +184,6 @@ public final class AllocatorDecisions {
     return events.getOrDefault(service, List.of()).stream();
   }
 
-  /** Returns the Service with its announced addresses, even those from another controller. */
-  public Service asAnnounced(Service service) {
-    List<IpAddress> addresses =
-        allocation.foreignAddresses().getOrDefault(service.key(), List.of());
-    return isOurs(service) || addresses.isEmpty() ? service : service.withIngress(addresses);
-  }
-
-  /** Returns why Herald does not announce an address that another controller assigned. */
-  public Optional<String> foreignRefused(ServiceKey service) {
-    return Optional.ofNullable(allocation.foreignRefused().get(service));
-  }
-
   /** Returns whether Herald announces an address that another controller assigned. */
   public boolean announcesForeign(ServiceKey service) {
     return allocation.foreignAddresses().containsKey(service);
@@ -208,34 +199,8 @@ public final class AllocatorDecisions {
     return Optional.ofNullable(unannounced.get(service));
   }
 
-  /** Returns why no node announces an address at layer 2. */
-  public Optional<Unannounced> unannounced(IpAddress address) {
-    return Optional.ofNullable(placement.unannounced().get(address));
-  }
-
-  /** Returns whether a Service is announced over BGP. */
-  public boolean isRouted(ServiceKey service) {
-    return routing.services().contains(service);
-  }
-
   boolean isRouted(IpAddress address) {
     return routed.contains(address);
-  }
-
-  /** Returns for each pool whether it could serve the Service. */
-  public List<PoolVerdict> pools(Service service) {
-    return Allocation.judgePools(
-        service, facts.snapshot(), allocation.announced(), allocationSettings);
-  }
-
-  /** Returns the nodes that may not announce {@code address} at layer 2, with the reason. */
-  public SortedMap<String, Refusal> refusals(IpAddress address) {
-    return Placement.refusals(input, placementSettings, address);
-  }
-
-  /** Returns the best-ranked nodes for each address. */
-  public SortedMap<IpAddress, Set<String>> bestRanked() {
-    return Placement.bestRanked(input, placementSettings);
   }
 
   /** Returns the node that owns an address at layer 2. */
@@ -246,45 +211,6 @@ public final class AllocatorDecisions {
   /** Returns why the owner was chosen, or why there is none. */
   Optional<String> explanation(IpAddress address) {
     return Optional.ofNullable(placement.explanations().get(address));
-  }
-
-  /** Returns the addresses that {@code node} owns at layer 2. */
-  public List<IpAddress> ownedBy(String node) {
-    return placement.plan().assignments().keySet().stream()
-        .filter(address -> owner(address).equals(Optional.of(node)))
-        .toList();
-  }
-
-  /** Returns the decisions that would result if {@code node} had the exclude label. */
-  public AllocatorDecisions without(String node) {
-    ClusterSnapshot now = facts.snapshot();
-    Map<String, Node> nodes = new HashMap<>(now.nodes());
-    nodes.computeIfPresent(node, (name, known) -> excluded(known));
-    ClusterSnapshot then =
-        new ClusterSnapshot(
-            now.services(),
-            now.endpoints(),
-            nodes,
-            now.namespaceLabels(),
-            now.configuration(),
-            now.problems(),
-            now.pending());
-    return new AllocatorDecisions(
-        new Facts(
-            then,
-            facts.speakers(),
-            facts.plan(),
-            facts.quarantined(),
-            facts.routers(),
-            facts.settings()));
-  }
-
-  private static Node excluded(Node node) {
-    Map<String, String> labels = new HashMap<>(node.labels());
-    labels.put(Node.EXCLUDE_LABEL, "");
-    return new Node(
-            node.name(), labels, node.networkUnavailable(), node.leaving(), node.addresses())
-        .withReadyUnknown(node.readyUnknown());
   }
 
   /** Adds the nodes' failed checks to the snapshot, as the allocator does. */

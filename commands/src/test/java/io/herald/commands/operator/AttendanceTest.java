@@ -2,6 +2,9 @@ package io.herald.commands.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.bootstrap.survey.Attendance;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.kubernetes.access.Tree;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.herald.commands.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.problem.Problem;
 import io.herald.kubernetes.access.Tree;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,7 @@ class DeadEndpointsCheckTest {
            "rules": [{"resources": ["pods/status"], "verbs": ["patch"]}]}
           """);
 
-  private static Optional<Finding> finding(
+  private static Optional<Problem> finding(
       String namespace, boolean policy, String boundTo, String role) {
     return DeadEndpointsCheck.finding(permissions(namespace, policy, boundTo, role));
   }
@@ -67,7 +68,7 @@ class DeadEndpointsCheckTest {
     assertThat(finding(namespace, policy, boundTo, role))
         .hasValueSatisfying(
             finding -> {
-              assertThat(finding.reason()).contains(reason);
+              assertThat(finding.message()).contains(reason);
               assertThat(finding.fix())
                   .isEqualTo(
                       "kubectl apply -k manifests/dead-endpoints/policy"
@@ -84,7 +85,7 @@ class DeadEndpointsCheckTest {
                     "herald-system", "speaker", Optional.empty(), List.of(), List.of())))
         .hasValueSatisfying(
             finding ->
-                assertThat(finding.reason() + finding.fix())
+                assertThat(finding.message() + finding.fix())
                     .contains("1.30 or newer", "WITHDRAW_DEAD_ENDPOINTS to false"));
   }
 

@@ -2,6 +2,7 @@ package io.herald.commands.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.bootstrap.survey.DepartingNodes;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;

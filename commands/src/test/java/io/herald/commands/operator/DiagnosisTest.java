@@ -5,7 +5,11 @@ import static io.herald.commands.operator.Scene.POOL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.herald.actors.problem.Problem;
 import io.herald.actors.snapshot.Service;
+import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.kubernetes.access.Tree;
 import java.util.List;
@@ -134,8 +138,9 @@ class DiagnosisTest {
     assertThat(scene.diagnosis().cause()).isEqualTo("NoLocalEndpoint");
     assertThat(scene.diagnosis().line())
         .contains("n2: an endpoint serves there, but it has no working speaker", "doctor");
-    assertThat(NodeEligibility.of(web, cluster, scene.asked()))
-        .contains(new NodeEligibility("n2", "no", "its speaker has not joined the others"));
+    assertThat(NodeEligibility.of(web, scene.answer(), scene.asked()))
+        .contains(
+            new ServiceAnswer.Eligibility("n2", "no", "its speaker has not joined the others"));
   }
 
   private static final String ON_REQUEST = "herald.io/announce-foreign: 'true'";
@@ -209,10 +214,10 @@ class DiagnosisTest {
     AllocatorDecisions cluster = scene.cluster();
     Service web = cluster.facts().snapshot().services().values().iterator().next();
 
-    assertThat(NodeEligibility.of(web, cluster, scene.asked()))
+    assertThat(NodeEligibility.of(web, scene.answer(), scene.asked()))
         .containsExactly(
-            new NodeEligibility("n1", reason.isEmpty() ? "yes" : "no", reason),
-            new NodeEligibility("n2", "no", "it has no speaker"));
+            new ServiceAnswer.Eligibility("n1", reason.isEmpty() ? "yes" : "no", reason),
+            new ServiceAnswer.Eligibility("n2", "no", "it has no speaker"));
   }
 
   /** The pod is on n1. */
@@ -225,11 +230,12 @@ class DiagnosisTest {
   })
   void nodeWithoutAPod_lacksLocalPods_whenTheSameNodeIsPreferred(
       String wish, String node, boolean far) {
-    AllocatorDecisions cluster =
-        scene(POOL, ADVERTISEMENT, web("", TYPE + ", " + wish, ADDRESS), ON_N1).cluster();
-    Service web = cluster.facts().snapshot().services().values().iterator().next();
+    Scene scene = scene(POOL, ADVERTISEMENT, web("", TYPE + ", " + wish, ADDRESS), ON_N1);
 
-    assertThat(cluster.lacksLocalPods(web, node)).isEqualTo(far);
+    assertThat(
+            scene.answer().nodes().stream()
+                .anyMatch(one -> one.node().equals(node) && one.may().equals("if no other can")))
+        .isEqualTo(far);
   }
 
   @Test
@@ -271,7 +277,7 @@ class DiagnosisTest {
     assertThat(speakers.allocator()).isEmpty();
     assertThat(odd.version()).isEqualTo("1.0");
     assertThat(DoctorChecks.findings(DoctorChecksTest.evidence(odd)))
-        .extracting(Finding::reason)
+        .extracting(Problem::message)
         .containsExactly("no speaker allocates: new Services get no address");
   }
 }

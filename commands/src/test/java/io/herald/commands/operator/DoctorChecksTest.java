@@ -2,6 +2,10 @@ package io.herald.commands.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.problem.Problem;
+import io.herald.bootstrap.survey.SpeakerPod;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.kubernetes.access.Tree;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +27,7 @@ class DoctorChecksTest {
   private static final SpeakerView N2 = Scene.view("n2", "\"wire\": []");
 
   static DoctorChecks.Evidence evidence(SpeakerView... views) {
-    return new DoctorChecks.Evidence(
-        new Speakers(List.of(views)), Set.of(), Map.of(), Map.of(), List.of());
+    return new DoctorChecks.Evidence(new Speakers(List.of(views)), Set.of(), Map.of(), List.of());
   }
 
   private static DoctorChecks.Evidence heard(double one, double other) {
@@ -33,7 +36,6 @@ class DoctorChecksTest {
         new Speakers(List.of(N1, N2)),
         Set.of("n1", "n2"),
         Map.of("n1", new Metrics(text + one), "n2", new Metrics(text + other)),
-        Map.of(),
         List.of());
   }
 
@@ -46,7 +48,7 @@ class DoctorChecksTest {
             """
                 .formatted(image, rest));
     return new DoctorChecks.Evidence(
-        new Speakers(List.of(N1, N2)), Set.of(), Map.of(), Map.of(), List.of(workload));
+        new Speakers(List.of(N1, N2)), Set.of(), Map.of(), List.of(workload));
   }
 
   static List<Arguments> findings() {
@@ -63,9 +65,8 @@ class DoctorChecksTest {
                 """),
             "");
     SpeakerPod old =
-        new SpeakerPod(Scene.NAMESPACE, "p", "n2", 8558, true, "", "registry:5000/herald:0.9");
-    Tree unreachable =
-        Tree.parse("{\"unreachable\": [{\"node\": \"akka://herald@192.168.1.2:7946\"}]}");
+        new SpeakerPod(
+            Scene.NAMESPACE, "p", "n2", 8558, true, "", "registry:5000/herald:0.9", false);
     return List.of(
         Arguments.of(evidence(), "no speaker is running", "install Herald"),
         Arguments.of(evidence(N1, crashing), "CrashLoopBackOff", "describe pod speaker-n2"),
@@ -73,12 +74,12 @@ class DoctorChecksTest {
         Arguments.of(evidence(N2), "no speaker allocates", "Lease|API server"),
         Arguments.of(
             new DoctorChecks.Evidence(
-                new Speakers(List.of(N1)), Set.of("n1", "n7"), Map.of(), Map.of(), List.of()),
+                new Speakers(List.of(N1)), Set.of("n1", "n7"), Map.of(), List.of()),
             "it has no speaker",
             "toleration"),
         Arguments.of(
             new DoctorChecks.Evidence(
-                new Speakers(List.of(N1)), Set.of("n1", "n7", "n8"), Map.of(), Map.of(), List.of()),
+                new Speakers(List.of(N1)), Set.of("n1", "n7", "n8"), Map.of(), List.of()),
             "^2 nodes have no speaker.*Local",
             "TCP 7946"),
         Arguments.of(
@@ -92,12 +93,12 @@ class DoctorChecksTest {
             "does not hear the speaker of n2, which hears it",
             "UDP 7946 through from n2 to n1"),
         Arguments.of(
-            new DoctorChecks.Evidence(
-                new Speakers(List.of(N1, N2)),
-                Set.of(),
-                Map.of(),
-                Map.of("n1", unreachable),
-                List.of()),
+            evidence(
+                Scene.view(
+                    "n1",
+                    ALLOCATES
+                        + ", \"unreachable\": [{\"node\": \"akka://herald@192.168.1.2:7946\"}]"),
+                N2),
             "cluster cannot reach it, according to n1",
             "TCP 7946"),
         Arguments.of(
@@ -129,7 +130,7 @@ class DoctorChecksTest {
         .singleElement()
         .satisfies(
             finding -> {
-              assertThat(finding.reason()).containsPattern(reason);
+              assertThat(finding.message()).containsPattern(reason);
               assertThat(finding.fix()).containsPattern(fix);
             });
   }
@@ -148,12 +149,11 @@ class DoctorChecksTest {
             .map(name -> new SpeakerView(Scene.pod(name, ""), Tree.EMPTY, ""))
             .toList();
     DoctorChecks.Evidence evidence =
-        new DoctorChecks.Evidence(
-            new Speakers(views), Set.copyOf(names), Map.of(), Map.of(), List.of());
+        new DoctorChecks.Evidence(new Speakers(views), Set.copyOf(names), Map.of(), List.of());
 
     assertThat(DoctorChecks.findings(evidence))
-        .filteredOn(finding -> !finding.error() && finding.reason().contains("Herald supports"))
-        .map(Finding::reason)
+        .filteredOn(finding -> !finding.isError() && finding.message().contains("Herald supports"))
+        .map(Problem::message)
         .isEqualTo(warning.isEmpty() ? List.of() : List.of(warning));
   }
 
@@ -178,11 +178,10 @@ class DoctorChecksTest {
                 new Metrics(frames.formatted("br0", 0)),
                 "n2",
                 new Metrics(frames.formatted("eth0", 500))),
-            Map.of(),
             List.of());
 
     assertThat(DoctorChecks.findings(evidence))
-        .noneMatch(trouble -> trouble.reason().contains("no ARP"));
+        .noneMatch(trouble -> trouble.message().contains("no ARP"));
   }
 
   @Test
@@ -220,8 +219,8 @@ class DoctorChecksTest {
     assertThat(
             DoctorChecks.findings(
                 new DoctorChecks.Evidence(
-                    speakers, Set.of(), Map.of("n1", new Metrics(text)), Map.of(), List.of())))
-        .extracting(Finding::reason)
+                    speakers, Set.of(), Map.of("n1", new Metrics(text)), List.of())))
+        .extracting(Problem::message)
         .isEqualTo(reported ? List.of("n2 answers for 192.168.1.210 as well") : List.of());
   }
 
@@ -235,13 +234,9 @@ class DoctorChecksTest {
         """;
     DoctorChecks.Evidence evidence =
         new DoctorChecks.Evidence(
-            new Speakers(List.of(N1)),
-            Set.of(),
-            Map.of("n1", new Metrics(text)),
-            Map.of(),
-            List.of());
+            new Speakers(List.of(N1)), Set.of(), Map.of("n1", new Metrics(text)), List.of());
     assertThat(DoctorChecks.findings(evidence))
-        .extracting(Finding::reason)
+        .extracting(Problem::message)
         .containsExactly(
             "another host, with MAC 02:00:00:00:00:77, answers for 192.168.1.210 as well");
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.NodeFailure;
+import io.herald.bootstrap.survey.Speakers;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,9 @@ package io.herald.commands.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.config.Configuration;
+import io.herald.actors.net.IpAddress;
+import io.herald.allocator.explain.PlacementAnswer;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ReplyPathsTest {
@@ -13,7 +15,7 @@ class ReplyPathsTest {
 
   private static Scene scene(String pool, String defaultLink, String gateways) {
     return new Scene()
-        .with(pool, Scene.ADVERTISEMENT)
+        .with(pool, Scene.ADVERTISEMENT, Scene.WEB, Scene.ENDPOINTS)
         .speaker(
             "n1",
             """
@@ -22,28 +24,19 @@ class ReplyPathsTest {
                 .formatted(defaultLink, gateways));
   }
 
-  private static Configuration configuration(Scene scene) {
-    return scene.cluster().facts().snapshot().configuration().orElseThrow();
+  private static Map<IpAddress, PlacementAnswer.Situation> placement(Scene scene) {
+    return PlacementAnswer.of(scene.cluster().pass(), "").byAddress();
   }
 
   @Test
   void poolBesideTheDefaultRoute_getsANoteThatNamesTheAnnotation() {
     Scene beside = scene(Scene.POOL, "eth1", "");
-    assertThat(ReplyPaths.notes(configuration(beside), beside.asked()))
+    assertThat(ReplyPaths.notes(placement(beside), beside.asked()))
         .singleElement()
         .asString()
         .contains("pool lan", "default route on eth1", "herald.io/gateway");
     Scene usual = scene(Scene.POOL, "eth0", "");
-    assertThat(ReplyPaths.notes(configuration(usual), usual.asked())).isEmpty();
-  }
-
-  @Test
-  void gatewayWithoutTheOverlay_isAWarningThatNamesTheOverlay() {
-    Scene scene = scene(WITH_GATEWAY, "eth1", "");
-    assertThat(ReplyPaths.findings(configuration(scene), scene.asked()))
-        .singleElement()
-        .asString()
-        .contains("192.168.1.254 is not used", "install the overlay spread");
+    assertThat(ReplyPaths.notes(placement(usual), usual.asked())).isEmpty();
   }
 
   @Test
@@ -53,7 +46,7 @@ class ReplyPathsTest {
             WITH_GATEWAY,
             "eth1",
             "{\"gateway\": \"192.168.1.254\", \"link\": \"eth0\", \"active\": true}");
-    assertThat(ReplyPaths.findings(configuration(scene), scene.asked())).isEmpty();
-    assertThat(ReplyPaths.notes(configuration(scene), scene.asked())).isEmpty();
+    assertThat(scene.asked().all().get(0).problems()).isEmpty();
+    assertThat(ReplyPaths.notes(placement(scene), scene.asked())).isEmpty();
   }
 }

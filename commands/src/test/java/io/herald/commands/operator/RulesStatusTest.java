@@ -2,37 +2,9 @@ package io.herald.commands.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.kubernetes.access.Tree;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RulesStatusTest {
-  private static Tree service(String name, String status) {
-    return Tree.parse(
-        """
-        {"metadata": {"namespace": "shop", "name": "%s"},
-         "status": {"conditions": [{"type": "VirtualMAC", "status": "%s", "message": "filtered"}]}}
-        """
-            .formatted(name, status));
-  }
-
-  @Test
-  void findings_nameFailedRulesAndMissingMacs_butNotOlderSpeakers() {
-    Speakers speakers =
-        new Scene()
-            .speaker(
-                "n1",
-                "\"rules\": {\"failures\": [{\"purpose\": \"answer ping\", \"error\": \"no module\"}]}")
-            .speaker("n2", "")
-            .asked();
-
-    assertThat(RulesStatus.findings(List.of(service("a", "False"), service("b", "True")), speakers))
-        .extracting(finding -> finding.about() + ": " + finding.reason())
-        .containsExactly(
-            "n1: it cannot answer ping: no module",
-            "Service shop/a: no virtual MAC address: filtered");
-  }
-
   @Test
   void explain_namesTheMacAddress_theServicesOwnSkippedPods_andPing() {
     Scene scene =

@@ -1,8 +1,14 @@
 package io.herald.commands.operator;
 
+import io.herald.actors.json.Records;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.allocator.explain.ServiceExplainer;
+import io.herald.bootstrap.survey.SpeakerPod;
+import io.herald.bootstrap.survey.SpeakerView;
+import io.herald.bootstrap.survey.Speakers;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.PreviewSettings;
 import io.herald.kubernetes.access.Tree;
@@ -37,6 +43,22 @@ final class Scene {
       metadata: {name: lan, namespace: herald-system}
       """;
 
+  static final String WEB =
+      """
+      apiVersion: v1
+      kind: Service
+      metadata: {name: web, namespace: default, annotations: {}}
+      spec: {type: LoadBalancer, clusterIP: 10.96.0.1, ports: [{port: 80}]}
+      status: {loadBalancer: {ingress: [{ip: 192.168.1.210}]}}
+      """;
+  static final String ENDPOINTS =
+      """
+      apiVersion: discovery.k8s.io/v1
+      kind: EndpointSlice
+      metadata: {name: web-1, namespace: default, labels: {kubernetes.io/service-name: web}}
+      addressType: IPv4
+      endpoints: [{addresses: [10.244.1.2], nodeName: n1, conditions: {ready: true}}]
+      """;
   private static final String NODE =
       """
       apiVersion: v1
@@ -91,7 +113,8 @@ final class Scene {
   }
 
   static SpeakerPod pod(String node, String finding) {
-    return new SpeakerPod(NAMESPACE, "speaker-" + node, node, 8558, true, finding, "herald:1.0");
+    return new SpeakerPod(
+        NAMESPACE, "speaker-" + node, node, 8558, true, finding, "herald:1.0", false);
   }
 
   /** Adds one speaker that allocates and one that does not. */
@@ -133,6 +156,13 @@ final class Scene {
         Optional.ofNullable(
                 cluster.facts().snapshot().services().get(new ServiceKey("default", "web")))
             .orElseThrow();
-    return Diagnosis.of(web, cluster, asked());
+    return Diagnosis.of(web, answer(), asked());
+  }
+
+  /** Returns the answer as it arrives over HTTP. */
+  ServiceAnswer answer() {
+    ServiceAnswer answer =
+        ServiceExplainer.explain(cluster().pass(), new ServiceKey("default", "web")).orElseThrow();
+    return Records.read(Tree.parse(Records.write(answer).toString()).fields(), ServiceAnswer.class);
   }
 }

@@ -2,6 +2,7 @@ package io.herald.commands.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.problem.Problem;
 import io.herald.kubernetes.access.Tree;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class SettingsCheckTest {
             {"resources": ["leases"], "resourceNames": ["herald-allocator"], "verbs": ["get"]}]}
           """);
 
-  private static List<Finding> findings(String variable, String value) {
+  private static List<Problem> findings(String variable, String value) {
     return SettingsCheck.findings(
         DAEMON_SET,
         Tree.parse(
@@ -60,8 +61,8 @@ class SettingsCheckTest {
         .singleElement()
         .satisfies(
             finding -> {
-              assertThat(finding.about()).isEqualTo("ConfigMap herald-settings");
-              assertThat(finding.reason()).contains(reason);
+              assertThat(finding.subject()).isEqualTo("ConfigMap herald-settings");
+              assertThat(finding.message()).contains(reason);
               assertThat(finding.fix()).contains(fix);
             });
   }

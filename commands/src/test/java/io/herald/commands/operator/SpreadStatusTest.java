@@ -2,7 +2,6 @@ package io.herald.commands.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.kubernetes.access.Tree;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -10,33 +9,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SpreadStatusTest {
-  private static Tree service(String name, String status) {
-    return Tree.parse(
-        """
-        {"metadata": {"namespace": "shop", "name": "%s"},
-         "status": {"conditions": [{"type": "Spread", "status": "%s", "message": "no probes"}]}}
-        """
-            .formatted(name, status));
-  }
-
-  @Test
-  void problems_nameEachUnsupportedNode_andEachCauseOnce() {
-    Speakers speakers =
-        new Scene()
-            .speaker("n1", "\"spread\": {\"problem\": \"IPVS mode\"}")
-            .speaker("n2", "")
-            .asked();
-
-    assertThat(
-            SpreadStatus.findings(
-                List.of(service("b", "False"), service("a", "False"), service("c", "True")),
-                speakers))
-        .extracting(finding -> finding.about() + ": " + finding.reason())
-        .containsExactly(
-            "n1: it cannot spread addresses: IPVS mode",
-            "Service shop/a and 1 more: not spread: no probes");
-  }
-
   @Test
   void shares_areReadFromASpeakersState() {
     var view =

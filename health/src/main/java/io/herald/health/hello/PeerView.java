@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
  * @param watchesUs whether it has subscribed to this node's hellos
  * @param incarnation its verified process, or 0
  * @param cluster its cluster if that is foreign, otherwise {@link ClusterIdentity#NONE}
+ * @param lossPercent the share of its recent hellos that were lost
  */
 public record PeerView(
     InetSocketAddress peer,
@@ -18,4 +19,5 @@ public record PeerView(
     boolean watchesUs,
     PeerStatus status,
     long incarnation,
-    ClusterIdentity cluster) {}
+    ClusterIdentity cluster,
+    int lossPercent) {}

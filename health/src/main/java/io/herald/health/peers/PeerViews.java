@@ -1,11 +1,13 @@
 package io.herald.health.peers;
 
+import io.herald.actors.problem.Problem;
 import io.herald.health.hello.HelloService;
 import io.herald.health.hello.PeerView;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -15,6 +17,7 @@ import java.util.function.Supplier;
  */
 public final class PeerViews implements Supplier<List<PeerView>> {
   private static final long QUERY_TIMEOUT_MILLIS = 100;
+  private static final int MIN_LOSS_PERCENT = 3;
 
   private final HelloService hello;
   private volatile List<PeerView> lastViews = List.of();
@@ -34,5 +37,22 @@ public final class PeerViews implements Supplier<List<PeerView>> {
       Thread.currentThread().interrupt();
     }
     return lastViews;
+  }
+
+  /** Reports the links that lose heartbeats. {@code names} gives the node that has an address. */
+  public List<Problem> problems(String node, Function<String, String> names) {
+    return get().stream()
+        .filter(peer -> peer.lossPercent() >= MIN_LOSS_PERCENT)
+        .map(
+            peer ->
+                Problem.warning(
+                    "HeartbeatsLost",
+                    node,
+                    "it loses %d%% of the heartbeats from %s"
+                        .formatted(
+                            peer.lossPercent(),
+                            names.apply(peer.peer().getAddress().getHostAddress())),
+                    "check the cables and switch ports of both nodes, and drain the one with the bad link"))
+        .toList();
   }
 }

@@ -55,6 +55,10 @@ public record Tree(Map<String, Object> fields) {
     return new Tree(Collections.unmodifiableMap(fields));
   }
 
+  public JsonObject json() {
+    return GSON.toJsonTree(fields).getAsJsonObject();
+  }
+
   public boolean has(String name) {
     return fields.containsKey(name);
   }

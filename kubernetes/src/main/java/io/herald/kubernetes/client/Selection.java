@@ -3,6 +3,7 @@ package io.herald.kubernetes.client;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
@@ -16,6 +17,14 @@ import org.jspecify.annotations.Nullable;
 public final class Selection {
 
   public static final Selection ALL = new Selection(Map.of(), true);
+
+  /**
+   * At the end of a path, this selects the names of an object's first other fields, without their
+   * values.
+   */
+  public static final String OTHER_NAMES = "*";
+
+  private static final int MAX_OTHER_NAMES = 64;
 
   private static final TypeAdapter<JsonElement> TREE = new Gson().getAdapter(JsonElement.class);
 
@@ -93,6 +102,9 @@ public final class Selection {
       Selection below = field(name);
       if (below == null) {
         in.skipValue();
+        if (fields.containsKey(OTHER_NAMES) && object.size() < MAX_OTHER_NAMES) {
+          object.add(name, JsonNull.INSTANCE);
+        }
       } else {
         object.add(name, below.read(in));
       }

@@ -32,7 +32,8 @@ public final class Spelling {
 
   /** Returns whether the words are at most two edits apart, ignoring case. */
   public static boolean isNearly(String word, String known) {
-    return distance(lower(word), lower(known)) <= 2;
+    return Math.abs(word.length() - known.length()) <= 2
+        && distance(lower(word), lower(known)) <= 2;
   }
 
   /** Also normalizes full-width letters, which Japanese keyboards produce. */

@@ -11,7 +11,6 @@ import io.herald.kubernetes.watch.ServiceAnnotations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -106,7 +105,7 @@ final class ServiceProblems {
     Map<String, String> annotations = Json.map(service.metadata(), "annotations");
     for (String name : new TreeSet<>(annotations.keySet())) {
       if (!ServiceAnnotations.ALL.contains(name)) {
-        meant(name)
+        ServiceAnnotations.meant(name)
             .ifPresent(
                 meant ->
                     warn(
@@ -115,17 +114,6 @@ final class ServiceProblems {
                         "write " + meant + ", or remove it"));
       }
     }
-  }
-
-  /** Returns the Herald or MetalLB annotation that {@code name} probably misspells. */
-  private static Optional<String> meant(String name) {
-    if (name.matches("(herald\\.io|metallb\\.io|metallb\\.universe\\.tf)/.*")) {
-      return Optional.of(Spelling.nearest(name, ServiceAnnotations.ALL));
-    }
-    String withPrefix = name.contains("/") ? name : "metallb.io/" + name;
-    return ServiceAnnotations.ALL.stream()
-        .filter(known -> Spelling.isNearly(withPrefix, known))
-        .min(String::compareTo);
   }
 
   private void checkLabels() {

@@ -192,6 +192,10 @@ public final class KubernetesLease implements AllocatorLease {
         : finished ? "" : loop.problem(PROBLEM_TIMEOUT.plus(times.maxSilence()));
   }
 
+  public boolean isForbidden() {
+    return !blocker.isEmpty();
+  }
+
   private void setBlocker(String what, Duration timeout) {
     reportBlockerAt = System.nanoTime() + timeout.toNanos();
     blocker = what;

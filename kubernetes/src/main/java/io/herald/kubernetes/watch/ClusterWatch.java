@@ -135,6 +135,10 @@ public final class ClusterWatch implements AutoCloseable {
         .collect(Collectors.joining("; "));
   }
 
+  public Stream<String> forbiddenKinds() {
+    return watches.stream().flatMap(watch -> watch.forbiddenKind().stream());
+  }
+
   private boolean isStartupStalled() {
     return !store.isComplete() && System.nanoTime() - started > STALL_TIMEOUT.toNanos();
   }

@@ -71,6 +71,8 @@ public final class ListWatch<T> implements AutoCloseable {
   /** The reason why the server rejects the watch, or an empty string. */
   private volatile String lastFailure = "";
 
+  private volatile boolean forbidden;
+
   /** Prepares the watch, which calls {@code sink} on its own thread after {@link #start}. */
   public ListWatch(ApiConnection connection, Kind<T> kind, Sink<T> sink, WatchSettings settings) {
     this.connection = connection;
@@ -197,6 +199,7 @@ public final class ListWatch<T> implements AutoCloseable {
     backOff.reset();
     busyResponses = 0;
     lastFailure = "";
+    forbidden = false;
   }
 
   private void recover(ApiProblem problem) throws InterruptedException {
@@ -241,6 +244,7 @@ public final class ListWatch<T> implements AutoCloseable {
   }
 
   private void logFailure(ApiProblem problem) {
+    forbidden = problem.kind() == ApiProblem.Kind.FORBIDDEN;
     String reason =
         problem.message()
             + (problem.kind() == ApiProblem.Kind.FORBIDDEN
@@ -287,6 +291,11 @@ public final class ListWatch<T> implements AutoCloseable {
   /** Returns why this watch cannot continue, or an empty string. */
   String problem() {
     return loop.problem(STALL_TIMEOUT);
+  }
+
+  /** Returns the name of the kind if the permission to read it is missing. */
+  Optional<String> forbiddenKind() {
+    return Optional.of(kind.name()).filter(unused -> forbidden);
   }
 
   String lastFailure() {

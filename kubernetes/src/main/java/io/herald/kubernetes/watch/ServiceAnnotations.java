@@ -1,6 +1,11 @@
 package io.herald.kubernetes.watch;
 
+import io.herald.kubernetes.configuration.Spelling;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The annotations of a Service that have an effect. A speaker drops all others as it reads. */
@@ -30,4 +35,28 @@ public final class ServiceAnnotations {
           .toList();
 
   private ServiceAnnotations() {}
+
+  /**
+   * Returns a few of the annotations that have no effect, each with the one that was probably
+   * meant.
+   */
+  static Map<String, String> misspelt(Set<String> names) {
+    return names.stream()
+        .filter(name -> !ALL.contains(name))
+        .sorted()
+        .flatMap(name -> meant(name).map(known -> Map.entry(name, known)).stream())
+        .limit(3)
+        .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
+  /** Returns the Herald or MetalLB annotation that {@code name} probably misspells. */
+  public static Optional<String> meant(String name) {
+    if (name.matches("(herald\\.io|metallb\\.io|metallb\\.universe\\.tf)/.*")) {
+      return Optional.of(Spelling.nearest(name, ALL));
+    }
+    String withPrefix = name.contains("/") ? name : "metallb.io/" + name;
+    return ALL.stream()
+        .filter(known -> Spelling.isNearly(withPrefix, known))
+        .min(String::compareTo);
+  }
 }

@@ -51,6 +51,7 @@ final class ServiceReader {
                   .map("metadata annotations "::concat)
                   .toArray(String[]::new))
           .and(
+              "metadata annotations " + Selection.OTHER_NAMES,
               "metadata creationTimestamp",
               "spec type",
               "spec loadBalancerClass",
@@ -118,7 +119,10 @@ final class ServiceReader {
         announcesForeign ? externalIps(spec) : List.of(),
         relevant || key.equals(ServiceKey.API_SERVER) ? probePort(metadata, spec) : 0,
         hasAffinity(spec),
-        loadBalancer ? exposure(metadata, spec) : Exposure.NONE);
+        loadBalancer ? exposure(metadata, spec) : Exposure.NONE,
+        loadBalancer
+            ? ServiceAnnotations.misspelt(Json.child(metadata, "annotations").keySet())
+            : Map.of());
   }
 
   private static Exposure exposure(JsonObject metadata, JsonObject spec) {

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Service;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.configuration.ActiveConfiguration;
 import io.herald.kubernetes.configuration.CustomResourceReader;
@@ -55,6 +56,11 @@ public final class StoredCluster {
         }
       }
     }
+  }
+
+  /** Reads one Service as a watch does. */
+  public static Service service(JsonObject object) {
+    return ServiceReader.read(object);
   }
 
   private static <T> void put(Sink<T> sink, Kind<T> kind, JsonObject object, Class<?> schema) {

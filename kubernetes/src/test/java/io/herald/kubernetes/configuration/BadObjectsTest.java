@@ -58,7 +58,7 @@ class BadObjectsTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void badObject_keepsTheActiveConfigurationAndRecoversWhenItIsRemoved(Case bad) {
+  void badObject_hasNoEffect_andRecoversWhenItIsRemoved(Case bad) {
     ActiveConfiguration state = new ActiveConfiguration(CONFIG_MAP, () -> now);
     state.onInput(input(BadObjects.GOOD));
     Configuration before = state.active().orElseThrow();
@@ -66,7 +66,9 @@ class BadObjectsTest {
     state.onInput(input(bad.resources()));
     now += ActiveConfiguration.MAX_DEBOUNCE.toNanos();
     state.settle();
-    assertThat(state.active()).contains(before);
+    List<ResourceSource> others =
+        bad.resources().stream().filter(source -> !source.equals(bad.bad())).toList();
+    assertThat(state.active()).isEqualTo(CustomResourceReader.read(input(others)).configuration());
     assertThat(state.problems()).anyMatch(ConfigurationProblem::isError);
 
     state.onInput(input(BadObjects.GOOD));

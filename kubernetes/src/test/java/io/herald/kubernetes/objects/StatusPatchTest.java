@@ -49,7 +49,8 @@ class StatusPatchTest {
         List.of(),
         0,
         false,
-        Exposure.NONE);
+        Exposure.NONE,
+        Map.of());
   }
 
   private static StatusUpdate update(
@@ -152,7 +153,8 @@ class StatusPatchTest {
         List.of(),
         0,
         false,
-        Exposure.NONE);
+        Exposure.NONE,
+        Map.of());
   }
 
   @Test

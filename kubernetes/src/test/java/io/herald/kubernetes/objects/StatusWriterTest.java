@@ -248,7 +248,8 @@ class StatusWriterTest {
             List.of(),
             0,
             false,
-            Exposure.NONE);
+            Exposure.NONE,
+            Map.of());
     return new StatusUpdate(service, List.of(IpAddress.parse("10.0.0.1")), Optional.of("p"));
   }
 

@@ -108,6 +108,7 @@ final class PlacedServices {
         List.of(),
         0,
         false,
-        Exposure.NONE);
+        Exposure.NONE,
+        Map.of());
   }
 }

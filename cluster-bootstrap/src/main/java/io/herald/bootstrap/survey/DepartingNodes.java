@@ -1,4 +1,4 @@
-package io.herald.commands.operator;
+package io.herald.bootstrap.survey;
 
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;

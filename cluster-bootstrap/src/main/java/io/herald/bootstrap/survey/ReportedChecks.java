@@ -1,8 +1,9 @@
-package io.herald.commands.operator;
+package io.herald.bootstrap.survey;
 
 import io.herald.actors.plan.CheckReport;
 import io.herald.actors.plan.CheckReport.KubeProxy;
 import io.herald.actors.plan.CheckReport.Result;
+import io.herald.actors.problem.Problem;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -46,20 +47,21 @@ public final class ReportedChecks {
   }
 
   /** The nodes whose kube-proxy is down. There are none in a cluster without kube-proxy. */
-  public List<Finding> kubeProxies() {
+  public List<Problem> kubeProxies() {
     return nodes(report -> report.kubeProxy() == KubeProxy.HEALTHY).isEmpty()
         ? List.of()
         : nodes(report -> report.kubeProxy().isMissing()).stream()
             .map(
                 node ->
-                    Finding.warning(
+                    Problem.degraded(
+                        "KubeProxyDown",
                         node,
                         "its kube-proxy is not healthy, so it gets no new addresses",
                         "check kube-proxy on that node, and its health port 10256"))
             .toList();
   }
 
-  boolean has(String node, Result result) {
+  public boolean has(String node, Result result) {
     return reports.getOrDefault(node, CheckReport.NONE).result() == result;
   }
 

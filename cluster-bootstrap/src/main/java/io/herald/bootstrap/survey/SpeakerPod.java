@@ -1,6 +1,8 @@
-package io.herald.commands.operator;
+package io.herald.bootstrap.survey;
 
 import io.herald.kubernetes.access.Tree;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.stream.Stream;
 
 /**
@@ -9,6 +11,7 @@ import java.util.stream.Stream;
  * @param node empty until the pod is scheduled
  * @param port the management port
  * @param notRunningReason why it is not running, such as {@code CrashLoopBackOff}; empty if it is
+ * @param beingReplaced whether it is stopping or starting, as in a rollout
  */
 public record SpeakerPod(
     String namespace,
@@ -17,7 +20,8 @@ public record SpeakerPod(
     long port,
     boolean ready,
     String notRunningReason,
-    String image) {
+    String image,
+    boolean beingReplaced) {
 
   /** Selects the speakers' pods. */
   public static final String LABELS =
@@ -25,6 +29,14 @@ public record SpeakerPod(
 
   private static final long MANAGEMENT_PORT = 8558;
   private static final String CONTAINER = "speaker";
+
+  /** A new pod that is not ready after this time is stuck. */
+  private static final Duration START_TIME = Duration.ofMinutes(2);
+
+  /** Stands for the pod of a cluster member, where the API server is not asked. */
+  public static SpeakerPod running(String node, boolean ready) {
+    return new SpeakerPod("", node, node, MANAGEMENT_PORT, ready, "", "", false);
+  }
 
   /** Parses a Pod object. */
   public static SpeakerPod of(Tree pod) {
@@ -42,7 +54,16 @@ public record SpeakerPod(
         port == 0 ? MANAGEMENT_PORT : port,
         ready,
         running.at("state").has("running") ? "" : notRunningReason(status, running),
-        container.text("image"));
+        container.text("image"),
+        isRecent(pod, "deletionTimestamp")
+            || (!ready
+                && running.number("restartCount") == 0
+                && isRecent(pod, "creationTimestamp")));
+  }
+
+  private static boolean isRecent(Tree pod, String field) {
+    String time = pod.at("metadata").text(field);
+    return !time.isEmpty() && Instant.parse(time).plus(START_TIME).isAfter(Instant.now());
   }
 
   private static Tree named(Stream<Tree> objects, String name) {
@@ -68,7 +89,7 @@ public record SpeakerPod(
   }
 
   /** Returns the API server's proxy path for this pod. */
-  String proxyPath() {
+  public String proxyPath() {
     return "/api/v1/namespaces/%s/pods/%s:%d/proxy".formatted(namespace, name, port);
   }
 }

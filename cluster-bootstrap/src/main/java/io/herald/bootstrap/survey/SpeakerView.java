@@ -1,9 +1,11 @@
-package io.herald.commands.operator;
+package io.herald.bootstrap.survey;
 
 import io.herald.actors.json.Records;
+import io.herald.actors.problem.Problem;
 import io.herald.actors.state.StateDocument;
 import io.herald.kubernetes.access.Tree;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A speaker and its response.
@@ -20,7 +22,7 @@ public record SpeakerView(
     this(pod, state, error, false);
   }
 
-  SpeakerView(SpeakerPod pod, Tree state, String error, boolean denied) {
+  public SpeakerView(SpeakerPod pod, Tree state, String error, boolean denied) {
     this(pod, state, Records.read(state.fields(), StateDocument.class), error, denied);
   }
 
@@ -56,5 +58,21 @@ public record SpeakerView(
   /** Returns the prefixes that the node announces over BGP. */
   public List<String> routes() {
     return state.at("bgp").objects("routes").stream().map(one -> one.text("prefix")).toList();
+  }
+
+  /** Returns the problems that the speaker's parts report. */
+  public List<Problem> problems() {
+    return state.has("problems") ? document.problems() : EarlierProblems.of(this);
+  }
+
+  /** Returns whether this speaker expects heartbeats from a node, and gets none. */
+  boolean misses(String other) {
+    return document.peers().stream()
+        .anyMatch(
+            peer ->
+                peer.node().equals(other)
+                    && peer.watched()
+                    && peer.listed()
+                    && Set.of("suspected", "unknown").contains(peer.status()));
   }
 }

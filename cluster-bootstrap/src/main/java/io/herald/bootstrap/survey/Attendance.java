@@ -1,7 +1,7 @@
-package io.herald.commands.operator;
+package io.herald.bootstrap.survey;
 
+import io.herald.actors.problem.Problem;
 import io.herald.actors.snapshot.NodeFailure;
-import io.herald.actors.state.FailedNode;
 import io.herald.actors.state.StateDocument;
 import java.util.Collections;
 import java.util.List;
@@ -18,9 +18,6 @@ import java.util.stream.Collectors;
  * the speaker, because the way through the API server may be closed. Pure.
  */
 public final class Attendance {
-
-  /** The advice for a node that is down. */
-  public static final String CHECK_NODE = FailedNode.CHECK_NODE;
 
   /** The state of a speaker. */
   public enum Status {
@@ -119,11 +116,12 @@ public final class Attendance {
   }
 
   /** Reports the speakers that cannot be asked, in one finding if no speaker can. */
-  public List<Finding> unknownFindings() {
+  public List<Problem> unknownFindings() {
     if (isAllUnknown()) {
       SpeakerView first = unknown().get(0);
       return List.of(
-          Finding.warning(
+          Problem.warning(
+              "SpeakerUnknown",
               "cluster",
               "the state of the speakers is unknown: none can be reached (%s: %s)"
                   .formatted(first.node(), first.error()),
@@ -132,7 +130,8 @@ public final class Attendance {
     return unknown().stream()
         .map(
             view ->
-                Finding.warning(
+                Problem.warning(
+                    "SpeakerUnknown",
                     view.node(),
                     "the state of its speaker is unknown%s: %s"
                         .formatted(
@@ -143,7 +142,7 @@ public final class Attendance {
   }
 
   /** A slow speaker and a firewall that drops packets both cause a timeout. */
-  static String advice(SpeakerView view) {
+  public static String advice(SpeakerView view) {
     String open = "let the API server reach TCP %d on the nodes".formatted(view.pod().port());
     // The API server's proxy reports its own timeouts only in the text of its response.
     return view.error().matches("(?is).*(no answer|timeout|timed out).*")

@@ -1,4 +1,4 @@
-package io.herald.commands.operator;
+package io.herald.bootstrap.survey;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Plan;
@@ -7,7 +7,6 @@ import io.herald.actors.snapshot.ServiceKey;
 import io.herald.actors.state.FailedNode;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +38,7 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   }
 
   /** Adds what the API server knows about these Node objects. */
-  Speakers withNodes(List<Tree> nodes) {
+  public Speakers withNodes(List<Tree> nodes) {
     Map<String, String> readiness = new TreeMap<>();
     for (Tree node : nodes) {
       readiness.put(
@@ -101,18 +100,12 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
         .max(Comparator.comparingLong(view -> view.state().at("allocator").number("term")));
   }
 
-  /** Reports the speakers whose writes to the API server are slow or refused. */
-  public List<Finding> writeProblems() {
-    List<Finding> findings = new ArrayList<>();
-    for (SpeakerView view : answering()) {
-      for (Tree one : view.state().objects("apiWrites")) {
-        findings.add(
-            one.flag("refused")
-                ? Finding.error(view.node(), one.text("message"), one.text("fix"))
-                : Finding.warning(view.node(), one.text("message"), one.text("fix")));
-      }
-    }
-    return findings;
+  /** Returns the settings that the allocator reports, or else another speaker. */
+  public Tree settings() {
+    return allocator()
+        .or(() -> answering().stream().findFirst())
+        .map(view -> view.state().at("speaker"))
+        .orElse(Tree.EMPTY);
   }
 
   /** Returns the allocator's section of the state, which is empty if there is no allocator. */
@@ -145,7 +138,10 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
     SortedMap<String, Set<String>> standIns = new TreeMap<>();
     for (SpeakerView view : answering()) {
       for (String away : view.document().standsInFor()) {
-        standIns.computeIfAbsent(away, unused -> new TreeSet<>()).add(view.node());
+        // A speaker that answers is not away. Its heartbeats do not arrive.
+        if (!view.misses(away) || on(away).filter(SpeakerView::answers).isEmpty()) {
+          standIns.computeIfAbsent(away, unused -> new TreeSet<>()).add(view.node());
+        }
       }
     }
     return standIns;
@@ -212,7 +208,7 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   }
 
   /** Returns every speaker's copy of every report, including those of speakers that are gone. */
-  Stream<SpeakerReport> allReports() {
+  public Stream<SpeakerReport> allReports() {
     return answering().stream().flatMap(Speakers::reportsOf);
   }
 

@@ -1,0 +1,65 @@
+package io.herald.actors.state;
+
+import io.herald.actors.problem.Problem;
+import io.herald.actors.served.GatewayStatus;
+import io.herald.actors.state.StateDocument.Rings;
+import io.herald.actors.state.StateDocument.Rules;
+import io.herald.actors.state.StateDocument.WireFault;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The problems of a node's interfaces and rules. They follow from sections of {@code /state} that
+ * earlier releases have too.
+ */
+public final class NodeProblems {
+
+  private NodeProblems() {}
+
+  public static List<Problem> ofInterfaces(String node, List<WireFault> faults) {
+    return faults.stream()
+        .map(one -> Problem.error("InterfaceProblem", node, one.message(), one.fix()))
+        .toList();
+  }
+
+  /**
+   * A platform that cannot run the rules is a problem only if the operator has asked for spreading.
+   */
+  public static List<Problem> ofRules(String node, Rules rules, Rings rings, String spreadProblem) {
+    List<Problem> problems = new ArrayList<>();
+    if (!spreadProblem.isEmpty()) {
+      problems.add(
+          Problem.warning(
+              "RulesFailed",
+              node,
+              "it cannot spread addresses: " + spreadProblem,
+              "see docs/spreading.md for the requirements"));
+    }
+    if (rings.problem().isEmpty() || !spreadProblem.isEmpty()) {
+      rules
+          .failures()
+          .forEach(
+              one ->
+                  problems.add(
+                      Problem.warning(
+                          "RulesFailed",
+                          node,
+                          "it cannot " + one.purpose() + ": " + one.error(),
+                          "see docs/install.md for the requirements")));
+    }
+    for (GatewayStatus one : rules.gateways()) {
+      if (!one.problem().isEmpty()) {
+        problems.add(
+            Problem.warning(
+                "GatewayProblem",
+                node,
+                "the gateway "
+                    + one.gateway()
+                    + (one.active() ? ": " : " is not used: ")
+                    + one.problem(),
+                one.fix()));
+      }
+    }
+    return problems;
+  }
+}

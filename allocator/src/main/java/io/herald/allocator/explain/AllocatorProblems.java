@@ -1,0 +1,223 @@
+package io.herald.allocator.explain;
+
+import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.config.NetworkState;
+import io.herald.actors.net.Cidr;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.problem.Problem;
+import io.herald.actors.snapshot.Node;
+import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceCondition;
+import io.herald.allocator.allocation.Annotations;
+import io.herald.allocator.allocation.Unassigned;
+import io.herald.allocator.placement.Unannounced;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The problems of the configuration, the Services and the nodes that the allocator knows of. Pure.
+ */
+public final class AllocatorProblems {
+
+  private final DecisionPass pass;
+  private final List<Cidr> subnets;
+
+  AllocatorProblems(DecisionPass pass) {
+    this.pass = pass;
+    subnets =
+        pass.snapshot().nodes().values().stream()
+            .flatMap(node -> node.links().stream())
+            .flatMap(link -> link.subnets().stream())
+            .map(subnet -> new Cidr(subnet.network(), subnet.prefixLength()))
+            .distinct()
+            .toList();
+  }
+
+  static Problem of(ConfigurationProblem found) {
+    return found.isError()
+        ? Problem.error(
+            "InvalidConfiguration", found.object().toString(), found.description(), found.fix())
+        : Problem.warning(
+            "ConfigurationWarning", found.object().toString(), found.description(), found.fix());
+  }
+
+  /**
+   * Compares the speakers' addresses with their Nodes', unless the speakers are set up on another
+   * network.
+   */
+  static List<Problem> ofAddresses(
+      Map<String, Node> nodes, Collection<SpeakerReport> reports, Set<String> missing) {
+    Map<Boolean, List<SpeakerReport>> matches =
+        reports.stream()
+            .filter(
+                report ->
+                    nodes.containsKey(report.node())
+                        && !nodes.get(report.node()).addresses().isEmpty())
+            .collect(
+                Collectors.partitioningBy(
+                    report ->
+                        IpAddress.tryParse(report.lane().host())
+                            .filter(nodes.get(report.node()).addresses()::contains)
+                            .isPresent()));
+    return matches.get(false).stream()
+        .filter(report -> missing.contains(report.node()) && !matches.get(true).isEmpty())
+        .map(
+            report ->
+                Problem.error(
+                    "NodeAddressChanged",
+                    report.node(),
+                    "its address has changed, and its speaker still uses " + report.lane().host(),
+                    "delete the speaker's pod on that node, and give the node a fixed address"))
+        .toList();
+  }
+
+  Stream<Problem> all() {
+    return Stream.of(
+            pass.snapshot().services().values().stream()
+                .flatMap(
+                    service ->
+                        Stream.concat(
+                            withOwnEvents(service).stream(), needingEvents(service).stream())),
+            pass.snapshot().configuration().stream()
+                .flatMap(known -> known.pools().stream())
+                .flatMap(pool -> ofLeases(pool.network().state())),
+            ofGateways())
+        .flatMap(some -> some);
+  }
+
+  /** Returns the problems for which allocation or placement publishes an event. */
+  private List<Problem> withOwnEvents(Service service) {
+    List<Problem> problems = new ArrayList<>();
+    Unassigned unassigned = pass.allocation().unassigned().get(service.key());
+    if (unassigned != null) {
+      problems.add(
+          Problem.error(
+              "NoAddress", name(service), "no address: " + unassigned.reason(), unassigned.fix()));
+    }
+    Unannounced why = pass.unannounced().get(service.key());
+    if (why != null && why.cause() != Unannounced.Cause.NO_ENDPOINTS) {
+      // The condition stays true for a grace period, in which pods and speakers are replaced.
+      ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
+      problems.add(
+          Problem.error("NotAnnounced", name(service), why.message(), why.cause().fix())
+              .warningIf(shown != null && shown.holds()));
+    }
+    return problems;
+  }
+
+  /** Returns the problems that {@link ProblemEvents} publishes. */
+  List<Problem> needingEvents(Service service) {
+    if (!pass.isOurs(service)) {
+      return List.of();
+    }
+    List<Problem> problems = ofObject(service);
+    Unannounced why = pass.unannounced().get(service.key());
+    if (why != null && why.cause() == Unannounced.Cause.NO_ENDPOINTS) {
+      problems.add(Problem.warning("NoEndpoints", name(service), why.message(), why.cause().fix()));
+    }
+    for (IpAddress address : service.ingress()) {
+      if (isOutsideNetworks(address)) {
+        problems.add(
+            Problem.warning(
+                "OutsideNodeNetworks",
+                name(service),
+                "its address " + address + " is in no node's subnet, so clients may not reach it",
+                "give its pool addresses of the nodes' network, unless a router has this range on their link"));
+      }
+    }
+    for (String cause : pass.leftOut().getOrDefault(service.key(), List.of())) {
+      problems.add(
+          Problem.warning(
+              "NotSpread", name(service), "a node is left out: " + cause, "remove the cause"));
+    }
+    return problems;
+  }
+
+  /** Returns the problems that show in the Service itself. */
+  public static List<Problem> ofObject(Service service) {
+    List<Problem> problems = new ArrayList<>();
+    service
+        .misspelt()
+        .forEach(
+            (written, meant) ->
+                problems.add(
+                    Problem.warning(
+                        "UnknownAnnotation",
+                        name(service),
+                        "the annotation " + written + " has no effect",
+                        "write " + meant + ", or remove it")));
+    service
+        .failure(ServiceCondition.SPREAD)
+        .ifPresent(
+            cause ->
+                problems.add(
+                    Problem.warning(
+                        "NotSpread",
+                        name(service),
+                        "not spread: " + cause,
+                        "remove the cause, or the annotation " + Annotations.SPREAD)));
+    service
+        .failure(ServiceCondition.VIRTUAL_MAC)
+        .ifPresent(
+            cause ->
+                problems.add(
+                    Problem.warning(
+                        "NoVirtualMAC",
+                        name(service),
+                        "no virtual MAC address: " + cause,
+                        "remove the cause, or the annotation " + Annotations.VIRTUAL_MAC)));
+    return problems;
+  }
+
+  /** Returns the leases that were not renewed. */
+  public static Stream<Problem> ofLeases(NetworkState state) {
+    return state.leases().stream()
+        .filter(lease -> lease.address().isPresent() && !lease.attempt().problem().isEmpty())
+        .map(
+            lease ->
+                Problem.error(
+                    "LeaseNotRenewed",
+                    lease.address().orElseThrow().toString(),
+                    "its lease was not renewed: " + lease.attempt().problem(),
+                    "check the DHCP server"));
+  }
+
+  private boolean isOutsideNetworks(IpAddress address) {
+    return subnets.stream().noneMatch(subnet -> subnet.contains(address))
+        && pass.input().previous().assignment(address).flatMap(Assignment::owner).isPresent();
+  }
+
+  private Stream<Problem> ofGateways() {
+    Set<String> withoutRules =
+        pass.input().speakers().stream()
+            .filter(report -> !report.followsServedAddresses())
+            .map(SpeakerReport::node)
+            .collect(Collectors.toSet());
+    return pass.input().previous().assignments().values().stream()
+        .filter(planned -> !pass.gatewayOf(planned.address()).isEmpty())
+        .flatMap(
+            planned ->
+                planned.owner().filter(owner -> withoutRules.contains(owner.node())).stream()
+                    .map(
+                        owner ->
+                            Problem.warning(
+                                "GatewayProblem",
+                                owner.node(),
+                                "the gateway "
+                                    + pass.gatewayOf(planned.address())
+                                    + " is not used: the speaker has no rules for it",
+                                "turn on the node rules")))
+        .distinct();
+  }
+
+  private static String name(Service service) {
+    return service.ref().toString();
+  }
+}

@@ -1,0 +1,66 @@
+package io.herald.allocator.explain;
+
+import io.herald.actors.api.Event;
+import io.herald.actors.problem.Problem;
+import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceKey;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Publishes each lasting problem of a Service as an event, since {@code kubectl describe} shows no
+ * conditions. Not thread-safe.
+ */
+public final class ProblemEvents {
+
+  /** Pods start and paths are verified in this time. */
+  static final Duration GRACE = Duration.ofSeconds(30);
+
+  /**
+   * A mistake in a pool can concern thousands of Services, and other events must not queue behind
+   * theirs.
+   */
+  private static final int MAX_PER_UPDATE = 20;
+
+  private record Key(ServiceKey service, String code) {}
+
+  private final Consumer<Event> publish;
+  private final Map<Key, Long> firstSeen = new HashMap<>();
+  private final Set<Key> published = new HashSet<>();
+
+  public ProblemEvents(Consumer<Event> publish) {
+    this.publish = publish;
+  }
+
+  /** Call it every few seconds. */
+  public void update(DecisionPass pass, long nanos) {
+    AllocatorProblems problems = new AllocatorProblems(pass);
+    Set<Key> current = new HashSet<>();
+    int budget = MAX_PER_UPDATE;
+    for (Service service : pass.snapshot().services().values()) {
+      for (Problem problem : problems.needingEvents(service)) {
+        Key key = new Key(service.key(), problem.code());
+        current.add(key);
+        if (nanos - firstSeen.computeIfAbsent(key, unused -> nanos) >= GRACE.toNanos()
+            && budget > 0
+            && published.add(key)) {
+          budget--;
+          publish.accept(
+              new Event(
+                  service.ref(),
+                  Event.Type.WARNING,
+                  problem.code(),
+                  problem.line(),
+                  Event.ALLOCATOR,
+                  pass.placementSettings().node()));
+        }
+      }
+    }
+    firstSeen.keySet().retainAll(current);
+    published.retainAll(current);
+  }
+}

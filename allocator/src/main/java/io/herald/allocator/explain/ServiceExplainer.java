@@ -1,0 +1,241 @@
+package io.herald.allocator.explain;
+
+import io.herald.actors.json.Records;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Endpoints;
+import io.herald.actors.snapshot.Node;
+import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceKey;
+import io.herald.allocator.allocation.Allocation;
+import io.herald.allocator.allocation.Unassigned;
+import io.herald.allocator.explain.ServiceAnswer.Eligibility;
+import io.herald.allocator.explain.ServiceAnswer.Reason;
+import io.herald.allocator.placement.Placement;
+import io.herald.allocator.placement.Refusal;
+import io.herald.allocator.placement.Unannounced;
+import io.herald.allocator.placement.Unannounced.Cause;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads the {@link ServiceAnswer} from a pass. Pure. */
+public final class ServiceExplainer {
+
+  /** These causes concern nodes; the others concern the Service. */
+  private static final Set<Cause> NODE_CAUSES =
+      EnumSet.of(
+          Cause.NO_SUCH_INTERFACE,
+          Cause.NO_USABLE_INTERFACE,
+          Cause.NO_ELIGIBLE_NODE,
+          Cause.NODE_CHECK_FAILED,
+          Cause.NO_NODE_IN_SUBNET);
+
+  private static final String LAST_RESORT = "if no other can";
+
+  private final DecisionPass pass;
+  private final Service service;
+  private final Optional<Unannounced> unannounced;
+  private final Map<IpAddress, SortedMap<String, Refusal>> refusals;
+
+  private ServiceExplainer(DecisionPass pass, Service service) {
+    this.pass = pass;
+    this.service = service;
+    unannounced = Optional.ofNullable(pass.unannounced().get(service.key()));
+    refusals =
+        Placement.refusals(
+            pass.input(),
+            pass.placementSettings(),
+            pass.input().addressesByService().getOrDefault(service.key(), List.of()));
+  }
+
+  /** Returns the answer, unless the pass has not seen the Service. */
+  public static Optional<ServiceAnswer> explain(DecisionPass pass, ServiceKey key) {
+    return Optional.ofNullable(pass.snapshot().services().get(key))
+        .map(service -> new ServiceExplainer(pass, service).answer());
+  }
+
+  private ServiceAnswer answer() {
+    ServiceKey key = service.key();
+    return new ServiceAnswer(
+        service.resourceVersion(),
+        pass.isOurs(service),
+        Records.texts(pass.allocation().foreignAddresses().getOrDefault(key, List.of())),
+        pass.allocation().foreignRefused().getOrDefault(key, ""),
+        unassigned(),
+        unannounced.map(this::refine).orElse(Reason.NONE),
+        unannounced
+            .filter(
+                why ->
+                    why.cause() == Cause.NO_ELIGIBLE_NODE || why.cause() == Cause.NODE_CHECK_FAILED)
+            .isPresent(),
+        pass.routing().services().contains(key),
+        List.copyOf(endpoints().readyNodes()),
+        refusals.keySet().stream().map(this::address).toList(),
+        isOnlyRouted()
+            ? List.of()
+            : pass.snapshot().nodes().values().stream().map(this::eligibility).toList(),
+        pools(),
+        pass.leftOut().getOrDefault(key, List.of()));
+  }
+
+  private Endpoints endpoints() {
+    return pass.snapshot().endpointsOf(service.key());
+  }
+
+  private ServiceAnswer.Address address(IpAddress address) {
+    return new ServiceAnswer.Address(
+        address.toString(),
+        pass.gatewayOf(address),
+        refusals.get(address).entrySet().stream()
+            .map(
+                one ->
+                    new ServiceAnswer.Refused(
+                        one.getKey(),
+                        one.getValue() != Refusal.NOT_SELECTED,
+                        one.getValue().toString()))
+            .toList());
+  }
+
+  private List<ServiceAnswer.Pool> pools() {
+    return !pass.isOurs(service) || !service.ingress().isEmpty()
+        ? List.of()
+        : Allocation.judgePools(
+                service, pass.snapshot(), pass.allocation().announced(), pass.allocationSettings())
+            .stream()
+            .map(one -> new ServiceAnswer.Pool(one.pool(), one.objection().orElse("")))
+            .toList();
+  }
+
+  /** If no pool can allocate, the error in the configuration is the reason. */
+  private Reason unassigned() {
+    ClusterSnapshot now = pass.snapshot();
+    boolean hasPools =
+        now.pending()
+            .successor()
+            .or(now::configuration)
+            .filter(known -> !known.pools().isEmpty())
+            .isPresent();
+    return now.problems().stream()
+        .filter(error -> error.isInvalidating() && !hasPools)
+        .findFirst()
+        .map(
+            error ->
+                error.missingKind().equals("IPAddressPool")
+                    ? new Reason("NoPool", error.message(), error.fix())
+                    : new Reason(
+                        "InvalidConfiguration",
+                        "the configuration is invalid: "
+                            + error.object()
+                            + ": "
+                            + error.description(),
+                        error.fix()))
+        .or(
+            () ->
+                Optional.ofNullable(pass.allocation().unassigned().get(service.key()))
+                    .map(why -> new Reason(name(why.cause()), why.reason(), why.fix())))
+        .orElse(Reason.NONE);
+  }
+
+  /** If all nodes are rejected for the same reason, that reason is the cause. */
+  private Reason refine(Unannounced why) {
+    // A single address does not need to be named.
+    String message = refusals.size() == 1 ? shortMessage(why) : why.message();
+    Set<Refusal> all =
+        refusals.values().stream()
+            .flatMap(byNode -> byNode.values().stream())
+            .filter(unused -> why.cause() == Cause.NO_ELIGIBLE_NODE)
+            .collect(Collectors.toSet());
+    if (all.equals(Set.of(Refusal.NO_LOCAL_ENDPOINT))) {
+      boolean haveSpeakers =
+          pass.input().speakers().stream()
+              .map(SpeakerReport::node)
+              .toList()
+              .containsAll(endpoints().servingNodes());
+      return new Reason(
+          "NoLocalEndpoint",
+          message,
+          (haveSpeakers ? "" : "\"doctor\" finds what keeps that speaker from working; otherwise ")
+              + "run its pods on a node that may announce it, or set externalTrafficPolicy: Cluster");
+    } else if (all.equals(Set.of(Refusal.NOT_SELECTED))) {
+      return new Reason(
+          "NoNodeSelected",
+          message,
+          "correct spec.nodeSelectors of the L2Advertisement, or label a node accordingly");
+    } else if (all.equals(Set.of(Refusal.EXCLUDED))) {
+      return new Reason(
+          "NodesExcluded", message, "remove the label from a node: drain NODE --undo");
+    }
+    return new Reason(why.cause().toString(), message, why.cause().fix());
+  }
+
+  /** Returns the message for the address, if layer 2 is the whole reason. */
+  private String shortMessage(Unannounced why) {
+    return refusals.keySet().stream()
+        .flatMap(address -> Stream.ofNullable(pass.placement().unannounced().get(address)))
+        .filter(unused -> why.equals(pass.placement().unannouncedServices().get(service.key())))
+        .findFirst()
+        .orElse(why)
+        .message();
+  }
+
+  private boolean isOnlyRouted() {
+    Unannounced layer2 = pass.placement().unannouncedServices().get(service.key());
+    return layer2 != null
+        && layer2.cause() == Cause.NO_MATCHING_ADVERTISEMENT
+        && unannounced.filter(why -> why.cause() == layer2.cause()).isEmpty();
+  }
+
+  private Eligibility eligibility(Node node) {
+    return unannounced
+        .filter(why -> !NODE_CAUSES.contains(why.cause()))
+        .map(this::shortMessage)
+        .or(
+            () ->
+                refusals.values().stream()
+                    .flatMap(byNode -> Stream.ofNullable(byNode.get(node.name())))
+                    .findFirst()
+                    .map(Refusal::toString))
+        .map(reason -> new Eligibility(node.name(), "no", reason))
+        .or(() -> drawback(node).map(reason -> new Eligibility(node.name(), LAST_RESORT, reason)))
+        .orElse(new Eligibility(node.name(), "yes", ""));
+  }
+
+  private Optional<String> drawback(Node node) {
+    Set<String> ready = endpoints().readyNodes();
+    if (node.isExcluded() && !pass.placementSettings().ignoreExcludeLabel()) {
+      return Optional.of(Refusal.EXCLUDED.toString());
+    } else if (node.isRetiring()) {
+      return Optional.of("it has the label " + Node.RETIRING_LABEL);
+    } else if (service.prefersSameNode()
+        && !service.localTrafficOnly()
+        && !ready.isEmpty()
+        && !ready.contains(node.name())) {
+      return Optional.of("trafficDistribution is PreferSameNode, and no pod is ready there");
+    }
+    return Optional.empty();
+  }
+
+  private static String name(Unassigned.Cause cause) {
+    return switch (cause) {
+      case NO_POOL -> "NoPool";
+      case POOL_NOT_FOR_SERVICE -> "NoPoolForService";
+      case POOL_FULL -> "PoolFull";
+      case UNKNOWN_POOL -> "UnknownPool";
+      case WRONG_FAMILY -> "WrongFamily";
+      case OUTSIDE_POOLS -> "AddressOutsidePools";
+      case NOT_SHARED -> "AddressNotShared";
+      case PORT_IN_USE -> "PortInUse";
+      case OCCUPIED -> "AddressOccupied";
+      case CONFIGURATION_REFUSED -> "InvalidConfiguration";
+      case WAITING_FOR_NETWORK -> "WaitingForNetwork";
+      case IMPOSSIBLE_REQUEST -> "ImpossibleRequest";
+    };
+  }
+}

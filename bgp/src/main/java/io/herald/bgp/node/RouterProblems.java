@@ -1,0 +1,57 @@
+package io.herald.bgp.node;
+
+import io.herald.actors.problem.Problem;
+import io.herald.bgp.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The problems of a node's FRR and of its sessions. */
+public final class RouterProblems implements Supplier<List<Problem>> {
+
+  /** FRR starts together with the speaker, and its sessions need a while to come up. */
+  private static final Duration START_GRACE = Duration.ofSeconds(45);
+
+  private final NodeBgp bgp;
+  private final String node;
+  private final String namespace;
+  private final long started = System.nanoTime();
+
+  public RouterProblems(NodeBgp bgp, String node, String namespace) {
+    this.bgp = bgp;
+    this.node = node;
+    this.namespace = namespace;
+  }
+
+  @Override
+  public List<Problem> get() {
+    List<Problem> problems = new ArrayList<>(routerFailed(node, bgp.problem()).stream().toList());
+    for (Session session : bgp.sessions()) {
+      if (!session.established()) {
+        problems.add(
+            Problem.error(
+                "SessionDown",
+                "BGPPeer " + namespace + "/" + session.peer(),
+                "%s has no session with %s%s"
+                    .formatted(
+                        node,
+                        session.neighbor(),
+                        session.lastReset().isEmpty() ? "" : ": " + session.lastReset()),
+                "compare its address, AS numbers and password with the router's configuration, and open its TCP port"));
+      }
+    }
+    boolean starting = System.nanoTime() - started < START_GRACE.toNanos();
+    return problems.stream().map(problem -> problem.warningIf(starting)).toList();
+  }
+
+  /** Returns the problem, unless the cause is empty. */
+  public static Optional<Problem> routerFailed(String node, String cause) {
+    return cause.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Problem.error(
+                "RouterFailed", node, "its router: " + cause, "look at the logs of its FRR"));
+  }
+}
