@@ -9,6 +9,7 @@ import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.announcer.takeover.SituationTracker;
+import io.herald.health.NodeEvidence;
 import io.herald.health.NodeHealthView;
 import io.herald.health.liveness.NodeState;
 import java.time.Duration;
@@ -91,7 +92,7 @@ final class PeerChanges {
         .map(Claim::node)
         .filter(node -> !node.equals(speaker.node()))
         .distinct()
-        .forEach(node -> speaker.out().toHealthMonitor(nodes -> nodes.confirmed(node)));
+        .forEach(node -> speaker.out().toHealthMonitor(new NodeEvidence.ConfirmedUp(node)));
   }
 
   /** Decides again for the nodes that have changed. */

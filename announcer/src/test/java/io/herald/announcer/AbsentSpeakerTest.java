@@ -10,6 +10,7 @@ import io.herald.actors.net.MacAddress;
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.health.NodeEvidence;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,14 +39,14 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   void ownerAway_othersStandIn_untilItsNodeIsSilent_thenTheFirstTakesOver() {
     ownerIsKilled();
 
-    recordEverywhere(nodes -> nodes.hello("a", HelloStatus.NO_PROCESS, 0));
-    recordEverywhere(nodes -> nodes.neighborProbe("a", true));
+    recordEverywhere(new NodeEvidence.Heartbeat("a", HelloStatus.NO_PROCESS, 0));
+    recordEverywhere(new NodeEvidence.NeighborProbed("a", true));
 
     awaitNews("b stands in for a: [192.0.2.10]", "c stands in for a: [192.0.2.10]");
     await().during(Duration.ofMillis(700)).untilAsserted(() -> assertThat(answerers()).isEmpty());
     assertThat(timeline).noneMatch(line -> line.contains("announce"));
 
-    recordEverywhere(nodes -> nodes.neighborProbe("a", false));
+    recordEverywhere(new NodeEvidence.NeighborProbed("a", false));
     awaitAnswerers("b");
   }
 
@@ -57,8 +58,8 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     ownerIsKilled();
     up.add("a");
 
-    recordEverywhere(nodes -> nodes.hello("a", HelloStatus.UNKNOWN, 0));
-    recordEverywhere(nodes -> nodes.hello("a", HelloStatus.NO_PROCESS, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("a", HelloStatus.UNKNOWN, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("a", HelloStatus.NO_PROCESS, 0));
 
     awaitNews("b stands in for a: [192.0.2.10]", "c stands in for a: [192.0.2.10]");
     assertThat(answerers()).isEmpty();
@@ -68,8 +69,8 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   void ownerAwayAndNeverHeard_itsNodeIsUnknown_firstStandbyTakesOver() {
     ownerIsKilled();
 
-    recordEverywhere(nodes -> nodes.hello("a", HelloStatus.UNKNOWN, 0));
-    recordEverywhere(nodes -> nodes.hello("a", HelloStatus.NO_PROCESS, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("a", HelloStatus.UNKNOWN, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("a", HelloStatus.NO_PROCESS, 0));
 
     awaitAnswerers("b");
   }
@@ -77,11 +78,11 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   @Test
   void anotherNodeHasTakenOver_standInsStop() {
     ownerIsKilled();
-    speakers.get("c").health().record(nodes -> nodes.hello("a", HelloStatus.NO_PROCESS, 0));
+    speakers.get("c").health().record(new NodeEvidence.Heartbeat("a", HelloStatus.NO_PROCESS, 0));
     awaitNews("c stands in for a: [192.0.2.10]");
 
     // Node b may run an older release, or may not have watched the node.
-    speakers.get("b").health().record(nodes -> nodes.hello("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HelloStatus.SILENT, 0));
     awaitAnswerers("b");
 
     awaitNews("c stands in for a: []");
@@ -96,7 +97,7 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     Map<String, SpeakerReport> next = new TreeMap<>(reports);
     next.put("b", new SpeakerReport("b", reports.get("b").lane(), List.of(link), false));
     standIn.announcers().tell(new ControllerCommand.ReportsChanged(next));
-    standIn.health().record(nodes -> nodes.hello("a", HelloStatus.NO_PROCESS, 0));
+    standIn.health().record(new NodeEvidence.Heartbeat("a", HelloStatus.NO_PROCESS, 0));
     awaitNews("c stands in for a: [192.0.2.10]");
     TestProbe<Done> handled = standIn.kit().createTestProbe();
 

@@ -139,10 +139,10 @@ abstract class ThreeSpeakers {
                         Lane.of(speaker.cluster().selfMember().uniqueAddress()),
                         List.of(link(true)),
                         false)));
-    recordEverywhere(nodes -> nodes.reports(Map.copyOf(reports)));
+    recordEverywhere(new NodeEvidence.Reports(Map.copyOf(reports)));
     tellAll(new ControllerCommand.ReportsChanged(reports));
     for (String node : speakers.keySet()) {
-      recordEverywhere(nodes -> nodes.hello(node, HelloStatus.HEARD, 0));
+      recordEverywhere(new NodeEvidence.Heartbeat(node, HelloStatus.HEARD, 0));
     }
   }
 

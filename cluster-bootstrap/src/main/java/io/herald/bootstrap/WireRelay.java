@@ -34,7 +34,7 @@ record WireRelay(
 
   @Override
   public void nodeAnswers(String peer, boolean answers) {
-    health.accept(nodes -> nodes.neighborProbe(peer, answers));
+    health.accept(new NodeEvidence.NeighborProbed(peer, answers));
   }
 
   @Override

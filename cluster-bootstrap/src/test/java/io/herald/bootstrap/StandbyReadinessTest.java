@@ -40,7 +40,7 @@ class StandbyReadinessTest {
   private final Loopback network = new Loopback();
 
   @Test
-  void conditions_oneAfterTheOther_holdWhenAllIsKnown() {
+  void speaker_isReady_onceItHasThePlanTheKeyAndItsOwnReport() {
     var state = new StateRegistry();
     var clusterState = new ClusterState();
     var readiness = new StandbyReadiness(clusterState, "node-1", () -> LANE);
@@ -58,7 +58,7 @@ class StandbyReadinessTest {
     assertThat(state.notReady()).containsOnlyKeys("lane");
 
     clusterState.updateSpeakers(Map.of("node-1", report(new Lane("127.0.0.1:7946#1"))));
-    assertThat(state.notReady()).as("the lane of an earlier life").containsOnlyKeys("lane");
+    assertThat(state.notReady()).as("the lane of the previous process").containsOnlyKeys("lane");
 
     clusterState.updateSpeakers(Map.of("node-1", report(LANE)));
     assertThat(state.notReady()).isEmpty();
@@ -76,7 +76,7 @@ class StandbyReadinessTest {
   }
 
   @Test
-  void ready_joinsAClusterWithAPlan_knowsThePlanAndIsKnown() {
+  void joiningSpeaker_hasTheClustersPlan_whenItBecomesReady() {
     try (var one = new SpeakerThread(network.settings(1, 1, 2))) {
       await().until(() -> get(1, "ready").startsWith("200"));
       publish(one.system().orElseThrow(), new PlanVersion(1, 17));

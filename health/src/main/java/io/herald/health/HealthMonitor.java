@@ -205,7 +205,7 @@ public final class HealthMonitor {
           "no speaker is heard: takeovers wait until another host shows that this node is not cut off");
       NodeIdentity silent = NodeIdentity.of(reports.get(node), reports.values());
       lanCheck = Optional.of(new LanCheck(lan, hello, silent, System.nanoTime()));
-      tracker.record(NodeStates::lostContact);
+      tracker.record(new NodeEvidence.ContactLost());
       checkLan(self);
     }
   }
@@ -214,7 +214,7 @@ public final class HealthMonitor {
     if (tracker.needsLanCheck()) {
       lanCheck
           .orElseThrow()
-          .run(result -> self.tell(new Evidence(states -> states.lanChecked(result))));
+          .run(result -> self.tell(new Evidence(new NodeEvidence.LanChecked(result))));
     }
   }
 
@@ -237,7 +237,7 @@ public final class HealthMonitor {
             .map(this::addressOf)
             .collect(Collectors.toSet());
     reports = changed.reports();
-    tracker.record(states -> states.reports(reports));
+    tracker.record(new NodeEvidence.Reports(reports));
     Map<InetSocketAddress, String> next = new HashMap<>();
     reports.values().forEach(report -> next.put(addressOf(report), report.node()));
     nodes = next;
@@ -296,7 +296,7 @@ public final class HealthMonitor {
     PeerSet peers = watchPlan.peersOf(hello.local(), nodes.keySet(), seniority, candidates);
     hello.service().updatePeers(peers);
     Set<String> watched = peers.watched().stream().map(nodes::get).collect(Collectors.toSet());
-    tracker.record(states -> states.watch(watched));
+    tracker.record(new NodeEvidence.Watched(watched));
   }
 
   private InetSocketAddress addressOf(SpeakerReport report) {
@@ -337,7 +337,7 @@ public final class HealthMonitor {
     } else if (observation instanceof Observation.Forgotten forgotten) {
       // Nobody watched the peer, so the cluster's failure detector judges it from now on.
       tell(forgotten.peer(), HelloStatus.UNKNOWN, 0);
-      tracker.record(states -> states.unreachable(unreachable));
+      tracker.record(new NodeEvidence.Unreachable(unreachable));
     } else if (observation instanceof Observation.Noted noted) {
       onNote(noted);
     } else if (observation instanceof Observation.ForeignCluster) {
@@ -371,7 +371,7 @@ public final class HealthMonitor {
             .collect(Collectors.toSet());
     if (!lost.equals(unreachable)) {
       unreachable = lost;
-      tracker.record(states -> states.unreachable(lost));
+      tracker.record(new NodeEvidence.Unreachable(lost));
     }
   }
 
@@ -403,7 +403,7 @@ public final class HealthMonitor {
   private void tell(InetSocketAddress peer, HelloStatus status, long process) {
     String node = nodes.get(peer);
     if (node != null) {
-      tracker.record(states -> states.hello(node, status, process));
+      tracker.record(new NodeEvidence.Heartbeat(node, status, process));
     }
   }
 }

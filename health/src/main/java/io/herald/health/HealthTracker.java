@@ -73,7 +73,7 @@ public final class HealthTracker {
           .thenAccept(
               listens -> {
                 if (listens) {
-                  results.accept(states -> states.confirmed(report.node()));
+                  results.accept(new NodeEvidence.ConfirmedUp(report.node()));
                 }
               });
     }
@@ -82,7 +82,8 @@ public final class HealthTracker {
       probes
           .probe(report)
           .exceptionally(failure -> Kubelet.ANSWERS)
-          .thenAccept(result -> results.accept(states -> states.kubelet(report.node(), result)));
+          .thenAccept(
+              result -> results.accept(new NodeEvidence.KubeletProbed(report.node(), result)));
     }
   }
 }

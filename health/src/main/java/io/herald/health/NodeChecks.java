@@ -167,7 +167,7 @@ public final class NodeChecks {
     Map<String, Forwarding> next = check.results(now);
     if (!next.equals(results)) {
       results = next;
-      health.accept(nodes -> nodes.forwarding(next));
+      health.accept(new NodeEvidence.ForwardingChecked(next));
     }
     return publish();
   }

@@ -101,7 +101,7 @@ class HealthMonitorTest {
       var worker =
           new SpeakerlessNode(
               IpAddress.parse("127.0.0.3"), SpeakerlessNode.Status.UNTRIED, 0, true);
-      monitor.tell(new HealthMonitor.Evidence(nodes -> nodes.speakerless(Map.of("3", worker))));
+      monitor.tell(new HealthMonitor.Evidence(new NodeEvidence.Speakerless(Map.of("3", worker))));
 
       await()
           .untilAsserted(

@@ -1,5 +1,8 @@
 package io.herald.actors.plan;
 
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.Optional;
 
 /** Derives a {@link PodReach} from the probes of one Service through one node. Not thread-safe. */
@@ -7,46 +10,58 @@ public final class ReachHistory {
   /** The number of probes that a bad result needs. */
   public static final int WINDOW = 10;
 
-  private static final int ALL = (1 << WINDOW) - 1;
-
   /** A Service that has died stops being a reference before any node has a bad result for it. */
-  private static final int RECENT = (1 << (WINDOW / 2)) - 1;
+  private static final int RECENT = WINDOW / 2;
 
-  // Each has one bit for each probe in the window, the latest one lowest.
-  private int sent;
-  private int missed;
-  private int remote;
+  /** One miss is ordinary packet loss, so it neither begins nor ends a bad result. */
+  private static final int MISSES_TO_BEGIN = 2;
+
+  private static final int MISSES_TO_CONTINUE = 1;
+
+  private enum Probe {
+    MISSED,
+    LOCAL,
+    REMOTE
+  }
+
+  /** The latest probe comes first. */
+  private final Deque<Probe> window = new ArrayDeque<>();
 
   private boolean lossy;
 
   /** Records an answer, from a pod on another node or on the probed one. */
   public void answered(boolean fromOtherNode) {
-    add(0, fromOtherNode ? 1 : 0);
+    add(fromOtherNode ? Probe.REMOTE : Probe.LOCAL);
   }
 
   public void missed() {
-    add(1, 0);
+    add(Probe.MISSED);
   }
 
-  private void add(int miss, int remoteAnswer) {
-    sent = (sent << 1 | 1) & ALL;
-    missed = (missed << 1 | miss) & ALL;
-    remote = (remote << 1 | remoteAnswer) & ALL;
-    // One miss is ordinary packet loss, so it neither begins nor ends this state.
-    lossy = sent == ALL && remote == 0 && Integer.bitCount(missed) >= (lossy ? 1 : 2);
+  private void add(Probe probe) {
+    window.addFirst(probe);
+    if (window.size() > WINDOW) {
+      window.removeLast();
+    }
+    lossy =
+        window.size() == WINDOW
+            && !window.contains(Probe.REMOTE)
+            && misses() >= (lossy ? MISSES_TO_CONTINUE : MISSES_TO_BEGIN);
+  }
+
+  private int misses() {
+    return Collections.frequency(window, Probe.MISSED);
   }
 
   /** The result, unless the probes are inconclusive. */
   public Optional<PodReach> reach() {
     if (lossy) {
-      return Optional.of(missed == ALL ? PodReach.SILENT : PodReach.LOCAL_ONLY);
-    }
-    if ((sent & ~missed & RECENT) == 0) {
+      return Optional.of(misses() == WINDOW ? PodReach.SILENT : PodReach.LOCAL_ONLY);
+    } else if (window.stream().limit(RECENT).allMatch(Probe.MISSED::equals)) {
       return Optional.empty();
-    }
-    if (remote != 0) {
+    } else if (window.contains(Probe.REMOTE)) {
       return Optional.of(PodReach.REMOTE);
     }
-    return Optional.of(PodReach.LOCAL).filter(unused -> Integer.bitCount(missed) < 2);
+    return misses() < MISSES_TO_BEGIN ? Optional.of(PodReach.LOCAL) : Optional.empty();
   }
 }

@@ -29,20 +29,24 @@ final class Announcements {
     this.hasVirtualMac = hasVirtualMac;
   }
 
+  /**
+   * Sets how this node reclaims its virtual MAC addresses: it sends frames from them, so that
+   * switches learn its port.
+   */
   void onReclaim(Runnable action) {
     reclaim = action;
   }
 
   /** Starts, changes or ends the announcements of an address, as its entry demands. */
   void sync(IpAddress address) {
-    reclaim(address);
+    reclaimVirtualMac(address);
     sender.sync(address, entries.get(address), ports.get(), System.nanoTime());
   }
 
   void restart(IpAddress address) {
     WireEntry entry = entries.get(address);
     if (entry != null) {
-      reclaim(address);
+      reclaimVirtualMac(address);
       sender.restart(entry, ports.get(), System.nanoTime());
     }
   }
@@ -65,7 +69,7 @@ final class Announcements {
     return sender.pump(now);
   }
 
-  private void reclaim(IpAddress address) {
+  private void reclaimVirtualMac(IpAddress address) {
     if (hasVirtualMac.test(address) && entries.containsKey(address)) {
       reclaim.run();
     }

@@ -78,6 +78,7 @@ public final class Wire implements LanProbes, AutoCloseable {
 
   private volatile List<Link> links = List.of();
 
+  /** Only connects the parts. None calls back before {@link #open} starts the threads. */
   private Wire(WireSettings settings, WireListener listener) {
     this.listener = listener;
 
@@ -148,6 +149,7 @@ public final class Wire implements LanProbes, AutoCloseable {
     if (!wire.monitor.hasKernelEvents()) {
       wire.problems.noLinkEvents();
     }
+    wire.thread.start();
     wire.monitor.start();
     return wire;
   }

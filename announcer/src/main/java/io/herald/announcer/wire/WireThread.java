@@ -20,13 +20,16 @@ final class WireThread implements Executor, AutoCloseable {
   private final Loop loop = new Loop("wire-announcer", this::round);
 
   /**
-   * Starts the thread.
+   * Prepares the thread.
    *
    * @param pump does what is due at the given {@link System#nanoTime}, and returns when to call it
    *     again, {@link Long#MAX_VALUE} for not before the next command
    */
   WireThread(LongUnaryOperator pump) {
     this.pump = pump;
+  }
+
+  void start() {
     loop.start();
   }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,11 @@ class ProgressTest {
 
   private final CountDownLatch release = new CountDownLatch(1);
   private final WireThread thread = new WireThread(now -> Long.MAX_VALUE);
+
+  @BeforeEach
+  void start() {
+    thread.start();
+  }
 
   @AfterEach
   void end() {

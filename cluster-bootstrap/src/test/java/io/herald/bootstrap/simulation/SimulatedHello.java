@@ -2,6 +2,7 @@ package io.herald.bootstrap.simulation;
 
 import io.herald.actors.nodes.HelloStatus;
 import io.herald.health.HealthTracker;
+import io.herald.health.NodeEvidence;
 import io.herald.health.hello.Hello;
 import io.herald.health.hello.Observation;
 import io.herald.health.hello.PeerSet;
@@ -106,13 +107,14 @@ final class SimulatedHello implements PeerTable.Output {
   void tell(HealthTracker health, String node) {
     Observation observation = latest.get(node);
     if (observation instanceof Observation.Alive alive) {
-      health.record(nodes -> nodes.hello(node, HelloStatus.HEARD, alive.incarnation()));
+      health.record(new NodeEvidence.Heartbeat(node, HelloStatus.HEARD, alive.incarnation()));
     } else if (observation instanceof Observation.Leaving leaving) {
-      health.record(nodes -> nodes.hello(node, HelloStatus.LEAVING, leaving.incarnation()));
+      health.record(new NodeEvidence.Heartbeat(node, HelloStatus.LEAVING, leaving.incarnation()));
     } else if (observation instanceof Observation.Suspected suspected) {
       boolean silent = suspected.reason() == Suspicion.SILENT;
       health.record(
-          nodes -> nodes.hello(node, silent ? HelloStatus.SILENT : HelloStatus.NO_PROCESS, 0));
+          new NodeEvidence.Heartbeat(
+              node, silent ? HelloStatus.SILENT : HelloStatus.NO_PROCESS, 0));
     }
   }
 

@@ -129,11 +129,11 @@ final class SimulatedWire implements AddressWire {
       String node = target.node();
       if (world.share(machine, world.machine(node))) {
         if (kernelHeardAt.put(node, world.now) == null) {
-          health.accept(nodes -> nodes.neighborProbe(node, true));
+          health.accept(new NodeEvidence.NeighborProbed(node, true));
         }
       } else if (world.now - kernelHeardAt.computeIfAbsent(node, unused -> world.now) > SILENCE
           && world.bug != Bug.STAND_IN_IGNORES_DEATH) {
-        health.accept(nodes -> nodes.neighborProbe(node, false));
+        health.accept(new NodeEvidence.NeighborProbed(node, false));
       }
     }
   }

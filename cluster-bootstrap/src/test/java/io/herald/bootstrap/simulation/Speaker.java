@@ -89,7 +89,7 @@ final class Speaker implements KubeletProbes {
   }
 
   void start() {
-    record(nodes -> nodes.watch(others().map(peer -> peer.name).collect(Collectors.toSet())));
+    record(new NodeEvidence.Watched(others().map(peer -> peer.name).collect(Collectors.toSet())));
     linksChanged();
     later(world.random.nextInt((int) TICK), this::tick);
     later(STAND_IN_PROBE, this::probeAbsentNodes);
@@ -131,7 +131,7 @@ final class Speaker implements KubeletProbes {
   private void tick() {
     later(TICK, this::tick);
     allocator.tick();
-    health.record(nodes -> nodes.unreachable(machine.peers.unreachable()));
+    health.record(new NodeEvidence.Unreachable(machine.peers.unreachable()));
     health.tick();
     updateConnected();
     gossip();
@@ -224,7 +224,7 @@ final class Speaker implements KubeletProbes {
     known.forEach((node, report) -> next.put(node, world.machine(node).report(report)));
     if (!next.equals(reports)) {
       reports = next;
-      health.record(nodes -> nodes.reports(next));
+      health.record(new NodeEvidence.Reports(next));
       tell(new ControllerCommand.ReportsChanged(next));
       others().forEach(this::helloChanged);
     }

@@ -170,7 +170,7 @@ public final class DeadNodes {
     witness = new Witness(setup.self(), prober);
     rounds =
         new SpeakerlessRounds(
-            heartbeats, found -> setup.health().accept(nodes -> nodes.speakerless(found)));
+            heartbeats, found -> setup.health().accept(new NodeEvidence.Speakerless(found)));
     marker =
         kubernetes.map(
             api -> new PodMarker(setup.self(), api, setup.withdrawnPods(), new MarkerOwner()));

@@ -13,7 +13,6 @@ import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
-import io.herald.kubernetes.lease.KubernetesLease.State;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,7 +129,7 @@ class KubernetesLeaseTest {
     RecordingLeaseListener listener = contend(lease);
     await().until(() -> listener.terms.equals(List.of(1L)));
     assertThat(lease.isHeld()).isTrue();
-    await().until(() -> lease.state() == State.HELD);
+    await().until(() -> lease.state() instanceof LeaseState.Holding);
     assertThat(text("holderIdentity")).isEqualTo("node-a");
     assertThat(text("leaseDurationSeconds")).isEqualTo("3600");
     String first = text("renewTime");
@@ -147,7 +146,7 @@ class KubernetesLeaseTest {
     await().until(first::isHeld);
     KubernetesLease second = lease("node-b");
     RecordingLeaseListener listener = contend(second);
-    await().until(() -> second.state() == State.HELD_BY_ANOTHER);
+    await().until(() -> second.state() instanceof LeaseState.Waiting);
     assertThat(second.isHeld()).isFalse();
     first.close();
     assertThat(first.isHeld()).isFalse();
@@ -216,7 +215,7 @@ class KubernetesLeaseTest {
     KubernetesLease lease = lease("node-a");
     contend(lease);
 
-    await().until(() -> lease.state() == State.REFUSED);
+    await().until(() -> lease.state() instanceof LeaseState.NotAcquired);
     assertThat(lease.isUncontested()).isTrue();
     assertThat(lease.isHeld()).isFalse();
 
@@ -333,10 +332,10 @@ class KubernetesLeaseTest {
     server.freeze();
     Thread.sleep(SHORT.minus(MARGIN).toMillis());
     assertThat(lease.isHeld()).as("held at most until the margin before the end").isFalse();
-    await().until(() -> lease.state() == State.UNREACHABLE);
+    await().until(() -> lease.state() instanceof LeaseState.Holding held && held.lapsed());
     server.thaw();
 
-    await().until(() -> lease.isHeld() && lease.state() == State.HELD);
+    await().until(() -> lease.isHeld() && lease.state() instanceof LeaseState.Holding);
     assertThat(listener.terms).containsExactly(1L);
     assertThat(listener.losses).isEmpty();
     assertThat(text("leaseTransitions")).isEqualTo("1");
@@ -368,10 +367,10 @@ class KubernetesLeaseTest {
     assertThat(lease.isHeld()).as("held at most until the margin before the end").isFalse();
     await().until(() -> listener.losses.size() == 1);
     assertThat(listener.losses.get(0)).contains("the API does not answer");
-    assertThat(lease.state()).isEqualTo(State.IDLE);
+    assertThat(lease.state()).isInstanceOf(LeaseState.Finished.class);
     KubernetesLease successor = lease("node-a");
     RecordingLeaseListener hears = contend(successor);
-    await().until(() -> successor.state() == State.UNREACHABLE);
+    await().until(() -> successor.state() instanceof LeaseState.Unreachable);
     server.thaw();
     await().until(successor::isHeld);
     long renewals = server.count("PUT", "/leases/");
@@ -393,7 +392,7 @@ class KubernetesLeaseTest {
     await().until(() -> listener.losses.size() == 1);
     assertThat(listener.losses.get(0)).contains("taken by thief");
     assertThat(lease.isHeld()).isFalse();
-    assertThat(lease.state()).isEqualTo(State.IDLE);
+    assertThat(lease.state()).isInstanceOf(LeaseState.Finished.class);
   }
 
   @Test
@@ -469,9 +468,9 @@ class KubernetesLeaseTest {
     try (Logs logs = new Logs()) {
       KubernetesLease lease = lease("node-a");
       contend(lease);
-      await().until(() -> lease.state() == State.REFUSED);
+      await().until(() -> lease.state() instanceof LeaseState.Refused);
       server.interceptor = request -> Answer.status(503, "away");
-      await().until(() -> lease.state() == State.UNREACHABLE);
+      await().until(() -> lease.state() instanceof LeaseState.Unreachable);
       // The state changes before the line is logged.
       await()
           .untilAsserted(

@@ -21,10 +21,23 @@ import picocli.CommandLine.Option;
     name = "failover",
     mixinStandardHelpOptions = true,
     description = {
-      "Runs the table of failures, F1 to F14, and measures each by the client's stopwatch.",
+      "Causes each of these failures, and measures the outage that a client sees:",
+      "  F1   the owner's node loses power",
+      "  F2   the same, while it runs the allocator",
+      "  F3   its speaker is killed",
+      "  F4   its link is cut",
+      "  F5   one of two nodes loses power",
+      "  F6   a node loses power while the API server is down",
+      "  F7   all speakers restart in turn",
+      "  F8   the owner's speaker hangs for 2 s",
+      "  F9   the network is partitioned",
+      "  F10  the machine is overloaded",
+      "  F11  a node dies with its share of 10,000 addresses",
+      "  F12  another host has an address of the pool",
+      "  F13  the owner loses its IP address or its routes",
+      "  F14  Herald adopts 5,000 Services",
       "",
-      "Without options: F1 20 times on 3 and on 5 nodes, F2 to F4 a few times on each, F5 on 2,"
-          + " the others on 3. It takes an hour. The report is written anew after each run. Logs of"
+      "All of them take an hour. The report is rewritten after each run. Logs of"
           + " the speakers of a run that broke down are kept under target/bench/logs."
     })
 public final class FailoverCommand extends Benchmark {
