@@ -2,6 +2,7 @@ package io.herald.commands;
 
 import io.herald.actors.config.BgpConfiguration;
 import io.herald.actors.config.BgpPeer;
+import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.bgp.PeerRules;
@@ -37,7 +38,11 @@ final class PeerChecks {
 
   static List<ConfigurationProblem> of(ConfigMapSource configMap) {
     List<BgpPeer> peers =
-        ConfigMapReader.read(configMap).bgp().map(BgpConfiguration::peers).orElse(List.of());
+        ConfigMapReader.read(configMap)
+            .configuration()
+            .map(Configuration::bgp)
+            .map(BgpConfiguration::peers)
+            .orElse(List.of());
     List<ConfigurationProblem> problems = new ArrayList<>();
     for (BgpPeer peer : peers) {
       // The peers of a ConfigMap are named peer1, peer2 and so on.

@@ -108,7 +108,7 @@ class NodeChecksTest {
     all.add(cluster.option(folder));
     Commands commands = new Commands(folder);
     int status = commands.herald(all.toArray(String[]::new));
-    out = (commands.out() + commands.err()).replaceAll(" +", " ");
+    out = commands.out().replaceAll(" +", " ");
     return status;
   }
 
