@@ -2,14 +2,18 @@ package io.herald.bgp;
 
 import io.herald.actors.text.SecretText;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Parses the raw FRR lines of the ConfigMap {@code bgpextras} into parts that can be removed again.
- *
- * <p>FRR outlives the speaker, and a restarted speaker must know which lines were applied. Each
- * bgpd line is therefore recorded in FRR as the description of an unused route map.
  */
 final class ExtraConfiguration {
 
@@ -22,17 +26,26 @@ final class ExtraConfiguration {
   /** Matches lines that are nested in a container. */
   private static final Pattern INNER = Pattern.compile("(address-family|profile|peer) .*");
 
+  /** Matches an entry of a prefix, access or community list: the list, and the entry's number. */
+  private static final Pattern ENTRY =
+      Pattern.compile(
+          "((?:(?:ip|ipv6|mac|bgp|bgp as-path) )?[a-z-]+-list(?: standard| expanded)? \\S+)( seq \\d+)? (?:permit|deny) .*");
+
+  /** Matches lines that turn BFD on as a side effect, which their negation does not undo. */
+  private static final Pattern BFD_OPTION = Pattern.compile("(neighbor \\S+ bfd) .*");
+
   private static final Pattern SEPARATOR = Pattern.compile("!.*|#.*|");
 
   private static final String PATH_SEPARATOR = " >> ";
 
   private static final String KEY_PREFIX = "extra ";
 
-  final List<Part> parts = new ArrayList<>();
+  final List<Part> parts;
   final List<String> problems = new ArrayList<>();
 
   private final List<String> path = new ArrayList<>();
   private final List<String> unit = new ArrayList<>();
+  private final Map<String, Part> byKey = new LinkedHashMap<>();
 
   ExtraConfiguration(String text) {
     boolean indented = false;
@@ -55,6 +68,61 @@ final class ExtraConfiguration {
       read(line);
     }
     leave(0);
+    parts = withListOrder(byKey.values());
+  }
+
+  /** FRR numbers entries as they arrive, so an entry's identity includes those before it. */
+  private static List<Part> withListOrder(Collection<Part> parts) {
+    Map<String, String> previous = new HashMap<>();
+    parts.stream()
+        .filter(part -> isUnnumberedEntry(part.firstLine()))
+        .forEach(part -> previous.put(subject(part), ""));
+    List<Part> ordered = new ArrayList<>();
+    for (Part part : parts) {
+      String checksum =
+          previous.computeIfPresent(
+              subject(part), (list, before) -> Markers.checksum(before + part.firstLine()));
+      ordered.add(checksum == null ? part : part.withChecksum(checksum));
+    }
+    return ordered;
+  }
+
+  static boolean entersContext(String line) {
+    return CONTAINER.matcher(line).matches() || UNIT.matcher(line).matches();
+  }
+
+  static boolean isUnnumberedEntry(String line) {
+    Matcher entry = ENTRY.matcher(ConfigLines.normalize(line));
+    return entry.matches() && entry.group(2) == null;
+  }
+
+  /** Returns what a part configures. Among the parts with one subject, the order can matter. */
+  static String subject(Part part) {
+    return ConfigLines.context(part.path()) + subject(part.firstLine());
+  }
+
+  /** Returns the words that name a list, a route map entry or a setting. */
+  static String subject(String line) {
+    String plain = ConfigLines.positive(ConfigLines.normalize(line));
+    Matcher entry = ENTRY.matcher(plain);
+    if (entry.matches()) {
+      return entry.group(1);
+    }
+    if (UNIT.matcher(plain).matches()) {
+      return plain.replaceFirst(" (permit|deny) ", " ");
+    }
+    return Stream.of(plain.split(" ", -1))
+        .limit(plain.startsWith("neighbor ") ? 3 : 2)
+        .filter(word -> !word.matches("[0-9]+"))
+        .collect(Collectors.joining(" "));
+  }
+
+  /** Whether a line in this context sets or negates what the regular expression matches. */
+  boolean overrides(List<String> context, String setting) {
+    return parts.stream()
+        .filter(
+            part -> ConfigLines.positive(ConfigLines.normalize(part.firstLine())).matches(setting))
+        .anyMatch(part -> ConfigLines.context(part.path()).equals(ConfigLines.context(context)));
   }
 
   boolean definesRouteMap(String name) {
@@ -71,8 +139,15 @@ final class ExtraConfiguration {
     } else if (UNIT.matcher(line).matches()) {
       leave(INNER.matcher(line).matches() ? 1 : 0);
       unit.add(line);
+    } else if (ENTRY.matcher(line).matches()) {
+      leave(path.size());
+      add(List.of(), List.of(line));
     } else if (unit.isEmpty()) {
-      parts.add(part(path, List.of(line), line));
+      Matcher bfd = BFD_OPTION.matcher(line);
+      if (bfd.matches()) {
+        add(path, List.of(bfd.group(1)));
+      }
+      add(path, List.of(line));
     } else {
       unit.add(line);
     }
@@ -80,7 +155,7 @@ final class ExtraConfiguration {
 
   private void leave(int depth) {
     if (!unit.isEmpty()) {
-      parts.add(part(path, unit, String.join("\n", unit)));
+      add(path, unit);
       unit.clear();
     }
     while (path.size() > depth) {
@@ -88,46 +163,45 @@ final class ExtraConfiguration {
     }
   }
 
-  private static Part part(List<String> path, List<String> lines, String text) {
+  /** A repeated line counts once, and a repeated header continues its block. */
+  private void add(List<String> context, List<String> lines) {
+    Part part = part(context, lines);
+    Part earlier = byKey.get(part.key());
+    List<String> all = new ArrayList<>(lines);
+    if (earlier != null) {
+      all.addAll(1, earlier.lines().subList(1, earlier.lines().size()));
+    }
+    byKey.put(part.key(), part(context, all));
+  }
+
+  private static Part part(List<String> path, List<String> lines) {
     // The password is not needed to remove the line, and must not be recorded in FRR.
     String first = withoutPassword(lines.get(0));
     List<String> place = new ArrayList<>(path);
     place.add(first);
-    String key = String.join(PATH_SEPARATOR, place);
-    String identity = Markers.checksum(withoutPassword(text));
-    List<String> all = new ArrayList<>(lines);
-    List<String> removal =
-        new ArrayList<>(List.of(first.startsWith("no ") ? first.substring(3) : "no " + first));
-    boolean bfd = place.get(0).equals("bfd");
-    if (!bfd) {
-      String marker = "route-map " + Markers.EXTRA + Markers.checksum(key) + " deny 1";
-      all.addAll(List.of(marker, "description " + identity + " " + key));
-      removal.add("no " + marker);
-    }
     return new Part(
-        bfd ? Part.Kind.EXTRA_BFD : Part.Kind.EXTRA,
-        KEY_PREFIX + key,
+        place.get(0).equals("bfd") ? Part.Kind.EXTRA_BFD : Part.Kind.EXTRA,
+        KEY_PREFIX + String.join(PATH_SEPARATOR, place),
         path,
-        all,
-        removal,
-        identity);
+        lines,
+        List.of(ConfigLines.negation(first)),
+        Markers.checksum(withoutPassword(String.join("\n", lines))));
   }
 
-  /** Returns the first line of a part, taken from its key. */
-  static String line(Part part) {
-    return part.key().substring(part.key().lastIndexOf(PATH_SEPARATOR) + PATH_SEPARATOR.length());
+  /** Returns the context and the first line of a part, without a password. */
+  static String place(Part part) {
+    return part.key().substring(KEY_PREFIX.length());
   }
 
   static String withoutPassword(String text) {
     return text.replaceAll("( password) .*", "$1");
   }
 
-  /** Restores a part from the route map description that records it. */
+  /** Restores the first line of a part from its {@linkplain Receipts receipt}. */
   static Part fromDescription(String description) {
     String identity = description.replaceFirst(" .*", "");
     List<String> place = List.of(description.replaceFirst("\\S* ", "").split(PATH_SEPARATOR));
     String line = place.get(place.size() - 1);
-    Part part = part(place.subList(0, place.size() - 1), List.of(line), line);
-    return new Part(part.kind(), part.key(), part.path(), List.of(), part.removal(), identity);
+    return part(place.subList(0, place.size() - 1), List.of(line)).withChecksum(identity);
   }
 }

@@ -4,20 +4,17 @@ import io.herald.actors.text.SecretText;
 import io.herald.bgp.ConfigDiff.Change;
 import io.herald.bgp.Part.Daemon;
 import io.herald.bgp.VtyClient.Answer;
+import io.herald.bgp.VtyClient.Rejection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumMap;
-import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,10 +28,10 @@ final class Frr implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Frr.class);
 
   private final Map<Daemon, VtyClient> daemons = new EnumMap<>(Daemon.class);
-  private final Map<String, Part> appliedParts = new HashMap<>();
+  private final AppliedParts applied;
 
-  /** The lines that FRR first showed for each applied part. FRR may reword what it is sent. */
-  private final Map<String, Set<String>> displayedLines = new HashMap<>();
+  /** A line can undo others, which the next round restores. */
+  private static final int MAX_ROUNDS = 4;
 
   /** Networks are sent in batches, because a round trip takes milliseconds on a busy node. */
   static final int BATCH_SIZE = 200;
@@ -43,23 +40,24 @@ final class Frr implements AutoCloseable {
   private final Path bfddSocket;
   private final Path watchfrrSocket;
   private final Duration timeout;
-  private Map<String, ForeignInstance> foreignInstances = Map.of();
 
-  private Frr(Path sockets, Duration timeout, int maxBatchSize) {
+  private Frr(Path sockets, Duration timeout, int maxBatchSize, boolean exclusive) {
+    this.applied = new AppliedParts(exclusive);
     this.maxBatchSize = maxBatchSize;
     this.bfddSocket = sockets.resolve("bfdd.vty");
     this.watchfrrSocket = sockets.resolve("watchfrr.vty");
     this.timeout = timeout;
   }
 
-  /** Connects and reads the running configuration. */
-  static Frr connect(Path sockets, Duration timeout) throws IOException {
-    return connect(sockets, timeout, BATCH_SIZE);
-  }
-
-  /** Connects like the method above, with a limit on the networks that are sent in one batch. */
-  static Frr connect(Path sockets, Duration timeout, int maxBatchSize) throws IOException {
-    Frr frr = new Frr(sockets, timeout, maxBatchSize);
+  /**
+   * Connects and reads the running configuration.
+   *
+   * @param maxBatchSize how many networks are sent at once
+   * @param exclusive whether only Herald uses this FRR
+   */
+  static Frr connect(Path sockets, Duration timeout, int maxBatchSize, boolean exclusive)
+      throws IOException {
+    Frr frr = new Frr(sockets, timeout, maxBatchSize, exclusive);
     try {
       frr.daemons.put(Daemon.BGPD, VtyClient.connect(sockets.resolve("bgpd.vty"), timeout));
       frr.connectBfdd();
@@ -88,34 +86,7 @@ final class Frr implements AutoCloseable {
     for (VtyClient daemon : daemons.values()) {
       text.append(daemon.ask("show running-config").text()).append('\n');
     }
-    Map<String, Part> applied = Map.copyOf(appliedParts);
-    RunningConfiguration running = new RunningConfiguration(text.toString(), applied.keySet());
-    appliedParts.clear();
-    for (Part part : running.parts) {
-      Part known = applied.get(part.key());
-      Set<String> lines = running.lines.getOrDefault(part.key(), Set.of());
-      if (known == null) {
-        appliedParts.put(part.key(), part);
-      } else {
-        appliedParts.put(part.key(), isUnchanged(known, part, lines) ? known : part.altered());
-      }
-    }
-    // bfdd does not record extra lines. If it restarts, this connection is replaced anyway.
-    applied.values().stream()
-        .filter(part -> part.kind() == Part.Kind.EXTRA_BFD)
-        .forEach(part -> appliedParts.put(part.key(), part));
-    foreignInstances = Map.copyOf(running.others);
-  }
-
-  /** Lines added externally to a neighbor or an instance are tolerated; missing lines are not. */
-  private boolean isUnchanged(Part applied, Part now, Set<String> lines) {
-    Set<String> first = displayedLines.computeIfAbsent(applied.key(), key -> Set.copyOf(lines));
-    return switch (applied.kind()) {
-      case POLICY -> now.identity().equals(applied.identity()) || lines.equals(first);
-      case NEIGHBOR -> now.hasSameDescription(applied) && lines.containsAll(first);
-      case INSTANCE, BFD_PROFILE -> lines.containsAll(first);
-      default -> now.identity().equals(applied.identity());
-    };
+    applied.update(text.toString());
   }
 
   /**
@@ -136,74 +107,126 @@ final class Frr implements AutoCloseable {
 
   /** Returns whether FRR has no BGP configuration, perhaps because it is still starting. */
   boolean isBlank() {
-    return foreignInstances.isEmpty() && appliedParts.isEmpty();
+    return others().isEmpty() && applied.all().isEmpty();
   }
 
-  /** Returns Herald's parts of the running configuration. */
-  Collection<Part> appliedParts() {
-    return List.copyOf(appliedParts.values());
+  /** Returns what would have to change, as of the last read. */
+  List<Change> differences(List<Part> desired) {
+    return applied.diff(desired).all();
   }
 
   /** Returns the BGP instances that Herald does not own, by VRF. */
   Map<String, ForeignInstance> others() {
-    return foreignInstances;
+    return applied.foreignInstances();
   }
 
-  /** A part that FRR rejected. The text has the line and FRR's reason, without passwords. */
-  record Refusal(Part part, String text) {}
+  /** A part that FRR rejects, lacks or does not remove. The text says which, without passwords. */
+  record Refusal(Part part, String text) {
+    /** The settings of a refused neighbor are neither sent nor reported. */
+    boolean covers(Change change) {
+      Part other = change.part();
+      return other.key().equals(part.key())
+          || (part.kind() == Part.Kind.NEIGHBOR && !other.kind().isExtra() && other.isWithin(part));
+    }
+  }
 
-  /** Makes Herald's parts in FRR equal to {@code desired}, and returns those that FRR rejected. */
+  /** Sends changes and reads the result until FRR has {@code desired}, and returns what differs. */
   List<Refusal> apply(List<Part> desired) throws IOException {
-    List<Change> changes = ConfigDiff.between(appliedParts.values(), desired);
-    if (changes.isEmpty()) {
-      return List.of();
-    }
-    connectBfdd();
-    List<Part> leaving = removedNeighbors(changes);
-    if (!leaving.isEmpty()) {
-      Withdrawal.from(leaving, client(Daemon.BGPD));
-    }
-    Set<Daemon> affected = EnumSet.noneOf(Daemon.class);
-    for (Change change : changes) {
-      Stream.concat(change.old().stream(), change.desired().stream())
-          .map(part -> part.kind().daemon)
-          .filter(daemons::containsKey)
-          .forEach(affected::add);
-    }
-    for (Daemon each : affected) {
-      VtyClient daemon = client(each);
-      Answer answer = daemon.ask("configure terminal");
-      if (!answer.isSuccess()) {
-        throw new IOException("it cannot be configured now: " + answer.text());
-      }
+    for (Part neighbor : desired.stream().filter(applied::lacksOnlyReceipt).toList()) {
+      confirm(neighbor);
     }
     List<Refusal> refusals = new ArrayList<>();
-    for (List<Change> batch : batches(changes)) {
-      if (isNetwork(batch.get(0))) {
-        refusals.addAll(applyNetworks(batch));
-      } else {
-        Change change = batch.get(0);
-        apply(change)
-            .ifPresent(text -> refusals.add(new Refusal(change.desired().orElseThrow(), text)));
+    for (int round = 0; round < MAX_ROUNDS; round++) {
+      ConfigDiff diff = applied.diff(desired);
+      if (diff.all().stream()
+          .allMatch(change -> change.isNetwork() || isSettled(change, refusals))) {
+        // Reading is slow with thousands of networks, and they affect nothing else.
+        send(diff.all().stream().filter(Change::isNetwork).toList(), refusals);
+        return refusals;
       }
+      runRound(diff, desired, refusals);
     }
-    for (Daemon each : affected) {
-      client(each).ask("end");
-    }
-    log.debug("sent {} changes to FRR, which rejected {}", changes.size(), refusals.size());
-    if (changes.stream().anyMatch(change -> !isNetwork(change))) {
-      // Read back at once, to learn how FRR shows the parts before anything else changes them.
-      read();
+    for (Change change : differences(desired)) {
+      if (!isSettled(change, refusals)) {
+        String verb = change.desired().isPresent() ? "lacks" : "keeps";
+        String line = change.part().lines().stream().findFirst().orElse(change.part().key());
+        refusals.add(
+            new Refusal(
+                change.part(),
+                "FRR %s %s, although it has accepted the change"
+                    .formatted(verb, quoted(change.part(), line))));
+      }
     }
     return refusals;
   }
 
-  private static Part part(Change change) {
-    return change.desired().or(change::old).orElseThrow();
+  /** Whether another round would not help, because FRR has refused the part or its neighbor. */
+  static boolean isSettled(Change change, List<Refusal> refusals) {
+    return refusals.stream()
+        .anyMatch(refusal -> refusal.covers(change) || change.part().isWithin(refusal.part()));
   }
 
-  private static boolean isNetwork(Change change) {
-    return part(change).kind() == Part.Kind.NETWORK;
+  private void runRound(ConfigDiff diff, List<Part> desired, List<Refusal> refusals)
+      throws IOException {
+    connectBfdd();
+    List<Part> leaving = removedNeighbors(diff.all());
+    if (!leaving.isEmpty()) {
+      Withdrawal.from(leaving, client(Daemon.BGPD));
+    }
+    ConfigLines before = applied.shown();
+    List<Change> removals = diff.removals();
+    send(diff.updates(), refusals);
+    if (!diff.updates().stream().allMatch(Change::isNetwork)) {
+      read();
+      removals = applied.diff(desired).removals();
+    }
+    if (!removals.isEmpty()) {
+      removeAll(
+          removals.stream().map(Change::part).toList(), ConfigLines.of(desired), before, refusals);
+    }
+  }
+
+  private void removeAll(
+      List<Part> parts, ConfigLines wanted, ConfigLines before, List<Refusal> refusals)
+      throws IOException {
+    List<Part> steps =
+        parts.stream()
+            .map(
+                part ->
+                    part.kind().isExtra()
+                            && !ExtraRemoval.isNeeded(part, wanted, before, applied.shown())
+                        ? part.withoutRemoval()
+                        : part)
+            .toList();
+    List<Part> bfd = steps.stream().filter(BfdShutdown::isNeededBefore).toList();
+    if (!bfd.isEmpty() && daemons.containsKey(Daemon.BFDD)) {
+      BfdShutdown.announce(bfd, client(Daemon.BGPD), client(Daemon.BFDD));
+    }
+    send(steps.stream().map(Change::removal).toList(), refusals);
+    read();
+    for (Part extra : steps.stream().filter(part -> part.kind().isExtra()).toList()) {
+      // A new line may have been rejected only because it contradicted this one.
+      refusals.removeIf(refusal -> refusal.part().kind().isExtra());
+      applied.distrustUnshown();
+      if (ExtraRemoval.hasChangedDefault(extra, applied.shown())) {
+        configure(extra, List.of(extra.firstLine()));
+        read();
+      }
+    }
+  }
+
+  private void send(List<Change> changes, List<Refusal> refusals) throws IOException {
+    for (List<Change> batch : batches(changes)) {
+      Change change = batch.get(0);
+      if (change.isNetwork()) {
+        applyNetworks(batch).stream().filter(one -> !refusals.contains(one)).forEach(refusals::add);
+      } else if (change.desired().isEmpty()) {
+        remove(change.part());
+      } else if (refusals.stream().noneMatch(refusal -> refusal.covers(change))) {
+        replace(change.old(), change.part())
+            .ifPresent(text -> refusals.add(new Refusal(change.part(), text)));
+      }
+    }
   }
 
   /** Groups consecutive networks of one context. Every other change is a batch of its own. */
@@ -213,8 +236,9 @@ final class Frr implements AutoCloseable {
       List<Change> last = all.isEmpty() ? List.of() : all.get(all.size() - 1);
       if (!last.isEmpty()
           && last.size() < maxBatchSize
-          && isNetwork(change)
-          && part(last.get(0)).path().equals(part(change).path())) {
+          && change.isNetwork()
+          && last.get(0).isNetwork()
+          && last.get(0).part().path().equals(change.part().path())) {
         last.add(change);
       } else {
         all.add(new ArrayList<>(List.of(change)));
@@ -225,12 +249,13 @@ final class Frr implements AutoCloseable {
 
   /** Pipelining is safe: if the context cannot be entered, FRR rejects the network lines too. */
   private List<Refusal> applyNetworks(List<Change> changes) throws IOException {
-    List<String> lines = new ArrayList<>(part(changes.get(0)).path());
+    List<String> lines = new ArrayList<>(changes.get(0).part().path());
     int first = lines.size();
     for (Change change : changes) {
-      lines.addAll(change.desired().map(Part::lines).orElseGet(() -> part(change).removal()));
+      lines.addAll(change.desired().map(Part::lines).orElseGet(() -> change.part().removal()));
     }
     List<Answer> answers = new ArrayList<>();
+    client(Daemon.BGPD).beginConfiguring();
     if (maxBatchSize > 1) {
       answers.addAll(client(Daemon.BGPD).ask(lines));
     } else {
@@ -238,18 +263,18 @@ final class Frr implements AutoCloseable {
         answers.add(client(Daemon.BGPD).ask(line));
       }
     }
+    client(Daemon.BGPD).ask("end");
     List<Refusal> refusals = new ArrayList<>();
     for (int i = 0; i < changes.size(); i++) {
-      Part part = part(changes.get(i));
+      Part part = changes.get(i).part();
       Answer answer = answers.get(first + i);
       if (changes.get(i).desired().isEmpty()) {
-        appliedParts.remove(part.key());
+        applied.removed(part);
       } else if (answer.isSuccess()) {
-        appliedParts.put(part.key(), part);
+        applied.added(part);
       } else {
         refusals.add(new Refusal(part, refusal(part, lines.get(first + i), answer.text())));
       }
-      forget(part);
     }
     return refusals;
   }
@@ -259,9 +284,10 @@ final class Frr implements AutoCloseable {
     return changes.stream()
         .filter(change -> change.desired().isEmpty())
         .flatMap(change -> change.old().stream())
+        .filter(gone -> gone.kind() == Part.Kind.NEIGHBOR || gone.kind() == Part.Kind.INSTANCE)
         .flatMap(
             gone ->
-                appliedParts.values().stream()
+                applied.all().stream()
                     .filter(part -> part.kind() == Part.Kind.NEIGHBOR)
                     .filter(part -> part.key().equals(gone.key()) || part.isWithin(gone)))
         .distinct()
@@ -272,14 +298,8 @@ final class Frr implements AutoCloseable {
     return Objects.requireNonNull(daemons.get(daemon));
   }
 
-  private Optional<String> apply(Change change) throws IOException {
-    Optional<Part> old = change.old();
-    if (change.desired().isEmpty()) {
-      remove(old.orElseThrow());
-      return Optional.empty();
-    }
-    Part desired = change.desired().get();
-    if (old.isPresent() && !desired.kind().overwritten) {
+  private Optional<String> replace(Optional<Part> old, Part desired) throws IOException {
+    if (old.isPresent() && (!desired.kind().overwritten || hasSurplusLines(desired))) {
       remove(old.get());
     }
     Optional<String> refusal = create(desired);
@@ -290,61 +310,77 @@ final class Frr implements AutoCloseable {
     return refusal;
   }
 
+  private boolean hasSurplusLines(Part part) {
+    return part.kind().isExtra() && !part.lines().containsAll(applied.shown().body(part));
+  }
+
   private Optional<String> create(Part part) throws IOException {
-    VtyClient daemon = daemons.get(part.kind().daemon);
-    if (daemon == null) {
+    if (!daemons.containsKey(part.kind().daemon)) {
       return Optional.of(
           "FRR's bfdd does not run on this node, and \"%s\" needs it; start it"
-              .formatted(part.lines().get(0)));
+              .formatted(part.firstLine()));
     }
-    List<String> lines = new ArrayList<>(part.path());
-    lines.addAll(part.lines());
-    for (int i = 0; i < lines.size(); i++) {
-      Answer answer = daemon.ask(lines.get(i));
-      if (!answer.isSuccess()) {
-        // If the part's first line failed, its removal would delete something else.
-        if (i > part.path().size()) {
-          remove(part);
-        }
-        return Optional.of(refusal(part, lines.get(i), answer.text()));
-      }
+    Optional<Rejection> rejection = configure(part, part.lines());
+    if (rejection.isEmpty()) {
+      confirm(part);
+    } else if (rejection.get().index() > part.path().size()) {
+      // If the part's first line had failed, its removal would delete something else.
+      configure(part, part.removal());
+      forget(part);
     }
-    appliedParts.put(part.key(), part);
-    forget(part);
-    return Optional.empty();
+    return rejection.map(one -> refusal(part, one.line(), one.reason()));
+  }
+
+  private void confirm(Part part) throws IOException {
+    if (Receipts.header(part).isPresent()) {
+      client(Daemon.BGPD).configure(Receipts.lines(part));
+    }
+    applied.added(part);
   }
 
   private void remove(Part part) throws IOException {
-    VtyClient daemon = daemons.get(part.kind().daemon);
-    if (daemon != null) {
-      boolean entered = true;
-      for (String line : part.path()) {
-        entered = entered && daemon.ask(line).isSuccess();
-      }
-      // Outside its context, the line could mean something else.
-      for (String line : entered ? part.removal() : List.<String>of()) {
-        daemon.ask(line);
+    // Entering an instance that is gone would create it.
+    boolean hasContext =
+        part.path().isEmpty() || applied.shown().has(List.of(), part.path().get(0));
+    if (part.removal().isEmpty() || !hasContext || !daemons.containsKey(part.kind().daemon)) {
+      forget(part);
+      return;
+    }
+    for (String command : part.kind().isExtra() ? ExtraRemoval.attempts(part) : part.removal()) {
+      if (configure(part, List.of(command)).isEmpty()) {
+        forget(part);
+        return;
       }
     }
-    appliedParts.remove(part.key());
-    forget(part);
-    appliedParts.values().removeIf(other -> other.isWithin(part));
+    // A line that FRR keeps also keeps its receipt, so that it is reported and tried again.
+    if (part.kind().isExtra() && !applied.shown().has(part.path(), part.firstLine())) {
+      forget(part);
+    }
   }
 
-  /** Drops the lines that FRR showed for the part. An extra line can affect any other part. */
-  private void forget(Part part) {
-    displayedLines.remove(part.key());
-    if (part.kind().isExtra()) {
-      displayedLines.clear();
+  private void forget(Part part) throws IOException {
+    Optional<String> receipt = Receipts.header(part);
+    if (receipt.isPresent()) {
+      client(Daemon.BGPD).configure(List.of("no " + receipt.get()));
     }
+    applied.removed(part);
+  }
+
+  /** Sends lines in the part's context. */
+  private Optional<Rejection> configure(Part part, List<String> lines) throws IOException {
+    return client(part.kind().daemon)
+        .configure(Stream.concat(part.path().stream(), lines.stream()).toList());
   }
 
   /** Omits passwords, because the text appears in logs and events. */
   static String refusal(Part part, String line, String answer) {
+    return "FRR refuses %s: %s"
+        .formatted(quoted(part, line), SecretText.redact(answer.replaceAll("\\s+", " ")));
+  }
+
+  private static String quoted(Part part, String line) {
     String where = part.path().isEmpty() ? "" : " in \"" + String.join(" / ", part.path()) + "\"";
-    return "FRR refuses \"%s\"%s: %s"
-        .formatted(
-            SecretText.redact(line), where, SecretText.redact(answer.replaceAll("\\s+", " ")));
+    return '"' + SecretText.redact(line) + '"' + where;
   }
 
   /** Returns bgpd's description of its neighbors as JSON. */

@@ -8,14 +8,12 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,9 +69,9 @@ public final class FrrRouter implements Router {
   private long polledAt;
   private long retryAt;
   private Duration retry;
-  private Set<String> refused = Set.of();
+  private List<Refusal> refused = List.of();
   private long driftCheckAt;
-  private Duration driftInterval = DRIFT_INTERVAL;
+
   private String problem = "";
   private List<String> refusedExtras = List.of();
   private List<Session> sessions = List.of();
@@ -158,7 +156,9 @@ public final class FrrRouter implements Router {
         return;
       }
       lostAt = now;
-      frr = Frr.connect(settings.sockets(), settings.answerTimeout(), batchSize);
+      frr =
+          Frr.connect(
+              settings.sockets(), settings.answerTimeout(), batchSize, settings.exclusive());
       batchSize = Frr.BATCH_SIZE;
       log.atInfo().addKeyValue("folder", settings.sockets()).log("found FRR");
       connectedAt = now;
@@ -205,10 +205,8 @@ public final class FrrRouter implements Router {
     List<Refusal> refusals = frr.apply(rendering.parts());
     applied = desired;
     verified = true;
-    refused = refusals.stream().map(refusal -> refusal.part().key()).collect(Collectors.toSet());
-    // Back off if FRR accepts a line but does not keep it.
-    driftInterval = differs(frr, rendering) ? backOff(driftInterval) : DRIFT_INTERVAL;
-    driftCheckAt = System.nanoTime() + driftInterval.toNanos();
+    refused = refusals;
+    driftCheckAt = System.nanoTime() + DRIFT_INTERVAL.toNanos();
     List<String> problems = new ArrayList<>(rendering.problems());
     List<String> extras = new ArrayList<>(rendering.refusedExtras());
     refusals.forEach(
@@ -252,17 +250,13 @@ public final class FrrRouter implements Router {
         applied = null;
       }
     }
-    driftCheckAt = System.nanoTime() + driftInterval.toNanos();
+    driftCheckAt = System.nanoTime() + DRIFT_INTERVAL.toNanos();
   }
 
   /** Returns whether FRR differs from {@code wanted}, ignoring the parts that it rejected. */
   private boolean differs(Frr frr, Rendering wanted) {
-    return ConfigDiff.between(frr.appliedParts(), wanted.parts()).stream()
-        .anyMatch(change -> !isRefused(change));
-  }
-
-  private boolean isRefused(ConfigDiff.Change change) {
-    return change.desired().filter(part -> refused.contains(part.key())).isPresent();
+    return frr.differences(wanted.parts()).stream()
+        .anyMatch(change -> !Frr.isSettled(change, refused));
   }
 
   private void disconnect(String cause) {

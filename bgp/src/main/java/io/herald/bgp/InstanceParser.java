@@ -34,6 +34,7 @@ final class InstanceParser {
       Pattern.compile("|!|exit|address-family ipv[46] unicast|exit-address-family");
 
   private static final String DESCRIPTION = "description " + Markers.HERALD + " ";
+  private static final String BFD_PROFILE = "bfd profile ";
   private static final String ROUTER_ID = "bgp router-id ";
 
   private final String header;
@@ -50,7 +51,7 @@ final class InstanceParser {
   /** Herald's parts of the block. */
   final List<Part> parts = new ArrayList<>();
 
-  /** The lines of the instance's settings and of each of Herald's neighbors, by part key. */
+  /** The settings of the instance and of each of Herald's sessions, by part key. */
   final Map<String, Set<String>> lines = new HashMap<>();
 
   private InstanceParser(String header, String vrf, long asn) {
@@ -64,16 +65,29 @@ final class InstanceParser {
     if (!header.startsWith("router bgp ") || VIEW.matcher(header).matches()) {
       return Optional.empty();
     }
-    Matcher known = HEADER.matcher(header);
-    if (known.matches()) {
-      String vrf = known.group(2) == null ? "" : known.group(2);
-      InstanceParser text =
-          new InstanceParser(header, vrf, AsNumber.parse(known.group(1)).orElse(0));
-      text.read(body, made);
-      return Optional.of(text);
+    Optional<InstanceParser> known = ofHeader(header);
+    if (known.isPresent()) {
+      known.get().read(body, made);
+      return known;
     }
     Matcher vrf = VRF.matcher(header);
     return Optional.of(new InstanceParser(header, vrf.matches() ? vrf.group(1) : "", 0));
+  }
+
+  /** Returns an instance without lines, or empty if the line is not a readable header. */
+  static Optional<InstanceParser> ofHeader(String header) {
+    Matcher known = HEADER.matcher(header);
+    if (!known.matches()) {
+      return Optional.empty();
+    }
+    String vrf = known.group(2) == null || known.group(2).equals("default") ? "" : known.group(2);
+    return AsNumber.parse(known.group(1)).stream()
+        .mapToObj(asn -> new InstanceParser(header, vrf, asn))
+        .findFirst();
+  }
+
+  String vrf() {
+    return vrf;
   }
 
   String key() {
@@ -86,6 +100,7 @@ final class InstanceParser {
     }
     Map<String, String> descriptions = new HashMap<>();
     Map<String, String> passwords = new HashMap<>();
+    Map<String, String> profiles = new HashMap<>();
     Set<String> unnumbered = new HashSet<>();
     String family = "";
     for (String line : body) {
@@ -97,13 +112,17 @@ final class InstanceParser {
         String name = neighbor.group(1);
         String setting = neighbor.group(2);
         neighbors.add(name);
-        lines.computeIfAbsent(name, key -> new HashSet<>()).add(family + " " + setting);
+        if (PeerRendering.isSessionSetting(line)) {
+          lines.computeIfAbsent(name, key -> new HashSet<>()).add(family + " " + setting);
+        }
         if (setting.startsWith(DESCRIPTION)) {
           descriptions.put(name, setting.substring(DESCRIPTION.length()));
         } else if (setting.startsWith("password ")) {
           passwords.put(name, setting.substring("password ".length()));
         } else if (setting.startsWith("interface")) {
           unnumbered.add(name);
+        } else if (setting.startsWith(BFD_PROFILE + Markers.HERALD + "-")) {
+          profiles.put(name, setting.substring(BFD_PROFILE.length()));
         }
       } else if (network.matches()) {
         parts.add(Part.network(key(), family, network.group(1), network.group(2)));
@@ -116,7 +135,7 @@ final class InstanceParser {
     }
     neighbors.stream()
         .filter(name -> made.contains(PeerRendering.key(key(), name)))
-        .forEach(name -> descriptions.putIfAbsent(name, ""));
+        .forEach(name -> descriptions.putIfAbsent(name, PeerRendering.UNFINISHED));
     Map<String, Set<String>> settings = Map.copyOf(lines);
     lines.clear();
     descriptions.forEach(
@@ -130,7 +149,10 @@ final class InstanceParser {
                   description,
                   passwords.getOrDefault(name, ""));
           parts.add(part);
-          lines.put(part.key(), settings.get(name));
+          lines.put(part.key(), settings.getOrDefault(name, Set.of()));
+          if (profiles.containsKey(name)) {
+            parts.add(PeerRendering.bfd(key(), name, profiles.get(name)));
+          }
         });
     Set<String> own = new HashSet<>(body);
     own.retainAll(Rendering.INSTANCE_SETTINGS);
@@ -153,18 +175,18 @@ final class InstanceParser {
    * Herald's lines. Herald may then remove it with its last neighbor.
    *
    * @param extras the instance's lines from the extra configuration
+   * @param exclusive whether only Herald uses this FRR, so that unknown lines are reworded extras
    */
-  Optional<ForeignInstance> asForeign(Set<String> extras) {
+  Optional<ForeignInstance> asForeign(Set<String> extras, boolean exclusive) {
     Set<String> foreign = new HashSet<>(neighbors);
     foreign.removeIf(
         name -> extras.stream().anyMatch(line -> line.startsWith("neighbor " + name + " ")));
-    boolean isHeralds =
-        marked
-            && foreign.isEmpty()
+    boolean hasOnlyOwnLines =
+        foreign.isEmpty()
             && otherLines.stream()
                 .map(ExtraConfiguration::withoutPassword)
                 .allMatch(extras::contains);
-    return isHeralds
+    return marked && (exclusive || hasOnlyOwnLines)
         ? Optional.empty()
         : Optional.of(new ForeignInstance(header, asn, vrf, foreign, checksNetworks));
   }

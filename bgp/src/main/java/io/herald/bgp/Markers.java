@@ -16,9 +16,6 @@ final class Markers {
   /** The route map that denies all routes. */
   static final String INBOUND = HERALD + "-in";
 
-  /** The prefix of the route maps that record the lines of the extra configuration. */
-  static final String EXTRA = HERALD + "-extra-";
-
   private static final int MAX_PROFILE_LENGTH = 63;
 
   private Markers() {}

@@ -27,7 +27,7 @@ record Part(
     BFDD
   }
 
-  /** Parts are created in this order, so that a part exists before others refer to it. */
+  /** Parts are removed in the reverse of this order, so that none is missing while it is in use. */
   enum Kind {
     BFD_PROFILE(Daemon.BFDD, true),
     POLICY(Daemon.BGPD, false),
@@ -35,6 +35,10 @@ record Part(
     /** Networks precede neighbors, so that a neighbor's first update is complete. */
     NETWORK(Daemon.BGPD, true),
     NEIGHBOR(Daemon.BGPD, false),
+    /** A line that every neighbor has, and that can change while its session stays up. */
+    SETTING(Daemon.BGPD, true),
+    /** A neighbor's use of a BFD profile. */
+    BFD(Daemon.BGPD, true),
     EXTRA(Daemon.BGPD, true),
     EXTRA_BFD(Daemon.BFDD, true);
 
@@ -93,14 +97,46 @@ record Part(
     return new Part(kind, key, path, lines, removal, UNKNOWN);
   }
 
-  /** Compares the descriptions of two neighbors, ignoring their passwords. */
-  boolean hasSameDescription(Part other) {
-    return identity.lines().findFirst().equals(other.identity.lines().findFirst());
+  /** Returns this part for removal with its neighbor or instance, which needs no command. */
+  Part withoutRemoval() {
+    return new Part(kind, key, path, lines, List.of(), identity);
   }
 
-  /** Returns whether this part is inside {@code instance}, and so is removed with it. */
-  boolean isWithin(Part instance) {
-    return instance.kind == Kind.INSTANCE && !path.isEmpty() && path.get(0).equals(instance.key);
+  Part withLines(List<String> others) {
+    return new Part(kind, key, path, others, removal, identity);
+  }
+
+  /** Returns a neighbor's identity without its password. */
+  String checksum() {
+    return identity.lines().findFirst().orElse("");
+  }
+
+  Part withChecksum(String other) {
+    return new Part(
+        kind, key, path, lines, removal, other + identity.substring(checksum().length()));
+  }
+
+  String firstLine() {
+    return lines.get(0);
+  }
+
+  /** Returns whether this part belongs to an instance or a neighbor, and so is removed with it. */
+  boolean isWithin(Part owner) {
+    if (path.isEmpty()) {
+      return false;
+    }
+    return switch (owner.kind) {
+      case INSTANCE -> instance().equals(owner.key);
+      case NEIGHBOR ->
+          (kind == Kind.SETTING || kind == Kind.BFD || kind == Kind.EXTRA)
+              && (instance() + " " + ConfigLines.positive(ConfigLines.normalize(firstLine())) + " ")
+                  .startsWith(owner.key + " ");
+      default -> false;
+    };
+  }
+
+  private String instance() {
+    return kind.isExtra() ? ConfigLines.normalize(path.get(0)) : path.get(0);
   }
 
   /** Omits the lines, which may contain passwords. */

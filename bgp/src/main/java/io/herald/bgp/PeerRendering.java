@@ -7,9 +7,13 @@ import io.herald.actors.config.BgpPeer.RemoteAs;
 import io.herald.actors.net.IpFamily;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Renders one BGP peer as an FRR neighbor. */
 final class PeerRendering {
@@ -20,9 +24,110 @@ final class PeerRendering {
   /** With FRR's default, a restarted router could be without routes for 120 s. */
   private static final Duration CONNECT_TIME = Duration.ofSeconds(10);
 
+  /** Matches the settings of a neighbor that take effect only in a new session. */
+  private static final Pattern SESSION_SETTING =
+      Pattern.compile(
+          "(no )?neighbor \\S+ (remote-as|interface|local-as|local-role|port|timers \\d+|update-source"
+              + "|ebgp-multihop|ttl-security|disable-connected-check|enforce-multihop|tcp-mss|password"
+              + "|graceful-restart\\S*|activate|peer-group|passive|shutdown|\\S*capability\\S*"
+              + "|\\S*addpath\\S*|route-\\S+-client|extended-optional-parameters)( .*)?");
+
+  /** The description of a neighbor while it is being created. */
+  static final String UNFINISHED = "unfinished";
+
   private PeerRendering() {}
 
-  static Part render(BgpPeer peer, String instance, ExtraConfiguration extra) {
+  /** Returns the neighbor, followed by those of its settings that can change without a reset. */
+  static List<Part> render(BgpPeer peer, ExtraConfiguration extra) {
+    String instance = Markers.instance(peer.myAsn(), peer.vrf());
+    List<String> lines = lines(peer, extra);
+    boolean unnumbered = peer.neighbor() instanceof Neighbor.Through;
+    Part plain = part(instance, neighbor(peer), unnumbered, lines, "", "");
+    String password = "";
+    List<String> session = new ArrayList<>();
+    for (String line : sessionLines(plain, extra)) {
+      if (line.contains(" password ")) {
+        password = line.replaceFirst(".*? password ", "");
+      } else {
+        session.add(line);
+      }
+    }
+    String checksum = Markers.checksum(String.join("\n", session));
+    List<Part> parts = new ArrayList<>();
+    parts.add(part(instance, neighbor(peer), unnumbered, lines, checksum, password));
+    parts.addAll(liveSettings(peer, instance, extra));
+    parts.add(setting(List.of(instance), lines.get(lines.size() - 1)));
+    return parts;
+  }
+
+  /** Returns Herald's and the extra lines whose change needs a new session. */
+  private static List<String> sessionLines(Part neighbor, ExtraConfiguration extra) {
+    ConfigLines own = ConfigLines.of(List.of(neighbor));
+    return Stream.concat(
+            neighbor.lines().stream().filter(PeerRendering::isSessionSetting),
+            extra.parts.stream()
+                .filter(part -> part.isWithin(neighbor) && isSessionSetting(part.firstLine()))
+                .filter(part -> !own.has(part) || part.firstLine().endsWith(" shutdown"))
+                .sorted(Comparator.comparing(ExtraConfiguration::subject))
+                .map(
+                    part ->
+                        ConfigLines.context(part.path()) + ConfigLines.normalize(part.firstLine())))
+        .toList();
+  }
+
+  static boolean isSessionSetting(String line) {
+    return SESSION_SETTING.matcher(ConfigLines.normalize(line)).matches();
+  }
+
+  /** A setting that an extra line overrides is left out, so that the two do not alternate. */
+  private static List<Part> liveSettings(BgpPeer peer, String instance, ExtraConfiguration extra) {
+    String prefix = "neighbor " + neighbor(peer) + " ";
+    List<Part> parts = new ArrayList<>();
+    BiConsumer<String, Part> addUnless =
+        (override, part) -> {
+          if (!extra.overrides(part.path(), Pattern.quote(prefix) + override)) {
+            parts.add(part);
+          }
+        };
+    addUnless.accept("timers connect.*", setting(List.of(instance), prefix + connectTimer(peer)));
+    for (IpFamily family : families(peer)) {
+      List<String> path = List.of(instance, Markers.addressFamily(family));
+      addUnless.accept(
+          "route-map \\S+ in", setting(path, prefix + "route-map " + inbound(peer, extra) + " in"));
+      addUnless.accept(
+          "route-map \\S+ out",
+          setting(path, prefix + "route-map " + Markers.outbound(peer.name()) + " out"));
+    }
+    peer.bfdProfile()
+        .map(profile -> bfd(instance, neighbor(peer), Markers.bfdProfile(profile)))
+        .ifPresent(part -> addUnless.accept("bfd profile.*", part));
+    return parts;
+  }
+
+  private static Part setting(List<String> path, String line) {
+    return new Part(Part.Kind.SETTING, path + line, path, List.of(line), List.of(), line);
+  }
+
+  /** Returns the part that makes a neighbor use one of Herald's BFD profiles. */
+  static Part bfd(String instance, String neighbor, String profile) {
+    String line = "neighbor " + neighbor + " bfd";
+    return new Part(
+        Part.Kind.BFD,
+        instance + " " + line,
+        List.of(instance),
+        List.of(line, line + " profile " + profile),
+        List.of("no " + line),
+        profile);
+  }
+
+  private static String connectTimer(BgpPeer peer) {
+    return "timers connect " + peer.connectTime().orElse(CONNECT_TIME).toSeconds();
+  }
+
+  /**
+   * Earlier releases recreate a neighbor unless its description has the checksum of these lines.
+   */
+  private static List<String> lines(BgpPeer peer, ExtraConfiguration extra) {
     String neighbor = neighbor(peer);
     String prefix = "neighbor " + neighbor + " ";
     boolean unnumbered = peer.neighbor() instanceof Neighbor.Through;
@@ -47,20 +152,26 @@ final class PeerRendering {
     // The temporary description marks the neighbor as Herald's, in case the speaker dies midway.
     String description = prefix + "description " + Markers.HERALD + " ";
     String identity = Markers.checksum(String.join("\n", lines)) + " " + peer.name();
-    lines.add(1, description + "unfinished");
+    lines.add(1, description + UNFINISHED);
     String password = password(peer);
     if (!password.isEmpty()) {
       lines.add(2, prefix + "password " + password);
     }
     lines.add("no " + prefix + "shutdown");
     lines.add(description + identity);
-    return part(instance, neighbor, unnumbered, lines, identity, password);
+    return lines;
+  }
+
+  /** Returns the neighbor as it is read from FRR if an earlier release has created it. */
+  static Part withoutReceipt(Part neighbor) {
+    String description = neighbor.lines().get(neighbor.lines().size() - 1);
+    return neighbor.withChecksum(description.replaceFirst(".*? description \\S+ ", ""));
   }
 
   /**
    * Returns the part for one of Herald's neighbors.
    *
-   * @param description the peer's name and a checksum of its lines, except the password
+   * @param checksum stands for the settings of its session, except the password
    * @param password empty if there is none
    */
   static Part part(
@@ -68,7 +179,7 @@ final class PeerRendering {
       String neighbor,
       boolean unnumbered,
       List<String> lines,
-      String description,
+      String checksum,
       String password) {
     return new Part(
         Part.Kind.NEIGHBOR,
@@ -76,7 +187,7 @@ final class PeerRendering {
         List.of(instance),
         lines,
         List.of("no neighbor " + neighbor + (unnumbered ? " interface" : "")),
-        description + "\n" + password);
+        checksum + "\n" + password);
   }
 
   static String key(String instance, String neighbor) {
@@ -103,7 +214,7 @@ final class PeerRendering {
     Duration hold = peer.holdTime().orElse(HOLD_TIME);
     Duration keepalive = peer.keepaliveTime().orElse(hold.dividedBy(3));
     settings.add("timers " + keepalive.toSeconds() + " " + hold.toSeconds());
-    settings.add("timers connect " + peer.connectTime().orElse(CONNECT_TIME).toSeconds());
+    settings.add(connectTimer(peer));
     peer.sourceAddress().ifPresent(address -> settings.add("update-source " + address));
     if (!isInternal(peer) && peer.neighbor() instanceof Neighbor.At at) {
       if (peer.ebgpMultiHop()) {

@@ -28,12 +28,16 @@ public final class PeerRules {
     return refusals(peers.stream().filter(peer -> refusal(peer).isEmpty()).toList());
   }
 
-  private static Map<String, String> refusals(List<BgpPeer> peers) {
+  /** Returns a node's routing as if the peers' Secrets and BFD profiles existed. */
+  static NodeRouting assumedRouting(List<BgpPeer> peers, String extras) {
     List<BfdProfile> profiles =
         peers.stream().flatMap(peer -> peer.bfdProfile().stream()).map(PeerRules::profile).toList();
-    NodeRouting routing =
-        new NodeRouting(
-            peers.stream().map(PeerRules::withoutSecret).toList(), profiles, List.of(), "");
+    return new NodeRouting(
+        peers.stream().map(PeerRules::withoutSecret).toList(), profiles, List.of(), extras);
+  }
+
+  private static Map<String, String> refusals(List<BgpPeer> peers) {
+    NodeRouting routing = assumedRouting(peers, "");
     Map<String, String> byName = new TreeMap<>();
     for (String refusal : new PeerSelection(routing, Map.of()).refusals) {
       String[] parts = refusal.substring("BGPPeer ".length()).split(": ", 2);
@@ -43,8 +47,8 @@ public final class PeerRules {
   }
 
   private static BgpPeer withoutSecret(BgpPeer peer) {
-    return peer.authentication().orElse(null) instanceof BgpPeer.Authentication.Secret
-        ? peer.withPassword("any")
+    return peer.authentication().orElse(null) instanceof BgpPeer.Authentication.Secret secret
+        ? peer.withPassword(Markers.checksum(secret.name()))
         : peer;
   }
 

@@ -83,15 +83,15 @@ record Rendering(
                 Part.policy(
                     "route-map " + Markers.outbound(peer.name()) + " deny 65535", List.of())));
     parts.addAll(routeMaps.policies());
-    parts.addAll(instances(peers, others, routerId, exclusive));
-    parts.addAll(routeMaps.networks());
     // Without a neighbor, the extra lines would create an unwanted instance.
     ExtraConfiguration extra =
         new ExtraConfiguration(peers.isEmpty() ? "" : routing.extraConfiguration());
-    peers.forEach(
-        peer ->
-            parts.add(
-                PeerRendering.render(peer, Markers.instance(peer.myAsn(), peer.vrf()), extra)));
+    extra.parts.stream().filter(Rendering::isDefinition).forEach(parts::add);
+    instances(peers, others, routerId, exclusive)
+        .forEach(instance -> parts.add(withoutOverridden(instance, extra)));
+    parts.addAll(extraInstances(extra, peers, others));
+    parts.addAll(routeMaps.networks());
+    peers.forEach(peer -> parts.addAll(PeerRendering.render(peer, extra)));
     for (BgpPeer peer : peers) {
       ForeignInstance other = others.get(peer.vrf());
       if (other != null && other.checksNetworks()) {
@@ -108,11 +108,41 @@ record Rendering(
         refusedExtras.add(
             "\"%s\": Herald knows its neighbors by their descriptions; remove the line"
                 .formatted(part.lines().get(0)));
-      } else {
+      } else if (!isDefinition(part)) {
         parts.add(part);
       }
     }
     return new Rendering(parts, peers, problems, refusedExtras);
+  }
+
+  /** Route maps and lists come first, since FRR looks their names up when a line refers to them. */
+  private static boolean isDefinition(Part extra) {
+    return extra.path().isEmpty();
+  }
+
+  /** Leaves out the settings that an extra line overrides, so that the two do not alternate. */
+  private static Part withoutOverridden(Part instance, ExtraConfiguration extra) {
+    List<String> lines = new ArrayList<>(instance.lines());
+    lines.removeIf(
+        line ->
+            extra.overrides(
+                List.of(instance.key()),
+                line.contains("router-id") ? "bgp router-id.*" : ConfigLines.positive(line)));
+    return instance(lines);
+  }
+
+  /** Marks the instances that only extra lines need, so that they are removed with those. */
+  private static List<Part> extraInstances(
+      ExtraConfiguration extra, List<BgpPeer> peers, Map<String, ForeignInstance> others) {
+    Map<String, Part> byVrf = new TreeMap<>();
+    extra.parts.stream()
+        .flatMap(part -> part.path().stream().limit(1))
+        .flatMap(header -> InstanceParser.ofHeader(header).stream())
+        .forEach(
+            one -> byVrf.putIfAbsent(one.vrf(), instance(List.of(one.key(), Markers.INSTANCE))));
+    byVrf.keySet().removeAll(others.keySet());
+    peers.forEach(peer -> byVrf.remove(peer.vrf()));
+    return List.copyOf(byVrf.values());
   }
 
   private static boolean describes(Part extra, BgpPeer peer) {
@@ -181,6 +211,11 @@ record Rendering(
         .forEach(lines::add);
     lines.add(Markers.INSTANCE);
     lines.add(routerId.map(id -> "bgp router-id " + id).orElse("no bgp router-id"));
+    return instance(lines);
+  }
+
+  private static Part instance(List<String> lines) {
+    String header = lines.get(0);
     return new Part(
         Part.Kind.INSTANCE,
         header,

@@ -9,9 +9,13 @@ import io.herald.actors.routing.Route;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -73,39 +77,69 @@ final class RouteMaps {
     }
   }
 
+  /** The attributes of one prefix for each peer that receives it, by the peer's name. */
+  private record Treatment(SortedMap<String, Attributes> byPeer) {
+    /** Tags are hashed from this text. Changing it would make an update rewrite every route. */
+    String fingerprint() {
+      return byPeer.entrySet().stream()
+          .map(
+              one ->
+                  one.getKey()
+                      + "=Attributes[localPref="
+                      + one.getValue().localPref()
+                      + ", communities="
+                      + one.getValue().communities()
+                      + "]")
+          .collect(joining(", ", "{", "}"));
+    }
+  }
+
+  /** A prefix that a BGP instance originates. */
+  private record Network(String instance, Cidr prefix) {
+    static final Comparator<Network> ORDER =
+        Comparator.comparing(Network::instance)
+            .thenComparing(network -> network.prefix.address())
+            .thenComparingInt(network -> network.prefix.prefixLength());
+
+    Part taggedWith(int number) {
+      return Part.network(
+          instance,
+          Markers.addressFamily(prefix.address().family()),
+          prefix.toString(),
+          Markers.tagging(number));
+    }
+  }
+
   private final List<Part> policies = new ArrayList<>();
   private final List<Part> networks = new ArrayList<>();
 
   RouteMaps(Collection<BgpPeer> peers, Collection<Route> routes) {
-    Map<String, Map<Cidr, Map<String, Attributes>>> byInstance = new TreeMap<>();
+    Map<Network, Treatment> treatments = treatments(peers, routes);
+    Map<Treatment, Integer> numbers = number(treatments.values());
+    numbers.forEach((treatment, number) -> policies.addAll(policies(number, treatment.byPeer())));
+    treatments.forEach(
+        (network, treatment) ->
+            networks.add(network.taggedWith(Objects.requireNonNull(numbers.get(treatment)))));
+  }
+
+  private static Map<Network, Treatment> treatments(
+      Collection<BgpPeer> peers, Collection<Route> routes) {
+    Map<Network, Treatment> treatments = new TreeMap<>(Network.ORDER);
     for (BgpPeer peer : peers) {
-      Map<Cidr, Map<String, Attributes>> advertised =
-          byInstance.computeIfAbsent(
-              Markers.instance(peer.myAsn(), peer.vrf()), instance -> new TreeMap<>(ORDER));
+      String instance = Markers.instance(peer.myAsn(), peer.vrf());
       for (Route route : routes) {
         if (route.peers().contains(peer.name())
             && PeerRendering.families(peer).contains(route.prefix().address().family())) {
-          advertised
-              .computeIfAbsent(route.prefix(), prefix -> new TreeMap<>())
+          treatments
+              .computeIfAbsent(
+                  new Network(instance, route.prefix()), unused -> new Treatment(new TreeMap<>()))
+              .byPeer()
               .merge(peer.name(), attributes(route, peer), Attributes::merge);
         }
       }
     }
-    Map<Map<String, Attributes>, Integer> numbers = number(byInstance.values());
-    byInstance.forEach(
-        (instance, advertised) ->
-            advertised.forEach(
-                (prefix, attributes) ->
-                    networks.add(
-                        Part.network(
-                            instance,
-                            Markers.addressFamily(prefix.address().family()),
-                            prefix.toString(),
-                            Markers.tagging(numbers.get(attributes))))));
+    return treatments;
   }
-
-  private static final Comparator<Cidr> ORDER =
-      Comparator.comparing(Cidr::address).thenComparing(Cidr::prefixLength);
 
   private static Attributes attributes(Route route, BgpPeer peer) {
     SortedSet<BgpCommunity> communities = new TreeSet<>(BY_VALUE);
@@ -114,23 +148,18 @@ final class RouteMaps {
   }
 
   /** Numbers are derived from a hash of the attributes, so they are stable across restarts. */
-  private Map<Map<String, Attributes>, Integer> number(
-      Collection<Map<Cidr, Map<String, Attributes>>> byInstance) {
-    Map<String, Map<String, Attributes>> groups = new TreeMap<>();
-    byInstance.stream()
-        .flatMap(advertised -> advertised.values().stream())
-        .distinct()
-        .forEach(byPeer -> groups.put(byPeer.toString(), byPeer));
-    Map<Map<String, Attributes>, Integer> numbers = new HashMap<>();
-    TreeSet<Integer> taken = new TreeSet<>();
-    groups.forEach(
-        (text, byPeer) -> {
-          int number = (int) (Markers.crc(text) % MAX_NUMBER) + 1;
+  private static Map<Treatment, Integer> number(Collection<Treatment> treatments) {
+    Map<String, Treatment> byFingerprint = new TreeMap<>();
+    treatments.stream().distinct().forEach(one -> byFingerprint.put(one.fingerprint(), one));
+    Map<Treatment, Integer> numbers = new LinkedHashMap<>();
+    Set<Integer> taken = new HashSet<>();
+    byFingerprint.forEach(
+        (fingerprint, treatment) -> {
+          int number = (int) (Markers.crc(fingerprint) % MAX_NUMBER) + 1;
           while (!taken.add(number)) {
             number = number % MAX_NUMBER + 1;
           }
-          numbers.put(byPeer, number);
-          policies.addAll(policies(number, byPeer));
+          numbers.put(treatment, number);
         });
     return numbers;
   }

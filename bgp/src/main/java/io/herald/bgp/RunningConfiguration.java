@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Parses FRR's running configuration into Herald's parts and foreign BGP instances. */
 final class RunningConfiguration {
@@ -24,13 +25,15 @@ final class RunningConfiguration {
   /** The lines that FRR shows for route maps, instances and neighbors, by part key. */
   final Map<String, Set<String>> lines = new HashMap<>();
 
+  final ConfigLines shown;
+
   private final List<InstanceParser> instances = new ArrayList<>();
 
   private final Set<String> made;
 
   /** Parses the output of {@code show running-config} from bgpd and bfdd. */
   RunningConfiguration(String text) {
-    this(text, Set.of());
+    this(text, Set.of(), false);
   }
 
   /**
@@ -38,7 +41,8 @@ final class RunningConfiguration {
    * without a marker. A reload of FRR removes lines one by one, and can remove the description of a
    * neighbor that Herald is recreating at that moment.
    */
-  RunningConfiguration(String text, Set<String> made) {
+  RunningConfiguration(String text, Set<String> made, boolean exclusive) {
+    shown = ConfigLines.parse(text);
     this.made = Set.copyOf(made);
     List<String> block = new ArrayList<>();
     for (String line : text.lines().toList()) {
@@ -53,18 +57,18 @@ final class RunningConfiguration {
     if (!block.isEmpty()) {
       read(block);
     }
-    instances.forEach(this::assign);
+    instances.forEach(instance -> assign(instance, exclusive));
   }
 
-  private void assign(InstanceParser instance) {
+  private void assign(InstanceParser instance, boolean exclusive) {
     String key = instance.key();
     Set<String> extras =
         parts.stream()
             .filter(part -> part.kind() == Part.Kind.EXTRA && part.path().contains(key))
-            .map(ExtraConfiguration::line)
+            .map(Part::firstLine)
             .collect(Collectors.toSet());
-    Optional<ForeignInstance> other = instance.asForeign(extras);
-    parts.addAll(instance.parts);
+    Optional<ForeignInstance> other = instance.asForeign(extras, exclusive);
+    instance.parts.forEach(part -> parts.add(takeReceipt(part)));
     lines.putAll(instance.lines);
     if (other.isPresent()) {
       others.put(other.get().vrf(), other.get());
@@ -73,15 +77,26 @@ final class RunningConfiguration {
     }
   }
 
+  /** Gives a neighbor the checksum from its receipt. Other receipts remain as unused route maps. */
+  private Part takeReceipt(Part part) {
+    Optional<String> header = Receipts.header(part);
+    if (header.isEmpty() || part.checksum().equals(PeerRendering.UNFINISHED)) {
+      return part;
+    }
+    parts.removeIf(other -> other.key().equals(header.get()));
+    return Receipts.text(shown.in(List.of(header.get()))).map(part::withChecksum).orElse(part);
+  }
+
   private void read(List<String> block) {
     String header = block.get(0);
     List<String> body = block.subList(1, block.size()).stream().map(String::strip).toList();
     InstanceParser.read(header, body, made).ifPresent(instances::add);
-    if (header.startsWith("route-map " + Markers.EXTRA)) {
-      body.stream()
-          .filter(line -> line.startsWith("description "))
-          .map(line -> ExtraConfiguration.fromDescription(line.substring("description ".length())))
-          .forEach(parts::add);
+    Optional<String> receipt = Receipts.text(body);
+    if (Receipts.isForExtra(header) && receipt.isPresent()) {
+      Part extra = ExtraConfiguration.fromDescription(receipt.get());
+      parts.add(
+          extra.withLines(
+              Stream.concat(extra.lines().stream(), shown.body(extra).stream()).toList()));
     } else if (POLICY.matcher(header).matches()) {
       parts.add(Part.policy(header, body));
       lines.put(header, Set.copyOf(body));

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Talks to an FRR daemon as vtysh does. A command ends with a zero byte, and its answer with three
@@ -66,6 +67,30 @@ final class VtyClient implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
+    }
+  }
+
+  /** A line that the daemon did not accept, with its position among those that were sent. */
+  record Rejection(int index, String line, String reason) {}
+
+  /** Sends lines from the top level of the configuration, and stops at the first rejected one. */
+  Optional<Rejection> configure(List<String> lines) throws IOException {
+    beginConfiguring();
+    Optional<Rejection> rejection = Optional.empty();
+    for (int i = 0; i < lines.size() && rejection.isEmpty(); i++) {
+      Answer answer = ask(lines.get(i));
+      if (!answer.isSuccess()) {
+        rejection = Optional.of(new Rejection(i, lines.get(i), answer.text()));
+      }
+    }
+    ask("end");
+    return rejection;
+  }
+
+  void beginConfiguring() throws IOException {
+    Answer answer = ask("configure terminal");
+    if (!answer.isSuccess()) {
+      throw new IOException("it cannot be configured now: " + answer.text());
     }
   }
 

@@ -60,7 +60,7 @@ final class Withdrawal {
             .log("timed out withdrawing this node's routes from neighbors");
         return;
       }
-      pause();
+      pause(POLL_INTERVAL);
       JsonObject now = sessions();
       waiting.removeIf(
           neighbor -> {
@@ -113,9 +113,9 @@ final class Withdrawal {
     return Json.number(Json.child(session, "messageStats"), "updatesSent");
   }
 
-  private static void pause() throws IOException {
+  static void pause(Duration duration) throws IOException {
     try {
-      Thread.sleep(POLL_INTERVAL.toMillis());
+      Thread.sleep(duration.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);

@@ -9,13 +9,13 @@
  *
  * <p><b>Reconciliation.</b> Herald compares FRR's running configuration with the desired one and
  * sends the diff: one line for one route, or everything after FRR has restarted. A restarted
- * speaker recognizes its neighbors by their descriptions, which contain a checksum of their
- * settings, and leaves their sessions alone. An FRR without any BGP configuration first gets a
- * short delay, because it may still be loading its files.
+ * speaker recognizes its neighbors by their descriptions, and leaves their sessions alone. An FRR
+ * without any BGP configuration first gets a short delay, because it may still be loading its
+ * files.
  *
- * <p>A neighbor whose settings change is recreated, which resets its session. Route changes never
- * reset a session. A part that FRR rejects is rolled back, reported, and retried with exponential
- * backoff from 5 s to 5 minutes. A rejected neighbor keeps its old settings.
+ * <p>A neighbor is recreated only for a setting that needs a new session. A part that FRR rejects
+ * is rolled back, reported, and retried with exponential backoff from 5 s to 5 minutes. A rejected
+ * neighbor keeps its old settings.
  *
  * <p>{@code RouteMaps} explains how a route gets its attributes.
  */

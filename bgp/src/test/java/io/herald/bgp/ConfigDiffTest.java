@@ -31,7 +31,8 @@ class ConfigDiffTest {
 
   /** Returns the steps, without the numbers that identify routes. */
   private static List<String> steps(List<Part> present, List<Part> wanted) {
-    return ConfigDiff.between(present, wanted).stream()
+    return ConfigDiff.between(present, wanted).all().stream()
+        .filter(change -> change.part().kind() != Part.Kind.SETTING)
         .map(
             change ->
                 (change.desired().isEmpty() ? "- " : change.old().isEmpty() ? "+ " : "~ ")
@@ -57,7 +58,7 @@ class ConfigDiffTest {
             .map(prefix -> RoutingCases.route(prefix, 0, "", "tor"))
             .toArray(Route[]::new);
     List<Part> before = parts(64512, Arrays.copyOf(routes, 1000));
-    assertThat(ConfigDiff.between(before, parts(64512, routes)))
+    assertThat(ConfigDiff.between(before, parts(64512, routes)).all())
         .singleElement()
         .satisfies(change -> assertThat(change.desired().orElseThrow().lines()).hasSize(1));
   }

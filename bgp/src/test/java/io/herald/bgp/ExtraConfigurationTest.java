@@ -28,15 +28,11 @@ class ExtraConfigurationTest {
       ip prefix-list mine seq 5 permit any
       """;
 
-  /**
-   * Returns each part with its context and its undo command, without the description that FRR
-   * stores.
-   */
+  /** Returns each part with its context and its undo command. */
   private static List<String> read(String text) {
     return new ExtraConfiguration(text)
         .parts.stream()
             .map(part -> part.path() + " " + part.lines() + " " + part.removal())
-            .map(part -> part.replaceAll(", (no )?route-map herald-extra-[^]]*", ""))
             .toList();
   }
 
@@ -58,16 +54,16 @@ class ExtraConfigurationTest {
     List<String> remembered =
         new ExtraConfiguration(INDENTED)
             .parts.stream()
-                .flatMap(part -> part.lines().stream())
+                .flatMap(part -> Receipts.lines(part).stream())
                 .filter(line -> line.startsWith("description "))
                 .toList();
-    assertThat(remembered).hasSize(4).noneMatch(line -> line.contains("secret"));
+    assertThat(remembered).hasSize(5).noneMatch(line -> line.contains("secret"));
   }
 
   @Test
   void storedDescription_restoresTheSamePart() {
     for (Part part : new ExtraConfiguration(INDENTED).parts) {
-      for (String line : part.lines()) {
+      for (String line : Receipts.lines(part)) {
         if (line.startsWith("description ")) {
           Part recalled =
               ExtraConfiguration.fromDescription(line.substring("description ".length()));

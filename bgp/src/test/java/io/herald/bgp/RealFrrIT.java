@@ -68,7 +68,7 @@ class RealFrrIT {
   }
 
   private static Frr connect() throws IOException {
-    return Frr.connect(real.sockets, Duration.ofSeconds(10));
+    return Frr.connect(real.sockets, Duration.ofSeconds(10), Frr.BATCH_SIZE, false);
   }
 
   /** Returns the configuration without its empty sections. */
@@ -92,9 +92,10 @@ class RealFrrIT {
       assertThat(Sessions.read(frr.neighbors(), rendering.peers()))
           .noneMatch(session -> session.state().equals(Sessions.MISSING));
     }
-    RunningConfiguration running = new RunningConfiguration(configuration());
-    assertThat(running.others).isEmpty();
-    assertThat(ConfigDiff.between(running.parts, parts))
+    AppliedParts running = new AppliedParts(false);
+    running.update(configuration());
+    assertThat(running.foreignInstances()).isEmpty();
+    assertThat(running.diff(parts).all())
         .as(() -> configuration())
         .allSatisfy(
             change -> {
@@ -140,7 +141,8 @@ class RealFrrIT {
   void neighbor_halfConfiguredByASpeakerThatDied_isCompleted() throws IOException {
     List<Part> parts =
         Rendering.of(RoutingCases.ALL.get("plain"), Map.of(), Optional.empty()).parts();
-    Part neighbor = parts.get(parts.size() - 1);
+    Part neighbor =
+        parts.stream().filter(part -> part.kind() == Part.Kind.NEIGHBOR).findFirst().orElseThrow();
     real.ask("bgpd", "configure terminal", "router bgp 64512", Markers.INSTANCE);
     List<String> begun = new ArrayList<>(List.of("configure terminal", "router bgp 64512"));
     begun.addAll(neighbor.lines().subList(0, 5));
@@ -239,7 +241,7 @@ class RealFrrIT {
       assertThat(configuration().lines()).containsAll(theirs.lines().toList());
 
       frr.read();
-      assertThat(ConfigDiff.between(frr.appliedParts(), rendering.parts())).isEmpty();
+      assertThat(frr.differences(rendering.parts())).isEmpty();
       frr.apply(List.of());
       assertThat(configuration()).isEqualTo(theirs);
     } finally {

@@ -48,7 +48,7 @@ class RenderingScaleTest {
     for (int run = 0; run < 5; run++) {
       long begun = CpuThrottle.cpuTime();
       List<Part> wanted = Rendering.of(more, Map.of(), Optional.empty()).parts();
-      assertThat(ConfigDiff.between(present, wanted)).hasSize(alike ? 1 : 4);
+      assertThat(ConfigDiff.between(present, wanted).all()).hasSize(alike ? 1 : 4);
       best = Math.min(best, (CpuThrottle.cpuTime() - begun) / 1_000_000);
     }
     return best;

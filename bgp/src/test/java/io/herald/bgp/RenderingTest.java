@@ -133,6 +133,7 @@ class RenderingTest {
             "route-map " + defined + " permit 20\n");
 
     assertThat(Rendering.of(routing, Map.of(), Optional.empty()).parts())
+        .filteredOn(part -> part.kind() == Part.Kind.SETTING)
         .flatMap(Part::lines)
         .filteredOn(line -> line.endsWith(" in"))
         .containsExactly("neighbor %s route-map %s in".formatted(address, used));

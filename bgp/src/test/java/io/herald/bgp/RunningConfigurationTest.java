@@ -87,7 +87,7 @@ class RunningConfigurationTest {
     String text = "router bgp 64512\n neighbor 10.0.0.1 remote-as 65001\n!\n";
     String key = "router bgp 64512 neighbor 10.0.0.1";
     assertThat(new RunningConfiguration(text).parts).isEmpty();
-    RunningConfiguration running = new RunningConfiguration(text, Set.of(key));
+    RunningConfiguration running = new RunningConfiguration(text, Set.of(key), false);
     assertThat(running.parts).extracting(Part::key).containsExactly(key);
     assertThat(running.others.get("").neighbors()).isEmpty();
   }

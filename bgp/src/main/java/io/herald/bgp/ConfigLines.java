@@ -1,0 +1,119 @@
+package io.herald.bgp;
+
+import io.herald.actors.net.IpFamily;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Lines of FRR's configuration by their context, to compare what is wanted with what is shown. */
+final class ConfigLines {
+  private static final Pattern STRUCTURE = Pattern.compile("|!|end|exit.*");
+  private static final Pattern SEQUENCE = Pattern.compile(" seq \\d+");
+  private static final Pattern SPACES = Pattern.compile(" {2,}");
+
+  private final Map<List<String>, Set<String>> byContext = new HashMap<>();
+
+  private ConfigLines() {}
+
+  /** Parses the output of {@code show running-config}, in which each level has one more space. */
+  static ConfigLines parse(String text) {
+    ConfigLines all = new ConfigLines();
+    List<String> path = new ArrayList<>();
+    for (String raw : text.lines().toList()) {
+      String line = raw.strip();
+      if (!isHeraldsNetwork(line) && !STRUCTURE.matcher(line).matches()) {
+        path.subList(Math.min(raw.indexOf(line), path.size()), path.size()).clear();
+        all.add(path, line);
+        path.add(line);
+      }
+    }
+    return all;
+  }
+
+  /** Collects the lines that these parts send. */
+  static ConfigLines of(Collection<Part> parts) {
+    ConfigLines all = new ConfigLines();
+    parts.stream().filter(part -> part.kind() != Part.Kind.NETWORK).forEach(all::add);
+    return all;
+  }
+
+  /** There can be thousands of these, and they are compared as parts. */
+  private static boolean isHeraldsNetwork(String line) {
+    return line.startsWith("network ") && line.contains(" route-map " + Markers.HERALD + "-");
+  }
+
+  private void add(Part part) {
+    List<String> path = part.path();
+    for (String line : part.lines()) {
+      if (line.startsWith("exit")) {
+        path = part.path();
+      } else {
+        add(path, line);
+        path = ExtraConfiguration.entersContext(line) ? below(path, line) : path;
+      }
+    }
+  }
+
+  private void add(List<String> path, String line) {
+    byContext.computeIfAbsent(context(path), unused -> new HashSet<>()).add(normalize(line));
+  }
+
+  Set<String> in(List<String> path) {
+    return byContext.getOrDefault(context(path), Set.of());
+  }
+
+  /** A list entry without a sequence number matches one with any number. */
+  boolean has(List<String> path, String line) {
+    String wanted = normalize(line);
+    return in(path).contains(wanted)
+        || (ExtraConfiguration.isUnnumberedEntry(wanted)
+            && in(path).stream()
+                .anyMatch(own -> SEQUENCE.matcher(own).replaceFirst("").equals(wanted)));
+  }
+
+  /** Whether the part's first line is here, with exactly its other lines below it. */
+  boolean has(Part part) {
+    return has(part.path(), part.firstLine()) && body(part).equals(of(List.of(part)).body(part));
+  }
+
+  /** Returns the lines below the part's first line. */
+  Set<String> body(Part part) {
+    return in(below(part.path(), part.firstLine()));
+  }
+
+  private static List<String> below(List<String> path, String line) {
+    return Stream.concat(path.stream(), Stream.of(line)).toList();
+  }
+
+  /** FRR accepts the lines for IPv4 directly below {@code router bgp} too. */
+  static List<String> context(List<String> path) {
+    return path.stream()
+        .map(ConfigLines::normalize)
+        .filter(line -> !line.equals(Markers.addressFamily(IpFamily.IPV4)))
+        .toList();
+  }
+
+  static String normalize(String line) {
+    String plain = SPACES.matcher(line).replaceAll(" ");
+    return switch (plain) {
+      case "address-family ipv4", "address-family ipv6" -> plain + " unicast";
+      default -> InstanceParser.ofHeader(plain).map(InstanceParser::key).orElse(plain);
+    };
+  }
+
+  /** Returns the command that undoes a line. */
+  static String negation(String line) {
+    return line.startsWith("no ") ? positive(line) : "no " + line;
+  }
+
+  /** Returns the line without a leading {@code no}. */
+  static String positive(String line) {
+    return line.startsWith("no ") ? line.substring("no ".length()) : line;
+  }
+}

@@ -1,0 +1,63 @@
+package io.herald.bgp;
+
+import io.herald.actors.config.BgpPeer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Predicts which sessions of a node an edit interrupts, from the parts that FRR would get. Pure.
+ */
+public final class SessionResets {
+  /** Matches the settings of an instance whose change makes FRR reset its sessions. */
+  private static final Pattern FOR_ALL_SESSIONS =
+      Pattern.compile(
+          "bgp ((router-id|cluster-id|confederation|shutdown).*|graceful-restart(-disable)?)");
+
+  /** What happens to a session. */
+  public enum Effect {
+    RESET,
+    CLOSED
+  }
+
+  private SessionResets() {}
+
+  /**
+   * Returns the effects by the BGPPeers' old names. Different Secrets count as different passwords.
+   */
+  public static Map<String, Effect> between(
+      List<BgpPeer> peers, String extras, List<BgpPeer> nextPeers, String nextExtras) {
+    Rendering before = render(peers, extras);
+    Rendering after = render(nextPeers, nextExtras);
+    Map<String, Effect> effects = new TreeMap<>();
+    for (BgpPeer peer : before.peers()) {
+      if (after.peers().stream()
+          .noneMatch(
+              next -> next.neighbor().equals(peer.neighbor()) && next.vrf().equals(peer.vrf()))) {
+        effects.put(peer.name(), Effect.CLOSED);
+      } else if (!session(peer, before).equals(session(peer, after))) {
+        effects.put(peer.name(), Effect.RESET);
+      }
+    }
+    return effects;
+  }
+
+  private static Rendering render(List<BgpPeer> peers, String extras) {
+    return Rendering.of(PeerRules.assumedRouting(peers, extras), Map.of(), Optional.empty());
+  }
+
+  private static Set<String> session(BgpPeer peer, Rendering rendering) {
+    String instance = Markers.instance(peer.myAsn(), peer.vrf());
+    String key = PeerRendering.key(instance, PeerRendering.neighbor(peer));
+    return Stream.concat(
+            rendering.parts().stream().filter(part -> part.key().equals(key)).map(Part::identity),
+            ConfigLines.of(rendering.parts()).in(List.of(instance)).stream()
+                .filter(FOR_ALL_SESSIONS.asMatchPredicate()))
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,237 @@
+package io.herald.bgp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.herald.actors.config.BgpPeer;
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.routing.NodeRouting;
+import io.herald.actors.testing.NeedsRoot;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the edits that operators make to a working configuration. */
+@NeedsRoot
+class EditsIT {
+  private static final String PREFIX = "192.0.2.1/32";
+  private static final String INBOUND =
+      """
+      ip prefix-list offices seq 5 permit 172.16.1.0/24
+      route-map 10.7.0.2-in permit 20
+       match ip address prefix-list offices
+      """;
+  private static final String STANDBY =
+      """
+      route-map standby permit 10
+       set metric 50
+       set as-path prepend 64999
+      router bgp 64512
+       bgp graceful-restart restart-time 10
+       address-family ipv4 unicast
+        neighbor 10.7.0.2 allowas-in 1
+        neighbor 10.7.0.2 route-map standby out
+      """;
+
+  @TempDir Path folder;
+  private final Peers tor = Peers.at("tor", "10.7.0.2");
+  private Rack rack;
+
+  @BeforeEach
+  void start() {
+    assumeTrue(RealFrr.isInstalled() && Bird.isInstalled(), "install Debian's frr and bird2");
+    rack = new Rack(folder, true);
+  }
+
+  @AfterEach
+  void stop() {
+    if (rack != null) {
+      rack.close();
+    }
+  }
+
+  @Test
+  void valuesInTheExtrasChange_frrHasTheNewOnes_inTheSameSession() {
+    apply(INBOUND + STANDBY);
+    eventually(() -> assertThat(route()).contains("64999"));
+    String session = connection();
+
+    apply(
+        (INBOUND + STANDBY)
+            .replace("16.1", "16.2")
+            .replace("time 10", "time 20")
+            .replace("in 1", "in 2")
+            .replace(" set as-path prepend 64999\n", ""));
+    assertThat(rack.frr.configuration())
+        .contains(
+            "\nip prefix-list offices seq 5 permit 172.16.2.0/24",
+            "\n bgp graceful-restart restart-time 20",
+            "\n  neighbor 10.7.0.2 allowas-in 2");
+    eventually(() -> assertThat(route()).contains("BGP.med: 50").doesNotContain("64999"));
+    eventually(() -> assertThat(rack.accepted()).containsExactly("172.16.2.0/24"));
+
+    apply("");
+    eventually(() -> assertThat(route()).contains("(65535,65281)"));
+    eventually(() -> assertThat(rack.accepted()).isEmpty());
+    assertThat(connection()).isEqualTo(session);
+  }
+
+  @Test
+  void inboundRouteMap_createdWithItsPeer_acceptsRoutes() {
+    apply("");
+    rack.apply(NodeRouting.NONE);
+
+    apply(INBOUND);
+
+    eventually(() -> assertThat(rack.accepted()).containsExactly("172.16.1.0/24"));
+  }
+
+  @Test
+  void bfdIsTurnedOnAndOff_theSessionStays() {
+    apply("");
+    String session = connection();
+
+    tor.bfdProfile = Optional.of("calm");
+    apply("");
+    eventually(() -> assertThat(rack.bird.ask("show bfd sessions")).contains(" Up "));
+    assertThat(connection()).isEqualTo(session);
+
+    tor.bfdProfile = Optional.empty();
+    apply("");
+    eventually(() -> assertThat(rack.bird.ask("show bfd sessions")).doesNotContain(" Up "));
+    assertThat(connection()).isEqualTo(session);
+  }
+
+  @Test
+  void sessionIsReset_exactlyIfThatIsPredicted() {
+    apply("");
+    List<Runnable> edits =
+        List.of(
+            () -> tor.connectTime = Optional.of(Duration.ofSeconds(1)),
+            () -> tor.name = "renamed",
+            () -> tor.bfdProfile = Optional.of("calm"),
+            () -> tor.holdTime = Optional.of(Duration.ofSeconds(30)),
+            () -> tor.routerId = Optional.of(IpAddress.parse("10.8.8.8")));
+    List<Boolean> resets = new ArrayList<>();
+    for (Runnable edit : edits) {
+      BgpPeer before = tor.peer();
+      String session = connection();
+      edit.run();
+      apply("");
+      boolean reset = !connection().equals(session);
+      assertThat(SessionResets.between(List.of(before), "", List.of(tor.peer()), ""))
+          .hasSize(reset ? 1 : 0);
+      resets.add(reset);
+    }
+    assertThat(resets).containsExactly(false, false, false, true, true);
+  }
+
+  /** The file is what the speaker of cf43331a sends for this peer and these extras. */
+  @Test
+  void configurationOfTheLastRelease_isTakenOverInTheSameSession() throws IOException {
+    List<String> released =
+        Files.readAllLines(Path.of("src/test/resources/releases/cf43331a/bgpd.conf"));
+    rack.frr.ask(
+        "bgpd",
+        Stream.concat(Stream.of("configure terminal"), released.stream()).toArray(String[]::new));
+    String session = connection();
+    Set<String> before = rack.configuration();
+
+    tor.bfdProfile = Optional.of("calm");
+    apply(INBOUND + STANDBY);
+
+    assertThat(connection()).isEqualTo(session);
+    assertThat(rack.configuration()).as("what a rollback compares").containsAll(before);
+  }
+
+  @Test
+  void extraLineIsRemovedByHand_isRestored() {
+    apply(STANDBY);
+    Set<String> before = rack.configuration();
+
+    rack.frr.ask(
+        "bgpd", "configure terminal", "router bgp 64512", "no bgp graceful-restart restart-time");
+
+    eventually(() -> assertThat(rack.configuration()).isEqualTo(before));
+  }
+
+  @Test
+  void frrDoesNotKeepANeighbor_thatIsAProblem() {
+    apply("router bgp 64512\n no neighbor 10.7.0.2\n");
+
+    eventually(
+        () ->
+            assertThat(rack.heard.problem())
+                .contains("FRR lacks \"neighbor 10.7.0.2 remote-as 65001\""));
+  }
+
+  @Test
+  void routeMapGetsATypo_keepsItsLastValidLines() {
+    apply(STANDBY);
+    rack.restartSpeaker();
+
+    apply(STANDBY.replace("set metric 50", "set metrik 60"));
+
+    eventually(
+        () -> assertThat(rack.heard.extras).singleElement().asString().contains("set metrik 60"));
+    eventually(() -> assertThat(route()).contains("BGP.med: 50"));
+  }
+
+  @Test
+  void extrasRepeatALineOfTheNodesOwnFrr_itOutlastsThem() {
+    rack.close();
+    rack = new Rack(folder, false);
+    String theirs = "ip prefix-list theirs seq 5 permit 198.51.100.0/24";
+    rack.frr.ask(
+        "bgpd", "configure terminal", theirs, "router bgp 64512", "bgp log-neighbor-changes");
+    Set<String> before = rack.configuration();
+
+    apply(
+        theirs
+            + "\nip prefix-list theirs permit any\nrouter bgp 64512\n bgp log-neighbor-changes\n");
+    rack.apply(NodeRouting.NONE);
+
+    eventually(() -> assertThat(rack.configuration()).isEqualTo(before));
+  }
+
+  private void apply(String extras) {
+    rack.apply(
+        new NodeRouting(
+            List.of(tor.peer()),
+            List.of(RoutingCases.profile("calm")),
+            List.of(RoutingCases.route(PREFIX, 0, "65535:65281", tor.name)),
+            extras));
+  }
+
+  private String route() {
+    return rack.bird.route(PREFIX, "four");
+  }
+
+  /** Waits for the session, and returns the local port that identifies it. */
+  private String connection() {
+    String state =
+        await()
+            .atMost(Rack.TIMEOUT)
+            .during(Duration.ofMillis(500))
+            .until(
+                () -> rack.frr.ask("bgpd", "show bgp neighbors"),
+                text -> text.contains("BGP state = Established"));
+    return state.lines().filter(line -> line.contains("Local port")).findFirst().orElseThrow();
+  }
+
+  private static void eventually(ThrowingRunnable assertion) {
+    await().atMost(Duration.ofSeconds(30)).untilAsserted(assertion);
+  }
+}
