@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Tells a neighbor that BFD is turned off on purpose (RFC 5882, 3.2). If its line is only removed,
- * FRR signals a failure, and the neighbor resets the BGP session.
+ * FRR signals a failure, and every neighbor resets the BGP session.
  */
 final class BfdShutdown {
   /** No BFDProfile has this name. Like every unused profile, it is removed afterwards. */

@@ -32,6 +32,13 @@ final class PeerRendering {
               + "|graceful-restart\\S*|activate|peer-group|passive|shutdown|\\S*capability\\S*"
               + "|\\S*addpath\\S*|route-\\S+-client|extended-optional-parameters)( .*)?");
 
+  /**
+   * Keeps a copy of the received routes, so that a changed filter applies to them. A router with
+   * FRR 8.4 ignores requests to send them again unless the session has graceful restart. For the
+   * same reason, only a new session fills the copy.
+   */
+  private static final String KEEP_RECEIVED = "soft-reconfiguration inbound";
+
   /** The description of a neighbor while it is being created. */
   static final String UNFINISHED = "unfinished";
 
@@ -52,6 +59,9 @@ final class PeerRendering {
         session.add(line);
       }
     }
+    families(peer).stream()
+        .filter(family -> acceptsRoutes(peer, family, extra))
+        .forEach(family -> session.add(family + " " + KEEP_RECEIVED));
     String checksum = Markers.checksum(String.join("\n", session));
     List<Part> parts = new ArrayList<>();
     parts.add(part(instance, neighbor(peer), unnumbered, lines, checksum, password));
@@ -92,6 +102,9 @@ final class PeerRendering {
     addUnless.accept("timers connect.*", setting(List.of(instance), prefix + connectTimer(peer)));
     for (IpFamily family : families(peer)) {
       List<String> path = List.of(instance, Markers.addressFamily(family));
+      if (acceptsRoutes(peer, family, extra)) {
+        addUnless.accept(KEEP_RECEIVED, setting(path, prefix + KEEP_RECEIVED));
+      }
       addUnless.accept(
           "route-map \\S+ in", setting(path, prefix + "route-map " + inbound(peer, extra) + " in"));
       addUnless.accept(
@@ -102,6 +115,14 @@ final class PeerRendering {
         .map(profile -> bfd(instance, neighbor(peer), Markers.bfdProfile(profile)))
         .ifPresent(part -> addUnless.accept("bfd profile.*", part));
     return parts;
+  }
+
+  private static boolean acceptsRoutes(BgpPeer peer, IpFamily family, ExtraConfiguration extra) {
+    List<String> path =
+        List.of(Markers.instance(peer.myAsn(), peer.vrf()), Markers.addressFamily(family));
+    return !inbound(peer, extra).equals(Markers.INBOUND)
+        || extra.overrides(
+            path, "neighbor " + Pattern.quote(neighbor(peer)) + " route-map \\S+ in");
   }
 
   private static Part setting(List<String> path, String line) {

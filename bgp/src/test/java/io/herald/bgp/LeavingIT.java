@@ -13,13 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a neighbor that keeps the routes of a node that may come back. */
+/** Tests a neighbor that runs FRR, and keeps the routes of a node that may come back. */
 @NeedsRoot
 class LeavingIT {
 
@@ -105,6 +106,60 @@ class LeavingIT {
           .until(() -> !router.ask("bgpd", "show bgp ipv4 unicast").contains("S>"));
       assertThat(lan.ip("route show " + PREFIX)).contains("10.7.0.1");
       assertThat(Files.readString(changes)).doesNotContain("Deleted");
+    }
+  }
+
+  /** A router that follows RFC 5882 then keeps the BGP session; FRR 8.4 does not. */
+  @Test
+  void bfdIsTurnedOff_theNeighborGetsTheStateAdminDown() {
+    lan.ask(
+        "nft",
+        "add table ip bfd; add chain ip bfd in { type filter hook input priority 0; }; add rule ip bfd in udp dport 3784 @th,72,2 0 counter");
+    router.ask("bgpd", "configure terminal", "router bgp 65001", "neighbor 10.7.0.1 bfd");
+    NodeRouting plain = routing(List.of(TOR));
+    BgpPeer watched = TOR.withBfdProfile(Optional.of("calm"));
+    try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), heard)) {
+      herald.apply(
+          new NodeRouting(
+              List.of(watched), List.of(RoutingCases.profile("calm")), plain.routes(), ""));
+      awaitSession();
+      await().until(() -> router.ask("bfdd", "show bfd peers").contains("Status: up"));
+
+      herald.apply(plain);
+
+      await().until(() -> !frr.configuration().contains(" bfd"));
+      assertThat(lan.ask("nft list table ip bfd")).containsPattern("counter packets [1-9]");
+    }
+  }
+
+  /** Without graceful restart, FRR 8.4 sends its routes only once in a session. */
+  @Test
+  void inboundRouteMap_createdWithItsPeerAndThenEdited_acceptsRoutes() {
+    router.ask(
+        "bgpd",
+        "configure terminal",
+        "router bgp 65001",
+        "no bgp network import-check",
+        "network 172.16.1.0/24",
+        "network 172.16.2.0/24");
+    String extras =
+        "ip prefix-list offices seq 5 permit %s\nroute-map 10.7.0.2-in permit 20\n match ip address prefix-list offices\n";
+    try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), heard)) {
+      for (String prefix : List.of("172.16.1.0/24", "172.16.2.0/24")) {
+        herald.apply(
+            new NodeRouting(
+                List.of(Peers.at("tor", "10.7.0.2").peer()),
+                List.of(),
+                List.of(),
+                extras.formatted(prefix)));
+
+        await()
+            .atMost(Duration.ofSeconds(30))
+            .untilAsserted(
+                () ->
+                    assertThat(node.ip("route show proto bgp")).startsWith(prefix).hasLineCount(1));
+      }
+      assertThat(router.ask("bgpd", "show bgp neighbors")).contains("established 1; dropped 0");
     }
   }
 

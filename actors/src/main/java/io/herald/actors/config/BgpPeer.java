@@ -143,4 +143,26 @@ public record BgpPeer(
     /** A {@code kubernetes.io/basic-auth} Secret in Herald's namespace. */
     record Secret(String name) implements Authentication {}
   }
+
+  public BgpPeer withBfdProfile(Optional<String> profile) {
+    return new BgpPeer(
+        name,
+        myAsn,
+        remoteAs,
+        localAsn,
+        neighbor,
+        sourceAddress,
+        port,
+        holdTime,
+        keepaliveTime,
+        connectTime,
+        routerId,
+        nodeSelectors,
+        authentication,
+        profile,
+        gracefulRestart,
+        ebgpMultiHop,
+        vrf,
+        dualStackAddressFamily);
+  }
 }
