@@ -25,6 +25,7 @@ import io.herald.allocator.report.FailedWrites;
 import io.herald.allocator.report.RefusedStatuses;
 import io.herald.allocator.report.ReportedClaims;
 import io.herald.allocator.report.ServiceConditions;
+import io.herald.allocator.routing.Routers;
 import io.herald.allocator.routing.Routes;
 import io.herald.allocator.routing.RoutingResult;
 import io.herald.allocator.routing.RoutingTerm;
@@ -120,7 +121,6 @@ final class Decisions {
    *     that statuses name, and forgets its other decisions: they would outrank what the Lease's
    *     holder writes in the meantime
    * @param mayPlace whether a plan may be made already
-   * @param routers the nodes that have a BGP router; empty while that is not known
    */
   Outcome decide(
       ClusterSnapshot now,
@@ -128,7 +128,7 @@ final class Decisions {
       Collection<SpeakerReport> speakers,
       boolean mayAllocate,
       boolean mayPlace,
-      Optional<Set<String>> routers,
+      Routers routers,
       Map<IpAddress, Occupant> quarantined,
       long nanos) {
     AllocationSettings allocating =
@@ -203,7 +203,7 @@ final class Decisions {
       AllocationResult allocation,
       Planner plans,
       Collection<SpeakerReport> speakers,
-      Optional<Set<String>> routers,
+      Routers routers,
       long nanos) {
     if (allocation.writes().isEmpty()) {
       return Optional.empty();

@@ -60,7 +60,7 @@ public final class Reasons {
   static Map<IpAddress, Unannounced> ofAddresses(PlacementResult layer2, RoutingResult bgp) {
     Set<IpAddress> routed =
         bgp.addresses().stream()
-            .filter(route -> !isLastResort(bgp.unannounced().get(route.service())))
+            .filter(route -> !isUnserved(bgp.unannounced().get(route.service())))
             .map(RoutedAddress::address)
             .collect(Collectors.toSet());
     Map<IpAddress, Unannounced> reasons = new HashMap<>();
@@ -82,8 +82,9 @@ public final class Reasons {
     return reasons;
   }
 
-  private static boolean isLastResort(@Nullable Unannounced why) {
-    return why != null && why.cause() == Cause.NODE_CHECK_FAILED;
+  private static boolean isUnserved(@Nullable Unannounced why) {
+    return why != null
+        && (why.cause() == Cause.NODE_CHECK_FAILED || why.cause() == Cause.NO_SESSION);
   }
 
   private static Unannounced either(Unannounced layer2, Unannounced bgp) {

@@ -23,6 +23,7 @@ import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.plan.Planner;
 import io.herald.allocator.report.ReportedClaims;
+import io.herald.allocator.routing.Routers;
 import io.herald.allocator.spread.SpreadSettings;
 import java.time.Duration;
 import java.util.List;
@@ -111,7 +112,7 @@ class DecisionsTest {
         SPEAKERS,
         true,
         true,
-        Optional.of(Set.of()),
+        Routers.of(Map.of()),
         Map.of(),
         Duration.ofSeconds(second).toNanos());
     return planner

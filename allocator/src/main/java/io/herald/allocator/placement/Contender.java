@@ -2,6 +2,8 @@ package io.herald.allocator.placement;
 
 import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.snapshot.Node;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node that may announce an address.
@@ -40,14 +42,16 @@ record Contender(
     LEAVING,
     LEAVING_AND_EXCLUDED;
 
-    static Availability of(boolean leaving, boolean excluded, boolean retiring) {
-      if (leaving) {
+    /** A speaker whose Node was deleted counts as leaving. */
+    static Availability of(@Nullable Node node, boolean speakerLeaves, boolean ignoreExcludeLabel) {
+      boolean excluded = node != null && node.isExcluded() && !ignoreExcludeLabel;
+      if (speakerLeaves || node == null || node.leaving()) {
         return excluded ? LEAVING_AND_EXCLUDED : LEAVING;
       }
       if (excluded) {
         return EXCLUDED;
       }
-      return retiring ? RETIRING : AVAILABLE;
+      return node.isRetiring() ? RETIRING : AVAILABLE;
     }
 
     boolean isExcluded() {
@@ -57,6 +61,10 @@ record Contender(
     boolean isLeaving() {
       return this == LEAVING || this == LEAVING_AND_EXCLUDED;
     }
+  }
+
+  Standing standing() {
+    return new Standing(availability, notReady);
   }
 
   boolean equalsInRank(Contender other) {

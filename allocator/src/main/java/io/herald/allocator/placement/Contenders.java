@@ -13,11 +13,7 @@ final class Contenders {
   /** Ranks nodes by everything but the present owner and the load. */
   static final Comparator<Contender> RANK =
       Comparator.comparing(Contender::hasBetterAlternative)
-
-          // A leaving node would soon have to hand the address over again.
-          .thenComparing(contender -> contender.availability().isLeaving())
-          .thenComparing(Contender::notReady)
-          .thenComparing(Contender::availability)
+          .thenComparing(Contender::standing, Standing.BEST_FIRST)
           .thenComparing(Contender::frozenRules)
           .thenComparingInt(Contender::terminatingServices)
           .thenComparingInt(Contender::servicesWithoutLocalPod)

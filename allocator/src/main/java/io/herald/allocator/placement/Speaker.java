@@ -16,16 +16,13 @@ record Speaker(
     Contender.Availability availability,
     boolean reachable) {
 
-  /** Creates the entry. A speaker whose Node was deleted counts as leaving. */
   static Speaker of(SpeakerReport report, @Nullable Node node, boolean ignoreExcludeLabel) {
-    boolean leaving = report.leaving() || node == null || node.leaving();
-    boolean excluded = node != null && node.isExcluded() && !ignoreExcludeLabel;
     return new Speaker(
         report.node(),
         node == null ? Map.of() : node.labels(),
         report.links(),
         node != null && node.networkUnavailable(),
-        Contender.Availability.of(leaving, excluded, node != null && node.isRetiring()),
+        Contender.Availability.of(node, report.leaving(), ignoreExcludeLabel),
         !report.unreachable());
   }
 }

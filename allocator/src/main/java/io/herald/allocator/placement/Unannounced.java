@@ -72,6 +72,10 @@ public record Unannounced(Cause cause, String message) {
         "NoRouter",
         "spec.type",
         "install one of the overlays with BGP, or create an L2Advertisement for the pool"),
+    NO_SESSION(
+        "NoSession",
+        "spec.type",
+        "compare the BGPPeer's address, AS numbers and password with the router's"),
     NO_SUCH_INTERFACE(
         "NoSuchInterface", "spec.type", "correct spec.interfaces of the L2Advertisement"),
     NO_USABLE_INTERFACE(

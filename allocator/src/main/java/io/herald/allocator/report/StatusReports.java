@@ -56,7 +56,7 @@ public final class StatusReports {
     report.accept(
         new StatusReport(
             announcements(now),
-            BgpAnnouncements.of(routes.routing(), routes.routers().orElse(Set.of())),
+            BgpAnnouncements.of(routes.routing(), routes.routers().nodes().orElse(Set.of())),
             poolStatuses(usage)));
     return false;
   }

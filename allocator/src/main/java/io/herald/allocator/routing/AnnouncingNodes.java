@@ -11,10 +11,11 @@ import io.herald.actors.snapshot.Node;
 import io.herald.allocator.placement.AddressHolders;
 import io.herald.allocator.placement.NodeHealth;
 import io.herald.allocator.placement.PlacementSettings;
+import io.herald.allocator.placement.Standing;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +26,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -43,8 +43,10 @@ final class AnnouncingNodes {
   private final PlacementSettings settings;
   private final NodeHealth health;
   private final AddressHolders holders;
-  private final Optional<Set<String>> routers;
+  private final Routers routers;
   private final Map<CacheKey, Candidates> candidates = new HashMap<>();
+  private final Map<String, Standing> standings = new HashMap<>();
+  private final Map<String, List<BgpPeer>> peersByNode = new HashMap<>();
   private final Map<CacheKey, Result> results = new HashMap<>();
 
   /** A cache key. Advertisements are compared by name, which is faster. */
@@ -75,7 +77,8 @@ final class AnnouncingNodes {
    *
    * @param offers empty if no node may announce it
    * @param refusal the reason why there are no offers
-   * @param unserved present if the offers are useless because all their nodes fail a check
+   * @param unserved present if the offers are useless because all their nodes fail a check or lack
+   *     a session
    * @param conflict advertisements that contradict each other on some node
    * @param excludedOnly whether all nodes that announce have the exclude label
    */
@@ -87,10 +90,7 @@ final class AnnouncingNodes {
       boolean excludedOnly) {}
 
   AnnouncingNodes(
-      Map<String, Node> nodes,
-      List<BgpPeer> peers,
-      Optional<Set<String>> routers,
-      PlacementSettings settings) {
+      Map<String, Node> nodes, List<BgpPeer> peers, Routers routers, PlacementSettings settings) {
     this.nodes.putAll(nodes);
     this.routers = routers;
     health = new NodeHealth(nodes);
@@ -148,13 +148,12 @@ final class AnnouncingNodes {
       Set<String> withoutRules) {
     SortedMap<String, List<BgpAdvertisement>> eligible =
         local.map(pods -> servingOnly(all.eligible(), pods)).orElse(all.eligible());
-    SortedSet<String> announcing =
-        preferred(healthiest(eligible.keySet(), family, withoutRules), local);
+    SortedSet<String> announcing = best(eligible.keySet(), rank(family, local, withoutRules));
     List<Offer> offers = offers(matching, family, eligible, announcing);
     return new Result(
         offers,
         offers.isEmpty() ? Optional.of(refusal(all, local)) : Optional.empty(),
-        unserved(announcing, family),
+        unserved(announcing, family).or(() -> withoutSession(offers, family)),
         all.conflict(),
         announcing.stream().anyMatch(this::isExcluded));
   }
@@ -208,8 +207,8 @@ final class AnnouncingNodes {
   }
 
   private boolean hasPeer(Node node, List<BgpAdvertisement> nodeAdvertisements, IpFamily family) {
-    return peers.stream()
-        .filter(peer -> peer.takes(family) && matches(peer.nodeSelectors(), node))
+    return peersOf(node).stream()
+        .filter(peer -> peer.takes(family))
         .anyMatch(
             peer ->
                 nodeAdvertisements.stream()
@@ -217,53 +216,79 @@ final class AnnouncingNodes {
   }
 
   private Optional<Unannounced> unserved(SortedSet<String> announcing, IpFamily family) {
-    List<String> eligible = announcing.stream().filter(this::canAnnounce).toList();
+    List<String> eligible = announcing.stream().filter(routers::runsOn).toList();
     return !eligible.isEmpty() && eligible.stream().allMatch(node -> health.fails(node, family))
         ? health.lastResort(eligible.get(0), family)
         : Optional.empty();
   }
 
-  /**
-   * Removes the nodes that fail a check, lack rules or are not Ready, unless no other can announce.
-   */
-  private Set<String> healthiest(Set<String> eligible, IpFamily family, Set<String> withoutRules) {
-    Set<String> passing = without(eligible, node -> health.fails(node, family));
-    return without(without(passing, withoutRules::contains), health::isNotReady);
-  }
-
-  private Set<String> without(Set<String> names, Predicate<String> unhealthy) {
-    Set<String> rest = names.stream().filter(unhealthy.negate()).collect(Collectors.toSet());
-    return rest.stream().anyMatch(this::canAnnounce) ? rest : names;
-  }
-
-  private boolean canAnnounce(String node) {
-    return routers.map(all -> all.contains(node)).orElse(true)
-        && !(settings.honourExcludeStrictly() && isExcluded(node));
-  }
-
-  /**
-   * Nodes that are excluded or about to be shut down announce only if there are no others. The same
-   * holds for nodes whose last pod of the Service is terminating, since new connections to them
-   * would break soon.
-   */
-  private SortedSet<String> preferred(Set<String> eligible, Optional<Pods> local) {
-    SortedSet<String> included = new TreeSet<>(eligible);
-    included.removeIf(this::isExcluded);
-    if (included.isEmpty() && !settings.honourExcludeStrictly()) {
-      included.addAll(eligible);
+  /** If none of the sessions that should carry the offers is established, names the first one. */
+  private Optional<Unannounced> withoutSession(List<Offer> offers, IpFamily family) {
+    List<String> reasons = new ArrayList<>();
+    for (Offer offer : offers) {
+      for (String node : offer.nodes().stream().filter(routers::runsOn).toList()) {
+        for (String peer : receivers(offer, node, family)) {
+          Optional<String> why = routers.whyDown(node, peer);
+          if (why.isEmpty()) {
+            return Optional.empty();
+          }
+          reasons.add(
+              "no established BGP session carries it; that of node "
+                  + node
+                  + " with BGPPeer "
+                  + peer
+                  + " is down: "
+                  + why.get());
+        }
+      }
     }
-    SortedSet<String> staying = new TreeSet<>(included);
-    staying.removeIf(name -> nodes.get(name).leaving());
-    SortedSet<String> left = new TreeSet<>(staying.isEmpty() ? included : staying);
-    local
-        .map(Pods::ready)
-        .filter(ready -> !Collections.disjoint(left, ready))
-        .ifPresent(left::retainAll);
-    return left;
+    return reasons.stream().findFirst().map(why -> new Unannounced(Cause.NO_SESSION, why));
   }
 
-  private boolean isExcluded(String name) {
-    return !settings.ignoreExcludeLabel() && nodes.get(name).isExcluded();
+  private List<String> receivers(Offer offer, String node, IpFamily family) {
+    return peersOf(nodes.get(node)).stream()
+        .filter(peer -> peer.takes(family))
+        .map(BgpPeer::name)
+        .filter(name -> offer.peers().isEmpty() || offer.peers().contains(name))
+        .toList();
+  }
+
+  private List<BgpPeer> peersOf(Node node) {
+    return peersByNode.computeIfAbsent(
+        node.name(),
+        name -> peers.stream().filter(peer -> matches(peer.nodeSelectors(), node)).toList());
+  }
+
+  /**
+   * A node whose last pod is terminating comes late, since new connections to it would break soon.
+   */
+  private Comparator<String> rank(IpFamily family, Optional<Pods> local, Set<String> withoutRules) {
+    return Comparator.comparing((String node) -> health.fails(node, family))
+        .thenComparing(withoutRules::contains)
+        .thenComparing(this::standing, Standing.BEST_FIRST)
+        .thenComparing(node -> local.filter(pods -> !pods.ready().contains(node)).isPresent());
+  }
+
+  /**
+   * Returns the nodes that rank as high as the best one with a router. A node without a router thus
+   * displaces none, and finds its routes ready if it gets one.
+   */
+  private SortedSet<String> best(Set<String> eligible, Comparator<String> rank) {
+    SortedSet<String> best = new TreeSet<>(eligible);
+    best.removeIf(node -> settings.honourExcludeStrictly() && isExcluded(node));
+    best.stream()
+        .min(Comparator.comparing((String node) -> !routers.runsOn(node)).thenComparing(rank))
+        .ifPresent(first -> best.removeIf(node -> rank.compare(node, first) > 0));
+    return best;
+  }
+
+  private Standing standing(String node) {
+    return standings.computeIfAbsent(
+        node, name -> Standing.forBgp(nodes.get(name), health, settings));
+  }
+
+  private boolean isExcluded(String node) {
+    return standing(node).isExcluded();
   }
 
   private static List<Offer> offers(

@@ -11,7 +11,6 @@ import io.herald.allocator.placement.PlacementSettings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -39,9 +38,9 @@ public final class Routes {
     this.publish = publish;
   }
 
-  /** Computes the routes and publishes the events; {@code routers} is empty if unknown. */
+  /** Computes the routes and publishes the events. */
   public RoutingResult route(
-      ClusterSnapshot now, Map<ServiceKey, List<IpAddress>> held, Optional<Set<String>> routers) {
+      ClusterSnapshot now, Map<ServiceKey, List<IpAddress>> held, Routers routers) {
     RoutingResult result = RoutingDecision.decide(now, held, routers, settings);
     result.warnings().stream().filter(each -> !publishedWarnings.contains(each)).forEach(publish);
     publishedWarnings = Set.copyOf(result.warnings());
@@ -51,9 +50,7 @@ public final class Routes {
 
   /** Predicts the result for addresses that are not in a status yet. Changes nothing. */
   public RoutingResult preview(
-      ClusterSnapshot expected,
-      Map<ServiceKey, List<IpAddress>> held,
-      Optional<Set<String>> routers) {
+      ClusterSnapshot expected, Map<ServiceKey, List<IpAddress>> held, Routers routers) {
     return RoutingDecision.decide(expected, held, routers, settings);
   }
 

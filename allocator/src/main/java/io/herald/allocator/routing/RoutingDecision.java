@@ -17,7 +17,6 @@ import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +32,7 @@ public final class RoutingDecision {
 
   private final ClusterSnapshot snapshot;
   private final PlacementSettings settings;
-  private final Optional<Set<String>> routers;
+  private final Routers routers;
   private final PoolIndex pools;
   private final List<BgpAdvertisement> advertisements;
   private final AnnouncingNodes announcingNodes;
@@ -45,7 +44,7 @@ public final class RoutingDecision {
   private RoutingDecision(
       ClusterSnapshot snapshot,
       Configuration configuration,
-      Optional<Set<String>> routers,
+      Routers routers,
       PlacementSettings settings) {
     this.routers = routers;
     this.snapshot = snapshot;
@@ -56,11 +55,20 @@ public final class RoutingDecision {
         new AnnouncingNodes(snapshot.nodes(), configuration.bgp().peers(), routers, settings);
   }
 
-  /** Decides for the whole cluster; {@code routers} is empty if unknown. */
+  /** Decides as if all sessions were established; {@code routers} is empty if unknown. */
   public static RoutingResult decide(
       ClusterSnapshot snapshot,
       Map<ServiceKey, List<IpAddress>> held,
       Optional<Set<String>> routers,
+      PlacementSettings settings) {
+    return decide(snapshot, held, new Routers(routers, Map.of()), settings);
+  }
+
+  /** Decides for the whole cluster. */
+  public static RoutingResult decide(
+      ClusterSnapshot snapshot,
+      Map<ServiceKey, List<IpAddress>> held,
+      Routers routers,
       PlacementSettings settings) {
     Optional<Configuration> configuration =
         snapshot.configuration().filter(all -> !all.bgp().advertisements().isEmpty());
@@ -101,9 +109,7 @@ public final class RoutingDecision {
     result.unserved().ifPresent(why -> refuse(service, why.unservedAt(address)));
     if (!offers.isEmpty()) {
       routed.add(new RoutedAddress(address, service.key(), offers));
-      if (routers
-          .filter(all -> offers.stream().noneMatch(offer -> includesAny(offer, all)))
-          .isPresent()) {
+      if (offers.stream().noneMatch(offer -> offer.nodes().stream().anyMatch(routers::runsOn))) {
         refuse(service, withoutRouter(offers));
       }
     }
@@ -123,10 +129,6 @@ public final class RoutingDecision {
     return new Unannounced(
         Cause.NO_ROUTER,
         "no node that may announce it has an FRR for Herald and a working speaker; check " + nodes);
-  }
-
-  private static boolean includesAny(Offer offer, Set<String> nodes) {
-    return !Collections.disjoint(offer.nodes(), nodes);
   }
 
   private List<BgpAdvertisement> covering(AddressPool pool) {

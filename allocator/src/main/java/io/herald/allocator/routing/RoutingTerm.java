@@ -61,13 +61,11 @@ public final class RoutingTerm {
   /**
    * The state of BGP, for the owner.
    *
-   * @param routers the nodes that have a router; empty while that is not known
    * @param problems why neighbors have no sessions
    */
-  public record State(
-      Routing routing, Optional<Set<String>> routers, List<ConfigurationProblem> problems) {
+  public record State(Routing routing, Routers routers, List<ConfigurationProblem> problems) {
 
-    public static final State NONE = new State(Routing.NONE, Optional.empty(), List.of());
+    public static final State NONE = new State(Routing.NONE, Routers.UNKNOWN, List.of());
   }
 
   private final ActorContext<Command> context;
@@ -76,6 +74,7 @@ public final class RoutingTerm {
   private final ActorRef<TablePublisher.Command<Neighbors, RoutedAddress>> publisher;
   private final Passwords passwords = new Passwords();
   private final ExtrasSource extras = new ExtrasSource();
+  private final BfdRemoval bfdRemoval = new BfdRemoval();
   private final SessionEvents events = new SessionEvents();
   private Map<String, RouterReport> reports = Map.of();
   private boolean reportsAreIn;
@@ -149,8 +148,12 @@ public final class RoutingTerm {
     if (!hadExtras) {
       readExtras();
     }
-    events.update(reports, bgp().peerObjects()).forEach(api::publish);
+    publishEvents();
     return publish();
+  }
+
+  private void publishEvents() {
+    events.update(reports, bgp().peerObjects(), System.nanoTime()).forEach(api::publish);
   }
 
   private Behavior<Command> onReportsAreIn() {
@@ -167,6 +170,7 @@ public final class RoutingTerm {
   private Behavior<Command> refresh() {
     secrets().forEach(this::read);
     readExtras();
+    publishEvents();
     return Behaviors.same();
   }
 
@@ -217,12 +221,14 @@ public final class RoutingTerm {
       return Behaviors.same();
     }
     ClusterSnapshot snapshot = decided.snapshot();
+    Routers routers = reportsAreIn || !reports.isEmpty() ? Routers.of(reports) : Routers.UNKNOWN;
+    Neighbors wanted = NeighborTable.of(snapshot, passwords, extras.text());
+    Neighbors before = published == null ? Neighbors.NONE : published.neighbors();
     Routing routing =
-        new Routing(NeighborTable.of(snapshot, passwords, extras.text()), decided.addresses());
-    Optional<Set<String>> routers =
-        reportsAreIn || !reports.isEmpty() ? Optional.of(reports.keySet()) : Optional.empty();
+        new Routing(
+            bfdRemoval.stagger(before, wanted, routers, System.nanoTime()), decided.addresses());
     List<ConfigurationProblem> problems =
-        new ArrayList<>(PeerProblems.of(bgp(), snapshot, passwords, routers));
+        new ArrayList<>(PeerProblems.of(bgp(), snapshot, passwords, routers.nodes()));
     if (mayHaveExtras()) {
       problems.addAll(extras.problems(reports.values()));
     }

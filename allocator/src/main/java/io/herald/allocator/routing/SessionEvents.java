@@ -4,56 +4,63 @@ import io.herald.actors.api.Event;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.routing.RouterReport;
 import io.herald.actors.routing.RouterReport.SessionState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the events in the routers' reports: a session that came up or ended, on its BGPPeer, and a
- * router that failed, on its Node. Not thread-safe.
+ * Finds the events in the routers' reports: a session that came up, ended or stays down, on its
+ * BGPPeer, and a router that failed, on its Node. Not thread-safe.
  */
 final class SessionEvents {
 
-  private record Key(String peer, String neighbor, String vrf) {
-    static Key of(SessionState session) {
-      return new Key(session.peer(), session.neighbor(), session.vrf());
-    }
-  }
+  /** The time that a new session has to come up. */
+  private static final Duration GRACE = Duration.ofSeconds(10);
 
-  private final Map<String, RouterReport> lastReports = new HashMap<>();
+  private record Key(String node, String peer, String neighbor, String vrf) {}
 
-  /** Returns the new events. A node's first report yields none, since its state may be old. */
-  List<Event> update(Map<String, RouterReport> reports, Map<String, ObjectRef> peers) {
+  /** A session's state, since when it has had it, and whether users know that. */
+  private record Seen(boolean established, long since, boolean reported) {}
+
+  private Map<String, RouterReport> lastReports = Map.of();
+  private Map<Key, Seen> sessions = Map.of();
+
+  /** Returns the new events. A node's first report yields none at once, since it may be old. */
+  List<Event> update(Map<String, RouterReport> reports, Map<String, ObjectRef> peers, long nanos) {
     List<Event> events = new ArrayList<>();
+    Map<Key, Seen> next = new HashMap<>();
     for (RouterReport report : reports.values()) {
-      RouterReport before = lastReports.put(report.node(), report);
-      if (before != null && !before.equals(report)) {
-        sessions(before, report, peers, events);
-        if (!report.problem().isEmpty() && !report.problem().equals(before.problem())) {
-          ObjectRef node = new ObjectRef("v1", "Node", "", report.node(), report.node());
-          events.add(event(node, Event.Type.WARNING, "RouterFailed", report.problem(), report));
+      RouterReport before = lastReports.get(report.node());
+      for (SessionState session : report.sessions()) {
+        Key key = new Key(report.node(), session.peer(), session.neighbor(), session.vrf());
+        boolean wasUp = before == null && session.established();
+        Seen seen = sessions.getOrDefault(key, new Seen(wasUp, nanos, wasUp));
+        boolean overdue = !seen.reported() && nanos - seen.since() >= GRACE.toNanos();
+        ObjectRef peer = peers.get(session.peer());
+        if (peer != null && (overdue || seen.established() != session.established())) {
+          events.add(sessionEvent(peer, session, report));
+          seen = new Seen(session.established(), nanos, true);
         }
+        next.put(key, seen);
+      }
+      if (before != null
+          && !report.problem().isEmpty()
+          && !report.problem().equals(before.problem())) {
+        ObjectRef node = new ObjectRef("v1", "Node", "", report.node(), report.node());
+        events.add(event(node, Event.Type.WARNING, "RouterFailed", report.problem(), report));
       }
     }
+    lastReports = reports;
+    sessions = next;
     return events;
   }
 
-  private static void sessions(
-      RouterReport before, RouterReport now, Map<String, ObjectRef> peers, List<Event> events) {
-    Map<Key, SessionState> earlier = new HashMap<>();
-    before.sessions().forEach(session -> earlier.put(Key.of(session), session));
-    for (SessionState session : now.sessions()) {
-      SessionState last = earlier.get(Key.of(session));
-      boolean wasUp = last != null && last.established();
-      ObjectRef peer = peers.get(session.peer());
-      if (peer != null && wasUp != session.established()) {
-        events.add(
-            session.established()
-                ? event(peer, Event.Type.NORMAL, "SessionUp", text(session, now, "up"), now)
-                : event(peer, Event.Type.WARNING, "SessionDown", text(session, now, "down"), now));
-      }
-    }
+  private static Event sessionEvent(ObjectRef peer, SessionState session, RouterReport report) {
+    return session.established()
+        ? event(peer, Event.Type.NORMAL, "SessionUp", text(session, report, "up"), report)
+        : event(peer, Event.Type.WARNING, "SessionDown", text(session, report, "down"), report);
   }
 
   private static String text(SessionState session, RouterReport report, String state) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.api.Event;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests the events that users get about routes. */
@@ -19,7 +18,7 @@ class RouteEventsTest {
 
   private List<String> pass() {
     events.clear();
-    routes.route(site.snapshot(), site.held, Optional.empty());
+    routes.route(site.snapshot(), site.held, Routers.UNKNOWN);
     return events.stream().map(Event::message).toList();
   }
 

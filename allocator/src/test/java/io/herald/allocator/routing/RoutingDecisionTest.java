@@ -9,6 +9,7 @@ import io.herald.actors.api.Event;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.pace.CpuThrottle;
+import io.herald.actors.routing.RouterReport;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.ServiceKey;
@@ -341,5 +342,80 @@ class RoutingDecisionTest {
 
     assertThat(site.decide().addresses().get(0).offers().get(0).nodes())
         .containsExactly(announcing.split(""));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # what                               | excluded | leaving | ready pods | routers | advertising
+          only a node without speaker is plain | ab       | -       | abc        | ab      | ab
+          only that node stays                 | -        | ab      | abc        | ab      | ab
+          only that node has a ready pod       | -        | -       | c          | ab      | ab
+          excluded comes before leaving        | a        | bc      | abc        | abc     | a
+          """)
+  void lastResort_isChosenAsOnLayer2(
+      String what,
+      String excluded,
+      String leaving,
+      String ready,
+      String routers,
+      String advertising) {
+    RoutedSite site = RoutedSite.with().advertise(ad("x"));
+    for (String name : List.of("a", "b", "c")) {
+      site.node(
+          new Node(
+              name,
+              excluded.contains(name) ? Map.of(Node.EXCLUDE_LABEL, "") : Map.of(),
+              false,
+              leaving.contains(name),
+              Set.of()));
+    }
+    site.service(service("web").local(), "192.168.1.10")
+        .endingOn("web", Set.of("a", "b", "c"), Set.of(ready.split("")));
+    site.routers = Optional.of(Set.of(routers.split("")));
+
+    assertThat(routers.split(""))
+        .filteredOn(node -> !site.routes(node).isEmpty())
+        .containsExactly(advertising.split(""));
+    assertThat(site.decide().unannounced()).isEmpty();
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # what                          | up | pods | carried
+          one session is up               | b  | ab   | true
+          only the other family's are up  | -  | ab   | false
+          it is up where there is no pod  | b  | a    | false
+          """)
+  void service_isAnnounced_onlyIfASessionCarriesIt(
+      String what, String up, String pods, boolean carried) {
+    RoutedSite site =
+        RoutedSite.with("a", "b")
+            .advertise(ad("x"))
+            .service(service("web").local(), "192.168.1.10")
+            .servingOn("web", pods.split(""));
+    Map<String, RouterReport> reports = new TreeMap<>();
+    for (String node : List.of("a", "b")) {
+      var ipv4 =
+          new RouterReport.SessionState("tor", "10.0.0.1", "", up.equals(node), "Bad Peer AS");
+      var ipv6 = new RouterReport.SessionState("tor6", "fd00::1", "", true, "");
+      reports.put(node, new RouterReport(node, "", List.of(), List.of(ipv4, ipv6)));
+    }
+
+    RoutingResult result =
+        RoutingDecision.decide(site.snapshot(), site.held, Routers.of(reports), site.settings);
+
+    assertThat(result.addresses()).as("the routes wait for the session").hasSize(1);
+    assertThat(result.unannounced().values())
+        .hasSize(carried ? 0 : 1)
+        .allMatch(
+            why ->
+                why.cause() == Cause.NO_SESSION
+                    && why.message().endsWith("node a with BGPPeer tor is down: Bad Peer AS"));
   }
 }

@@ -16,10 +16,11 @@ class SessionEventsTest {
       Map.of("tor", new ObjectRef("metallb.io/v1beta2", "BGPPeer", "herald", "tor", "1"));
 
   private final SessionEvents events = new SessionEvents();
+  private long seconds;
 
   private List<String> hear(String problem, SessionState... sessions) {
     RouterReport report = new RouterReport("n1", problem, List.of(), List.of(sessions));
-    return events.update(Map.of("n1", report), PEERS).stream()
+    return events.update(Map.of("n1", report), PEERS, seconds * 1_000_000_000L).stream()
         .map(SessionEventsTest::text)
         .toList();
   }
@@ -50,5 +51,20 @@ class SessionEventsTest {
     hear("", session(true, ""));
     assertThat(hear("FRR does not answer"))
         .containsExactly("Node RouterFailed FRR does not answer");
+  }
+
+  @Test
+  void sessionThatNeverComesUp_isReportedOnce_afterTenSeconds() {
+    hear("", session(false, ""));
+    seconds = 9;
+    assertThat(hear("", session(false, "Bad Peer AS"))).isEmpty();
+
+    seconds = 10;
+    assertThat(hear("", session(false, "Bad Peer AS")))
+        .singleElement()
+        .asString()
+        .contains("SessionDown", "Bad Peer AS");
+    seconds = 100;
+    assertThat(hear("", session(false, "Bad Peer AS"))).isEmpty();
   }
 }

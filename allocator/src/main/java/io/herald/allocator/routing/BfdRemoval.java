@@ -1,0 +1,83 @@
+package io.herald.allocator.routing;
+
+import io.herald.actors.config.BfdProfile;
+import io.herald.actors.config.BgpPeer;
+import io.herald.actors.routing.Neighbors;
+import io.herald.actors.routing.Neighbors.PeerOfNodes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Turns BFD off on one node at a time. Some routers, such as FRR 8.4 and BIRD 2.0, reset a session
+ * even if its BFD ends in an orderly way, and would otherwise lose all routes at once. Not
+ * thread-safe.
+ */
+final class BfdRemoval {
+  /** By then a node has reported the reset, if there was one. */
+  private static final Duration MIN_STEP = Duration.ofSeconds(5);
+
+  /** BIRD refuses a neighbor for a minute after an error. */
+  private static final Duration MAX_STEP = Duration.ofMinutes(2);
+
+  private record Step(String node, long began) {}
+
+  private final Map<String, Step> stepsByPeer = new HashMap<>();
+
+  /**
+   * Returns {@code wanted}, except that nodes keep their published BFD profile until their turn.
+   */
+  Neighbors stagger(Neighbors published, Neighbors wanted, Routers routers, long nanos) {
+    List<PeerOfNodes> peers = new ArrayList<>();
+    Map<String, BfdProfile> profiles = new LinkedHashMap<>();
+    wanted.bfdProfiles().forEach(profile -> profiles.put(profile.name(), profile));
+    for (PeerOfNodes next : wanted.peers()) {
+      Optional<PeerOfNodes> waiting =
+          published.peers().stream()
+              .filter(old -> losesBfd(old.peer(), next.peer()))
+              .findFirst()
+              .map(old -> waiting(old, next, routers, nanos))
+              .filter(some -> !some.nodes().isEmpty());
+      if (waiting.isEmpty()) {
+        stepsByPeer.remove(next.peer().name());
+        peers.add(next);
+        continue;
+      }
+      TreeSet<String> done = new TreeSet<>(next.nodes());
+      done.removeAll(waiting.get().nodes());
+      peers.addAll(List.of(new PeerOfNodes(next.peer(), done), waiting.get()));
+      // The profile may have been deleted in the same edit.
+      published.bfdProfiles().forEach(profile -> profiles.putIfAbsent(profile.name(), profile));
+    }
+    return new Neighbors(peers, List.copyOf(profiles.values()), wanted.extraConfiguration());
+  }
+
+  private static boolean losesBfd(BgpPeer old, BgpPeer next) {
+    return old.name().equals(next.name())
+        && old.bfdProfile().isPresent()
+        && next.bfdProfile().isEmpty();
+  }
+
+  /** A node whose session is down has nothing to lose, and does not wait. */
+  private PeerOfNodes waiting(PeerOfNodes old, PeerOfNodes next, Routers routers, long nanos) {
+    String peer = next.peer().name();
+    Predicate<String> isUp = node -> routers.runsOn(node) && routers.whyDown(node, peer).isEmpty();
+    TreeSet<String> nodes = new TreeSet<>(old.nodes());
+    nodes.removeIf(node -> !next.nodes().contains(node) || !isUp.test(node));
+    Step last = stepsByPeer.get(peer);
+    boolean due =
+        last == null
+            || nanos - last.began() >= (isUp.test(last.node()) ? MIN_STEP : MAX_STEP).toNanos();
+    if (due && !nodes.isEmpty()) {
+      stepsByPeer.put(peer, new Step(nodes.first(), nanos));
+      nodes.remove(nodes.first());
+    }
+    return new PeerOfNodes(next.peer().withBfdProfile(old.peer().bfdProfile()), nodes);
+  }
+}
