@@ -3,7 +3,6 @@ package io.herald.allocator.report;
 import io.herald.actors.api.Event;
 import io.herald.actors.api.StatusResult;
 import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
 import io.herald.actors.snapshot.Service;
@@ -13,21 +12,16 @@ import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.placement.Unannounced;
-import io.herald.allocator.placement.Unannounced.Cause;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,53 +31,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceConditions {
 
-  /** The delay before a problem is reported. Replaced pods and speakers are back by then. */
-  static final Duration GRACE = Duration.ofSeconds(5);
-
-  /** How long pods may take to start and pull their images before a lack of them is reported. */
-  static final Duration POD_START_GRACE = Duration.ofMinutes(1);
-
-  private static final Set<String> WITHOUT_EVENT =
-      Set.of(
-          Cause.NO_ENDPOINTS.toString(),
-          Cause.NO_SUCH_INTERFACE.toString(),
-          Cause.NO_USABLE_INTERFACE.toString());
-
-  /** How long a term waits before it adds conditions to adopted Services. */
-  static final Duration ADOPTION_DELAY = Duration.ofMinutes(1);
-
-  /** The interval between batches of adopted Services that get their conditions. */
-  static final Duration ADOPTION_INTERVAL = Duration.ofSeconds(5);
-
-  /** This is two per second, so ten thousand Services take an hour and a half. */
-  static final int ADOPTION_BATCH = 10;
-
-  /** Limits the incomplete Services that one pass completes, since new addresses come first. */
-  static final int COMPLETION_BATCH = 50;
-
-  private static final int MAX_MESSAGE_LENGTH = 1000;
-
-  private final Consumer<Event> publish;
-  private final String node;
+  private final FailureEvents events;
+  private final GracePeriods grace = new GracePeriods();
+  private final ConditionBackfill backfill = new ConditionBackfill();
   private final Map<ServiceKey, StatusUpdate> pendingWrites = new HashMap<>();
-  private final Map<ServiceKey, Problem> problems = new HashMap<>();
-  private final Map<ServiceKey, ServiceCondition> published = new HashMap<>();
-
-  /** Services whose address this term wrote before it knew whether it would be announced. */
-  private final Set<ServiceKey> incomplete = new HashSet<>();
 
   /** The data path's conditions of each Service that needs any; empty while unknown. */
   private Optional<Map<ServiceKey, List<ServiceCondition>>> spread = Optional.empty();
 
-  private long nextAdoption;
-  private boolean adopting;
-
-  /** A problem that has lasted since {@code nanos}. */
-  private record Problem(ServiceCondition condition, long nanos) {}
-
   public ServiceConditions(Consumer<Event> publish, String node) {
-    this.publish = publish;
-    this.node = node;
+    events = new FailureEvents(publish, node);
   }
 
   /**
@@ -113,11 +70,12 @@ public final class ServiceConditions {
       Unassigned unassigned = allocation.unassigned().get(update.service().key());
       StatusUpdate complete =
           update.withConditions(
-              withSpread(update.service(), conditions(update, unassigned, unannounced)));
+              withSpread(
+                  update.service(), CurrentConditions.both(update, unassigned, unannounced)));
       if (unannounced.isEmpty() && !update.ingress().isEmpty()) {
-        incomplete.add(update.service().key());
+        backfill.markIncomplete(update.service().key());
       }
-      publishFailure(complete);
+      events.onWrite(complete);
       completed.add(complete);
     }
     return completed;
@@ -131,8 +89,7 @@ public final class ServiceConditions {
       Optional<Map<ServiceKey, Unannounced>> unannounced,
       long nanos) {
     retainServices(snapshot);
-    int adoptions = unannounced.isPresent() ? adoptionsDue(nanos) : 0;
-    int completions = COMPLETION_BATCH;
+    backfill.beginPass(snapshot.services().keySet(), unannounced.isPresent(), nanos);
     List<StatusUpdate> due = new ArrayList<>();
     for (Service service : snapshot.services().values()) {
       ServiceKey key = service.key();
@@ -143,23 +100,13 @@ public final class ServiceConditions {
       if (!service.loadBalancer()) {
         conditions = Map.of();
       } else if (ours.test(service)) {
-        if (!isHealthy(service, unannounced)) {
-          conditions =
-              updatedConditions(service, allocation.unassigned().get(key), unannounced, nanos);
-        } else if (isComplete(conditions)) {
-          incomplete.remove(key);
-        } else if (incomplete.contains(key) && completions > 0) {
-          completions--;
-          conditions = conditions(unchanged(service), null, unannounced);
-        } else if (adoptions > 0) {
-          adoptions--;
-          conditions = conditions(unchanged(service), null, unannounced);
-        }
-        conditions = withSpread(service, conditions);
+        conditions =
+            withSpread(
+                service, wanted(service, allocation.unassigned().get(key), unannounced, nanos));
       }
       if (!conditions.equals(service.conditions())) {
         StatusUpdate update = unchanged(service).withConditions(conditions);
-        publishFailure(update);
+        events.onWrite(update);
         pendingWrites.put(key, update);
         due.add(update);
       }
@@ -190,40 +137,11 @@ public final class ServiceConditions {
     return all.equals(conditions) ? conditions : all;
   }
 
-  private static boolean isComplete(Map<String, ServiceCondition> conditions) {
-    return conditions.containsKey(ServiceCondition.ALLOCATED)
-        && conditions.containsKey(ServiceCondition.ANNOUNCED);
-  }
-
-  private int adoptionsDue(long nanos) {
-    if (!adopting) {
-      adopting = true;
-      nextAdoption = nanos + ADOPTION_DELAY.toNanos();
-    }
-    if (nanos - nextAdoption < 0) {
-      return 0;
-    }
-    nextAdoption = nanos + ADOPTION_INTERVAL.toNanos();
-    return ADOPTION_BATCH;
-  }
-
-  private static Map<String, ServiceCondition> conditions(
-      StatusUpdate update,
-      @Nullable Unassigned unassigned,
-      Optional<Map<ServiceKey, Unannounced>> unannounced) {
-    return Stream.of(
-            allocated(update, unassigned),
-            announced(update.service(), update.ingress(), unannounced))
-        .flatMap(Optional::stream)
-        .collect(Collectors.toMap(ServiceCondition::type, Function.identity()));
-  }
-
   private void retainServices(ClusterSnapshot snapshot) {
     Set<ServiceKey> services = snapshot.services().keySet();
     pendingWrites.keySet().retainAll(services);
-    problems.keySet().retainAll(services);
-    published.keySet().retainAll(services);
-    incomplete.retainAll(services);
+    grace.retain(services);
+    events.retain(services);
   }
 
   /** Whether a write from this version was sent, so that the watch is about to show the result. */
@@ -241,17 +159,27 @@ public final class ServiceConditions {
     }
   }
 
-  /** Checks quickly whether there is nothing to report, as is true for nearly every Service. */
-  private boolean isHealthy(Service service, Optional<Map<ServiceKey, Unannounced>> unannounced) {
-    boolean healthy =
-        !service.ingress().isEmpty()
-            && unannounced.isPresent()
-            && !unannounced.get().containsKey(service.key())
-            && service.conditions().values().stream().allMatch(ServiceCondition::holds);
-    if (healthy) {
-      problems.remove(service.key());
+  private Map<String, ServiceCondition> wanted(
+      Service service,
+      @Nullable Unassigned unassigned,
+      Optional<Map<ServiceKey, Unannounced>> unannounced,
+      long nanos) {
+    if (!isHealthy(service, unannounced)) {
+      return updatedConditions(service, unassigned, unannounced, nanos);
     }
-    return healthy;
+    grace.end(service.key());
+    return backfill.admit(service)
+        ? CurrentConditions.both(unchanged(service), null, unannounced)
+        : service.conditions();
+  }
+
+  /** Checks quickly whether there is nothing to report, as is true for nearly every Service. */
+  private static boolean isHealthy(
+      Service service, Optional<Map<ServiceKey, Unannounced>> unannounced) {
+    return !service.ingress().isEmpty()
+        && unannounced.isPresent()
+        && !unannounced.get().containsKey(service.key())
+        && service.conditions().values().stream().allMatch(ServiceCondition::holds);
   }
 
   private Map<String, ServiceCondition> updatedConditions(
@@ -260,9 +188,11 @@ public final class ServiceConditions {
       Optional<Map<ServiceKey, Unannounced>> unannounced,
       long nanos) {
     Map<String, ServiceCondition> conditions = new HashMap<>(service.conditions());
-    Optional<ServiceCondition> allocated = allocated(unchanged(service), unassigned);
+    Optional<ServiceCondition> allocated =
+        CurrentConditions.allocated(unchanged(service), unassigned);
     Optional<ServiceCondition> announced =
-        afterGrace(service, announced(service, service.ingress(), unannounced), nanos);
+        grace.filter(
+            service, CurrentConditions.announced(service, service.ingress(), unannounced), nanos);
     put(conditions, ServiceCondition.ALLOCATED, allocated);
     put(conditions, ServiceCondition.ANNOUNCED, announced);
     if (!conditions.equals(service.conditions())) {
@@ -287,116 +217,6 @@ public final class ServiceConditions {
       conditions.remove(type);
     } else if (wasFalse || !now.get().holds()) {
       conditions.put(type, now.get());
-    }
-  }
-
-  /** Reports a problem only after its grace period. Until then the condition stays as it is. */
-  private Optional<ServiceCondition> afterGrace(
-      Service service, Optional<ServiceCondition> now, long nanos) {
-    if (now.isEmpty() || now.get().holds()) {
-      problems.remove(service.key());
-      return now;
-    }
-    Problem problem = problems.get(service.key());
-    if (problem == null || !problem.condition().equals(now.get())) {
-      problem = new Problem(now.get(), nanos);
-      problems.put(service.key(), problem);
-    }
-    ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
-    return nanos - problem.nanos() >= grace(problem.condition(), shown).toNanos()
-        ? now
-        : Optional.ofNullable(shown);
-  }
-
-  /** Returns the grace period. The long one applies only to Services that were healthy. */
-  private static Duration grace(ServiceCondition problem, @Nullable ServiceCondition shown) {
-    if (problem.reason().equals(Cause.NODE_CHECK_FAILED.toString())) {
-      // The speakers have confirmed the failure already.
-      return Duration.ZERO;
-    }
-    boolean wasHealthy = shown == null || shown.holds();
-    return wasHealthy && problem.reason().equals(Cause.NO_ENDPOINTS.toString())
-        ? POD_START_GRACE
-        : GRACE;
-  }
-
-  private static Optional<ServiceCondition> allocated(
-      StatusUpdate update, @Nullable Unassigned unassigned) {
-    if (!update.service().loadBalancer()) {
-      return Optional.empty();
-    }
-    if (!update.ingress().isEmpty()) {
-      return Optional.of(
-          new ServiceCondition(
-              ServiceCondition.ALLOCATED,
-              true,
-              "IPAllocated",
-              update.pool().map(pool -> "from pool \"" + pool + "\"").orElse("")));
-    }
-    // Without a reason the decision is still pending, so an earlier failure is kept.
-    return unassigned == null
-        ? Optional.ofNullable(update.service().conditions().get(ServiceCondition.ALLOCATED))
-            .filter(shown -> !shown.holds())
-        : Optional.of(
-            refused(ServiceCondition.ALLOCATED, "AllocationFailed", unassigned.toString()));
-  }
-
-  private static Optional<ServiceCondition> announced(
-      Service service,
-      List<IpAddress> addresses,
-      Optional<Map<ServiceKey, Unannounced>> unannounced) {
-    if (addresses.isEmpty() || !service.loadBalancer()) {
-      return Optional.empty();
-    }
-    if (unannounced.isEmpty()) {
-      return Optional.ofNullable(service.conditions().get(ServiceCondition.ANNOUNCED));
-    }
-    Unannounced problem = unannounced.get().get(service.key());
-    return Optional.of(
-        problem == null
-            ? new ServiceCondition(
-                ServiceCondition.ANNOUNCED,
-                true,
-                "NodeAssigned",
-                "a node announces it while one of its pods is ready")
-            : refused(ServiceCondition.ANNOUNCED, problem.cause().toString(), problem.toString()));
-  }
-
-  private static ServiceCondition refused(String type, String reason, String message) {
-    return new ServiceCondition(
-        type,
-        false,
-        reason,
-        message.length() <= MAX_MESSAGE_LENGTH
-            ? message
-            : message.substring(0, MAX_MESSAGE_LENGTH) + "…");
-  }
-
-  /**
-   * Publishes one event that explains why the Service is not announced. Some causes get none: pods
-   * that do not serve are the user's concern, missing interfaces have their own event, and a lack
-   * of usable interfaces is reported for the node rather than for each Service.
-   */
-  private void publishFailure(StatusUpdate update) {
-    Service service = update.service();
-    ServiceCondition announced = update.conditions().get(ServiceCondition.ANNOUNCED);
-    if (announced == null || announced.holds()) {
-      published.remove(service.key());
-      return;
-    }
-    if (announced.equals(service.conditions().get(ServiceCondition.ANNOUNCED))) {
-      return;
-    }
-    ServiceCondition lastPublished = published.put(service.key(), announced);
-    if (!announced.equals(lastPublished) && !WITHOUT_EVENT.contains(announced.reason())) {
-      publish.accept(
-          new Event(
-              service.ref(),
-              Event.Type.WARNING,
-              "announceFailed",
-              announced.message(),
-              Event.SPEAKER,
-              node));
     }
   }
 }

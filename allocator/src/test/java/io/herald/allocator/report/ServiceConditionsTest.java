@@ -39,9 +39,9 @@ import org.junit.jupiter.api.Test;
 class ServiceConditionsTest {
   private static final IpAddress FIRST = IpAddress.parse("192.0.2.10");
   private static final ServiceKey WEB = new ServiceKey("default", "web");
-  private static final long ADOPTION = ServiceConditions.ADOPTION_DELAY.toNanos();
-  private static final long GRACE = ServiceConditions.GRACE.toNanos();
-  private static final long START_OF_PODS = ServiceConditions.POD_START_GRACE.toNanos();
+  private static final long ADOPTION = ConditionBackfill.ADOPTION_DELAY.toNanos();
+  private static final long GRACE = GracePeriods.GRACE.toNanos();
+  private static final long START_OF_PODS = GracePeriods.POD_START_GRACE.toNanos();
   private static final AllocationSettings SETTINGS =
       new AllocationSettings(Optional.empty(), "n1", Map.of());
   private static final Optional<Map<ServiceKey, Unannounced>> ALL_WELL = Optional.of(Map.of());
@@ -224,7 +224,7 @@ class ServiceConditionsTest {
   @Test
   void manyWrittenBeforePlacementIsKnown_areCompletedAFewPerPass() {
     ServiceBuilder[] many =
-        IntStream.range(0, 2 * ServiceConditions.COMPLETION_BATCH)
+        IntStream.range(0, 2 * ConditionBackfill.COMPLETION_BATCH)
             .mapToObj(i -> service("s" + i).assigned("default", "192.0.2." + i))
             .toArray(ServiceBuilder[]::new);
     snapshot = snapshot(many);
@@ -245,8 +245,8 @@ class ServiceConditionsTest {
             Map.of());
     complete(Optional.empty());
 
-    assertThat(due(ALL_WELL, 0)).hasSize(ServiceConditions.COMPLETION_BATCH);
-    assertThat(due(ALL_WELL, 1)).hasSize(ServiceConditions.COMPLETION_BATCH);
+    assertThat(due(ALL_WELL, 0)).hasSize(ConditionBackfill.COMPLETION_BATCH);
+    assertThat(due(ALL_WELL, 1)).hasSize(ConditionBackfill.COMPLETION_BATCH);
     assertThat(due(ALL_WELL, 2)).isEmpty();
   }
 
@@ -347,7 +347,7 @@ class ServiceConditionsTest {
             Map.of());
     assertThat(due(ALL_WELL, 0)).isEmpty();
     Set<ServiceKey> written = new HashSet<>();
-    long interval = ServiceConditions.ADOPTION_INTERVAL.toNanos();
+    long interval = ConditionBackfill.ADOPTION_INTERVAL.toNanos();
     for (int batch = 0; batch < 3; batch++) {
       List<StatusUpdate> due = due(ALL_WELL, ADOPTION + batch * interval);
       assertThat(due).hasSize(batch < 2 ? 10 : 5);

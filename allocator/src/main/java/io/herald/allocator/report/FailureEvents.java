@@ -1,0 +1,62 @@
+package io.herald.allocator.report;
+
+import io.herald.actors.api.Event;
+import io.herald.actors.api.StatusUpdate;
+import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceCondition;
+import io.herald.actors.snapshot.ServiceKey;
+import io.herald.allocator.placement.Unannounced.Cause;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Publishes the event {@code announceFailed} when a condition turns false. Not thread-safe. */
+final class FailureEvents {
+  private static final Set<String> WITHOUT_EVENT =
+      Set.of(
+          Cause.NO_ENDPOINTS.toString(),
+          Cause.NO_SUCH_INTERFACE.toString(),
+          Cause.NO_USABLE_INTERFACE.toString());
+
+  private final Consumer<Event> publish;
+  private final String node;
+  private final Map<ServiceKey, ServiceCondition> published = new HashMap<>();
+
+  FailureEvents(Consumer<Event> publish, String node) {
+    this.publish = publish;
+    this.node = node;
+  }
+
+  /**
+   * Publishes one event that explains why the Service is not announced. Some causes get none: pods
+   * that do not serve are the user's concern, missing interfaces have their own event, and a lack
+   * of usable interfaces is reported for the node rather than for each Service.
+   */
+  void onWrite(StatusUpdate update) {
+    Service service = update.service();
+    ServiceCondition announced = update.conditions().get(ServiceCondition.ANNOUNCED);
+    if (announced == null || announced.holds()) {
+      published.remove(service.key());
+      return;
+    }
+    if (announced.equals(service.conditions().get(ServiceCondition.ANNOUNCED))) {
+      return;
+    }
+    ServiceCondition lastPublished = published.put(service.key(), announced);
+    if (!announced.equals(lastPublished) && !WITHOUT_EVENT.contains(announced.reason())) {
+      publish.accept(
+          new Event(
+              service.ref(),
+              Event.Type.WARNING,
+              "announceFailed",
+              announced.message(),
+              Event.SPEAKER,
+              node));
+    }
+  }
+
+  void retain(Set<ServiceKey> services) {
+    published.keySet().retainAll(services);
+  }
+}
