@@ -1,8 +1,6 @@
 package io.herald.commands;
 
 import io.herald.actors.config.ConfigurationProblem;
-import io.herald.kubernetes.access.AccessException;
-import io.herald.kubernetes.configuration.BgpExtras;
 import io.herald.kubernetes.documents.Documents;
 import io.herald.kubernetes.documents.LiveCluster;
 import java.io.IOException;
@@ -56,7 +54,7 @@ final class CheckCommand extends Subcommand {
       LiveCluster.Listing listing =
           LiveCluster.read(cluster.kubeconfig(), namespace, cluster.configMap());
       listing.notes().forEach(this::printNote);
-      documents = withExtras(listing.documents(), namespace);
+      documents = ExtrasDocument.addTo(listing.documents(), cluster, namespace, this::printNote);
     }
     Documents checked = documents.placedIn(namespace);
     List<ConfigurationProblem> problems =
@@ -69,22 +67,5 @@ final class CheckCommand extends Subcommand {
         "problems",
         problems.stream().map(one -> ConfigurationChecks.row(one, checked)).toList());
     return problems.stream().anyMatch(ConfigurationProblem::isError) ? PROBLEMS : SUCCESS;
-  }
-
-  /** Adds the extra FRR configuration. It may contain passwords, so not every user can read it. */
-  private Documents withExtras(Documents live, String namespace) throws IOException {
-    if (live.all().stream().noneMatch(document -> document.kind().equals("BGPPeer"))) {
-      return live;
-    }
-    try {
-      return live.with(
-          Documents.of(LiveCluster.readConfigMap(cluster.kubeconfig(), namespace, BgpExtras.NAME)));
-    } catch (AccessException e) {
-      if (!e.isForbidden()) {
-        throw e;
-      }
-      printNote("the ConfigMap " + BgpExtras.NAME + " was not read: " + e.getMessage());
-      return live;
-    }
   }
 }

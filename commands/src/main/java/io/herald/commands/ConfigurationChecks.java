@@ -169,6 +169,7 @@ final class ConfigurationChecks {
   private static List<ConfigurationProblem> likelyMistakes(Documents seen) {
     List<ResourceSource> pools = seen.resources("IPAddressPool");
     List<ConfigurationProblem> problems = new ArrayList<>(PeerChecks.of(seen));
+    problems.addAll(InterfacePatterns.of(seen));
     pools.forEach(pool -> problems.addAll(MistypedRanges.of(pool)));
     for (Document document : seen.configuration().all()) {
       if (pools.isEmpty() && document.kind().equals("ConfigMap")) {

@@ -11,7 +11,6 @@ import io.herald.actors.replication.MessageSizes;
 import io.herald.actors.routing.Neighbors;
 import io.herald.actors.serialization.ReplicatedBytes;
 import io.herald.actors.table.Table;
-import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.configuration.BgpExtras;
 import io.herald.kubernetes.documents.Documents;
 import java.util.Collection;
@@ -37,11 +36,7 @@ final class MessageLimits {
   static Optional<ConfigurationProblem> ofBgp(
       Documents documents, String namespace, Collection<BgpPeer> peers) {
     ObjectRef object = new ObjectRef("v1", "ConfigMap", namespace, BgpExtras.NAME, "");
-    String extras =
-        documents
-            .find(object)
-            .map(found -> Tree.of(found.content()).at("data").text(BgpExtras.KEY))
-            .orElse("");
+    String extras = ExtrasDocument.text(documents, namespace).orElse("");
     List<Neighbors.PeerOfNodes> sent =
         peers.stream()
             .map(peer -> peer.with(Optional.empty()).withNodeSelectors(List.of()))

@@ -4,6 +4,7 @@ import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.net.IpAddress;
 import io.herald.commands.preview.Preview;
 import io.herald.commands.preview.ServiceChange;
+import io.herald.commands.preview.SessionChange;
 import io.herald.kubernetes.documents.ClusterReading;
 import io.herald.kubernetes.documents.Documents;
 import io.herald.kubernetes.documents.LiveCluster;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "plan",
     description = {
-      "Shows which Services would change their address or their node under a new configuration."
+      "Shows which Services would change their address or their node under a new configuration, and which BGP sessions would be reset."
           + " Changes nothing.",
       "",
       "It compares with the running cluster, or with one in files (--cluster), such as the output"
@@ -27,7 +28,7 @@ import picocli.CommandLine.Option;
       "",
       "The present node of an address is known from ServiceL2Status objects and events. In JSON, '?' is an"
           + " unknown node, and '-' is none. The command assumes that every Node has a speaker that"
-          + " reaches every address, and that there are endpoints everywhere if there is no"
+          + " reaches every address, that every named interface exists, and that there are endpoints everywhere if there is no"
           + " EndpointSlice.",
       "",
       "If the new configuration is invalid, its problems come first, and then the changes that its valid parts would cause."
@@ -88,7 +89,11 @@ final class PlanCommand extends Subcommand {
     cluster.assumption(given).ifPresent(this::printNote);
     Documents now =
         clusterFiles.isEmpty()
-            ? LiveCluster.read(cluster.kubeconfig(), namespace, cluster.configMap()).documents()
+            ? ExtrasDocument.addTo(
+                LiveCluster.read(cluster.kubeconfig(), namespace, cluster.configMap()).documents(),
+                cluster,
+                namespace,
+                this::printNote)
             : saved;
     int status = compare(namespace, now.placedIn(namespace), given.placedIn(namespace));
     // A pipeline must not pass because its template step has produced nothing.
@@ -113,18 +118,36 @@ final class PlanCommand extends Subcommand {
     List<ServiceChange> changes =
         new Preview(cluster.preview(), before.announcers())
             .changes(before.snapshot(), after.snapshot());
+    List<SessionChange> sessions =
+        SessionChange.between(
+            before.snapshot(),
+            ExtrasDocument.text(now, namespace).orElse(""),
+            after.snapshot(),
+            ExtrasDocument.text(all, namespace).orElse(""));
+    InterfacePatterns.of(given)
+        .forEach(
+            one ->
+                printNote(
+                    "%s: %s %s; %s"
+                        .formatted(one.object(), one.field(), one.message(), one.fix())));
     if (output.isTable()) {
       print(isInvalid, found, changes, after.snapshot().services().size());
+      sessions.forEach(session -> PlanText.sessions(session).forEach(this::printLine));
     } else {
       output.print(
           out(),
           Output.row(
-              "problems", found, "changes", changes.stream().map(PlanCommand::row).toList()));
+              "problems",
+              found,
+              "changes",
+              changes.stream().map(PlanCommand::row).toList(),
+              "sessions",
+              sessions.stream().map(PlanCommand::sessionRow).toList()));
     }
     if (isInvalid) {
       return INVALID_INPUT;
     }
-    return changes.isEmpty() ? SUCCESS : PROBLEMS;
+    return changes.isEmpty() && sessions.isEmpty() ? SUCCESS : PROBLEMS;
   }
 
   private void print(
@@ -157,6 +180,11 @@ final class PlanCommand extends Subcommand {
         "node", change.nodeBefore(),
         "newNode", change.nodeAfter(),
         "reason", change.reason());
+  }
+
+  private static Map<String, Object> sessionRow(SessionChange change) {
+    return Output.row(
+        "peer", change.peer(), "effect", PlanText.effect(change), "nodes", change.nodes());
   }
 
   private static List<String> texts(List<IpAddress> addresses) {

@@ -2,8 +2,10 @@ package io.herald.commands;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.commands.preview.ServiceChange;
+import io.herald.commands.preview.SessionChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,6 +36,21 @@ final class PlanText {
         field(
             "reason", REPETITION.matcher(change.reason()).replaceAll("").replaceFirst("^; ", "")));
     return lines;
+  }
+
+  static List<String> sessions(SessionChange change) {
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "",
+                "The sessions with BGPPeer %s would be %s."
+                    .formatted(change.peer(), effect(change))));
+    lines.addAll(field("nodes", String.join(", ", change.nodes())));
+    return lines;
+  }
+
+  static String effect(SessionChange change) {
+    return change.effect().name().toLowerCase(Locale.ROOT);
   }
 
   /** Lays out a {@link ConfigurationChecks#row}. */

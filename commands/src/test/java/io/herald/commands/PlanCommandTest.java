@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
@@ -242,5 +243,59 @@ class PlanCommandTest {
         .containsIgnoringWhitespaces("127.0.0.1/32", "no available IPs; add addresses to a pool");
     assertThat(commands.out().replace(folder.toString(), "").lines())
         .allMatch(line -> line.length() <= 80);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          connectTime: 5s                            | !                                   | 0 | Nothing would change
+          connectTime: 5s                            | neighbor 10.0.0.1 allowas-in        | 0 | Nothing would change
+          holdTime: 30s                              | !                                   | 1 | tor would be reset. nodes n1, n2
+          connectTime: 5s                            | neighbor 10.0.0.1 ttl-security hops 1 | 1 | tor would be reset. nodes n1, n2
+          nodeSelectors: [{matchLabels: {rack: b}}]  | !                                   | 1 | tor would be closed. nodes n1
+          """)
+  void plan_namesTheSessionsThatItInterrupts(String field, String extra, int status, String text)
+      throws Exception {
+    String objects =
+        """
+        apiVersion: metallb.io/v1beta2
+        kind: BGPPeer
+        metadata: {name: tor, namespace: metallb-system}
+        spec: {myASN: 64512, peerASN: 64513, peerAddress: 10.0.0.1, %s}
+        ---
+        apiVersion: v1
+        kind: ConfigMap
+        metadata: {name: bgpextras, namespace: metallb-system}
+        data: {extras: "router bgp 64512\\n %s"}
+        """;
+    String cluster =
+        commands.file(
+            "cluster.yaml",
+            CLUSTER,
+            POOL.formatted("default", "192.168.1.210-192.168.1.220"),
+            ADVERTISEMENT.formatted("{}"),
+            objects.formatted("", ""));
+    String wanted = commands.file("new.yaml", objects.formatted(field, extra));
+
+    assertThat(commands.herald("plan", "-f", wanted, "--cluster", cluster)).isEqualTo(status);
+    assertThat(commands.out().replaceAll("\\s+", " ")).contains(text);
+  }
+
+  @Test
+  void planAndCheck_warnAboutInterfacePatterns() throws Exception {
+    String wanted =
+        commands.file(
+            "new.yaml",
+            POOL.formatted("default", "192.168.1.210-192.168.1.220"),
+            ADVERTISEMENT.formatted("{interfaces: [eth0.7, '^eth[0-9]+']}"));
+
+    commands.herald("plan", "-f", wanted, "--cluster", commands.file("cluster.yaml", CLUSTER));
+    assertThat(commands.err())
+        .contains("spec.interfaces[1]", "looks like a pattern")
+        .doesNotContain("eth0.7");
+    assertThat(commands.herald("check", "-f", wanted)).isZero();
+    assertThat(commands.out()).contains("spec.interfaces[1]", "looks like a pattern");
   }
 }
