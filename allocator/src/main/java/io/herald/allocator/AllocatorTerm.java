@@ -22,16 +22,17 @@ import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.replication.ConfigurationReplica;
 import io.herald.actors.replication.NodeListReplica;
 import io.herald.actors.replication.PlanPublisher;
+import io.herald.actors.replication.ReplicaWriter;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.allocator.observation.LocalTraffic;
 import io.herald.allocator.observation.SpeakerWatch;
 import io.herald.allocator.routing.RoutingTerm;
 import io.herald.pools.PoolReplicas;
-import io.herald.pools.ReplicaWriter;
 import io.herald.pools.tracking.PoolDemand;
 import io.herald.pools.tracking.PoolReport;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,8 +71,6 @@ final class AllocatorTerm {
 
   private record PoolsReported(Map<String, PoolReport> reports) implements AllocatorCommand {}
 
-  private record DemandStored(PoolDemand demand) implements AllocatorCommand {}
-
   private record PlanSizeMeasured(double share) implements AllocatorCommand {}
 
   private record Spread(SpreadTerm.Report report) implements AllocatorCommand {}
@@ -85,7 +84,7 @@ final class AllocatorTerm {
   private final AllocatorPorts ports;
   private final WriteBacklog backlog = new WriteBacklog();
   private final NodeListReplica nodeList;
-  private final ReplicaWriter<PoolDemand> poolDemand;
+  private final ActorRef<ReplicaWriter.Command<PoolDemand>> poolDemand;
   private final ActorRef<SpeakerWatch.Command> speakerWatch;
   private final TermInputs inputs;
   private final PassSchedule schedule;
@@ -111,7 +110,7 @@ final class AllocatorTerm {
 
     ActorSystem<?> system = context.getSystem();
     nodeList = new NodeListReplica(system);
-    poolDemand = PoolReplicas.demandWriter(system);
+    poolDemand = spawn(PoolReplicas.demandWriter(), "pool-demand");
     speakerWatch =
         spawn(
             SpeakerWatch.create(context.messageAdapter(SpeakerWatch.Live.class, Speakers::new)),
@@ -153,7 +152,6 @@ final class AllocatorTerm {
         .onMessage(PlanSizeMeasured.class, this::onPlanSizeMeasured)
         .onMessage(Routed.class, this::onRouted)
         .onMessage(PoolsReported.class, this::onPoolsReported)
-        .onMessage(DemandStored.class, this::onDemandStored)
         .onMessage(CheckProxy.class, due -> checkProxy(due.check()))
         .onMessage(ProxyChecked.class, this::onProxyChecked)
         .onMessage(Spread.class, this::onSpread)
@@ -259,11 +257,6 @@ final class AllocatorTerm {
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onDemandStored(DemandStored stored) {
-    poolDemand.onStored(stored.demand());
-    return Behaviors.same();
-  }
-
   private Behavior<AllocatorCommand> checkProxy(LocalTraffic.ProxyCheck check) {
     context.pipeToSelf(
         ports.proxies().servesAll(check),
@@ -328,14 +321,13 @@ final class AllocatorTerm {
     if (watch.mayAllocate()) {
       // This waits for a periodic pass, since the configuration may be applied with the Service.
       inputs.snapshot().ifPresent(now -> reports.reportServices(now, this::write));
-      inputs
-          .departedPoolReporters()
-          .forEach(node -> PoolReplicas.forgetReport(context.getSystem(), node));
     }
   }
 
   private void runPass() {
     boolean allocates = watch.mayAllocate();
+    // A pass that decides nothing leaves the demand to another planner.
+    poolDemand.tell(new ReplicaWriter.Pause<>());
     if (!planning.canDecide()) {
       planning.clearOutcome();
     } else if (reports.isApiReachable()) {
@@ -381,13 +373,15 @@ final class AllocatorTerm {
                 share -> self.tell(new PlanSizeMeasured(share))),
             "plan");
     spawn(PoolReplicas.REPORTS.follow(all -> self.tell(new PoolsReported(all))), "pool-reports");
-    spawn(PoolReplicas.followDemand(demand -> self.tell(new DemandStored(demand))), "pool-demand");
     return new TermPlanning.Outputs(
         this::write,
         plan -> plans.tell(new PlanPublisher.Publish(plan)),
         routing::tell,
         input -> spreading.tell(new SpreadTerm.Update(input)),
-        poolDemand::write);
+        demand ->
+            poolDemand.tell(
+                new ReplicaWriter.Write<>(
+                    Optional.of(demand).filter(any -> !any.equals(PoolDemand.NONE)))));
   }
 
   /** Spawns and watches a child. Its termination is not handled, so it fails the term too. */

@@ -79,7 +79,7 @@ final class TermInputs {
     return unchanged ? Urgency.NO_PASS : Urgency.THROTTLED_PASS;
   }
 
-  /** Returns whether the nodes that have a router have changed. */
+  /** Returns whether the routers or their sessions have changed. */
   boolean updateRouting(RoutingTerm.State next) {
     boolean changed = !next.routers().equals(routing.routers());
     routing = next;
@@ -107,16 +107,6 @@ final class TermInputs {
 
   Collection<PoolReport> poolReports() {
     return poolReports.values();
-  }
-
-  /**
-   * Returns the nodes that have left a report about pools, but have neither a Node nor a speaker.
-   */
-  List<String> departedPoolReporters() {
-    return poolReports.keySet().stream()
-        .filter(node -> !speakers.containsKey(node))
-        .filter(node -> snapshot.filter(now -> !now.nodes().containsKey(node)).isPresent())
-        .toList();
   }
 
   NodeView view() {

@@ -1,50 +1,42 @@
 package io.herald.bootstrap;
 
 import akka.Done;
-import akka.actor.CoordinatedShutdown;
-import akka.actor.typed.ActorSystem;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bgp.node.NodeBgp;
-import io.herald.bootstrap.lifecycle.ShutdownReason;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.datapath.served.NodeRules;
+import io.herald.kubernetes.pods.StopReason;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes a node's BGP routes and nftables rules when its speaker stops permanently. Otherwise they
- * stay for the next speaker.
+ * Decides what a stopping speaker leaves on its node. A node that shuts down hands its routes over.
+ * If no speaker follows, its routes and nftables rules are removed. Otherwise they stay.
  */
-final class NodeCleanup {
+record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> dataPath, Settings settings) {
   private static final Logger log = LoggerFactory.getLogger(NodeCleanup.class);
 
-  private NodeCleanup() {}
-
-  /** Schedules the cleanup to run at shutdown, in parallel with the handover of addresses. */
-  static void register(
-      ActorSystem<?> system,
-      Optional<NodeBgp> bgp,
-      Optional<NodeRules> dataPath,
-      Settings settings) {
+  CompletionStage<Done> run(CompletionStage<StopReason> reason) {
     if (bgp.isEmpty() && dataPath.isEmpty()) {
-      return;
+      return CompletableFuture.completedFuture(Done.getInstance());
     }
-    CoordinatedShutdown.get(system)
-        .addTask(
-            CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-            "clean up the node",
-            () ->
-                !ShutdownReason.STOP.appliesTo(system)
-                    ? CompletableFuture.completedFuture(Done.getInstance())
-                    : CompletableFuture.supplyAsync(
-                        () -> run(bgp, dataPath, settings),
-                        task -> Threads.start("herald-cleanup", task)));
+    // The two lookups run in parallel, because FRR's containers stop a few seconds later.
+    return CompletableFuture.supplyAsync(
+            this::removeIfLast, task -> Threads.start("herald-cleanup", task))
+        .thenCombine(reason.thenAccept(this::handOverRoutes), (done, handedOver) -> done);
   }
 
-  private static Done run(Optional<NodeBgp> bgp, Optional<NodeRules> dataPath, Settings settings) {
+  private void handOverRoutes(StopReason reason) {
+    if (reason == StopReason.NODE_SHUTDOWN) {
+      bgp.ifPresent(NodeBgp::handOver);
+    }
+  }
+
+  private Done removeIfLast() {
     try {
       if (StopCause.hasNoSuccessor(settings)) {
         log.atInfo()

@@ -46,6 +46,7 @@ final class ReplicaStartup {
 
   /** The components that receive the data, or wait for it. */
   record Receivers(
+      String node,
       ClusterState state,
       StandbyReadiness readiness,
       TakeoverGate takeover,
@@ -136,7 +137,7 @@ final class ReplicaStartup {
   private Behavior<Command> onPlanRead(PlanRead read) {
     receivers.readiness().planIs(read.version());
     children.spawn(PlanParts.follow(receivers::acceptPlan), "plan");
-    receivers.bgp().ifPresent(bgp -> children.spawn(RoutingFollower.create(bgp), "routing"));
+    children.spawn(RoutingFollower.create(receivers.node(), receivers.bgp()), "routing");
     receivers.dataPath().ifPresent(this::followRuleTables);
     return Behaviors.same();
   }

@@ -30,6 +30,7 @@ record Shutdown(
     HelloService hello,
     AddressWire wire,
     ActorRef<ControllerCommand> controller,
+    NodeCleanup cleanup,
     Runnable handedOver) {
 
   private static final Logger log = LoggerFactory.getLogger(Shutdown.class);
@@ -51,10 +52,14 @@ record Shutdown(
 
   private CompletionStage<Done> depart() {
     long since = System.nanoTime();
-    return wire.canStandIn()
-        ? StopCause.find(settings)
-            .thenCompose(cause -> cause == StopReason.POD_DELETED ? stepAside(since) : handOver())
-        : handOver();
+    // Layer 2 and BGP act on the same answer.
+    CompletionStage<StopReason> reason = StopCause.find(settings);
+    CompletionStage<Done> addresses =
+        wire.canStandIn()
+            ? reason.thenCompose(
+                cause -> cause == StopReason.POD_DELETED ? stepAside(since) : handOver())
+            : handOver();
+    return addresses.thenCombine(cleanup.run(reason), (done, cleaned) -> done);
   }
 
   private CompletionStage<Done> stepAside(long since) {

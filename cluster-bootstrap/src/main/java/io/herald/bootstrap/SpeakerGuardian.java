@@ -129,7 +129,7 @@ public final class SpeakerGuardian {
       HelloCourier courier,
       StandbyReadiness readiness) {
     var takeover = takeoverGate();
-    var reporter = children.spawn(Replicas.reporter(), "reporter");
+    var reporter = children.spawn(Replicas.reporter(node), "reporter");
     var ownReport =
         children.spawn(
             OwnReport.create(settings, parts.hello(), parts.dataPath(), reporter), "own-report");
@@ -235,15 +235,21 @@ public final class SpeakerGuardian {
         ReplicatedReports.SPEAKERS.follow(parts.clusterState::updateSpeakers), "reports");
     var receivers =
         new ReplicaStartup.Receivers(
-            parts.clusterState, readiness, takeover, health, parts.bgp(), parts.dataPath());
+            node, parts.clusterState, readiness, takeover, health, parts.bgp(), parts.dataPath());
     children.spawn(ReplicaStartup.create(speaker.keys(), receivers), "replicas");
   }
 
   private void prepareShutdown(ActorRef<ControllerCommand> controller, Runnable handedOver) {
+    var cleanup = new NodeCleanup(parts.bgp(), parts.dataPath(), settings);
     new Shutdown(
-            system, settings, parts.hello().service(), parts.addresses(), controller, handedOver)
+            system,
+            settings,
+            parts.hello().service(),
+            parts.addresses(),
+            controller,
+            cleanup,
+            handedOver)
         .prepare();
-    NodeCleanup.register(system, parts.bgp(), parts.dataPath(), settings);
   }
 
   private Behavior<DeadNodeCommand> deadNodes(ActorRef<HealthMonitor.Command> health) {

@@ -16,6 +16,7 @@ import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.replication.LiveMembers;
+import io.herald.actors.replication.ReplicaWriter;
 import io.herald.pools.dhcp.DhcpClient;
 import io.herald.pools.dhcp.DhcpPool;
 import io.herald.pools.dhcp.DhcpReply;
@@ -78,7 +79,7 @@ public final class PoolAgent {
   private final Lane lane;
   private final DhcpClient client;
   private final PrefixListener prefixes;
-  private final ReplicaWriter<PoolReport> writer;
+  private final ActorRef<ReplicaWriter.Command<PoolReport>> writer;
   private final long origin = System.nanoTime();
   private PoolDemand demand = PoolDemand.NONE;
   private Map<String, PoolReport> reports = Map.of();
@@ -91,9 +92,8 @@ public final class PoolAgent {
     lane = Lane.of(Cluster.get(context.getSystem()).selfMember().uniqueAddress());
     client = new DhcpClient(setup.node(), new ClientNetwork(), new SecureRandom()::nextInt);
     prefixes = new PrefixListener(setup.wire(), IpAddress.tryParse(lane.host()));
-    writer =
-        new ReplicaWriter<>(
-            context.getSystem(), PoolReplicas.REPORTS, setup.node(), PoolReport.empty(lane));
+    writer = context.spawn(ReplicaWriter.create(PoolReplicas.REPORTS, setup.node()), "writer");
+    context.watch(writer);
   }
 
   /**
@@ -128,7 +128,6 @@ public final class PoolAgent {
   private Behavior<Command> update(PoolDemand nextDemand, Map<String, PoolReport> nextReports) {
     demand = nextDemand;
     reports = nextReports;
-    writer.onStored(reports.getOrDefault(setup.node(), PoolReport.empty(lane)));
     client.update(
         demand.dhcp(),
         reports.values().stream().flatMap(one -> one.leases().stream()).toList(),
@@ -177,7 +176,10 @@ public final class PoolAgent {
             .map(DhcpPool::subnet)
             .filter(subnet -> linkTo(subnet).isPresent())
             .toList();
-    writer.write(new PoolReport(lane, subnets, own, sightings));
+    var report = new PoolReport(lane, subnets, own, sightings);
+    writer.tell(
+        new ReplicaWriter.Write<>(
+            Optional.of(report).filter(one -> !one.equals(PoolReport.empty(lane)))));
   }
 
   private static void logResult(DhcpLease lease) {

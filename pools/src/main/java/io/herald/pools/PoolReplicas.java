@@ -2,16 +2,14 @@ package io.herald.pools;
 
 import static io.herald.actors.json.Json.field;
 
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.cluster.ddata.typed.javadsl.DistributedData;
 import com.google.gson.JsonObject;
 import io.herald.actors.json.Json;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpRange;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Lane;
-import io.herald.actors.replication.LiveMembers;
+import io.herald.actors.replication.ReplicaWriter;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.ReplicatedTable;
 import io.herald.actors.serialization.Codec;
@@ -48,25 +46,13 @@ public final class PoolReplicas {
   private PoolReplicas() {}
 
   /** Returns an actor that passes the current demand and every later one to the listener. */
-  public static Behavior<?> followDemand(Consumer<PoolDemand> listener) {
+  static Behavior<?> followDemand(Consumer<PoolDemand> listener) {
     return DEMAND.follow(values -> listener.accept(values.getOrDefault(ALL, PoolDemand.NONE)));
   }
 
-  /** Removes the report of a deleted node, which would otherwise stay in every state directory. */
-  public static void forgetReport(ActorSystem<?> system, String node) {
-    DistributedData data = DistributedData.get(system);
-    data.replicator()
-        .tell(
-            REPORTS.forget(
-                data.selfUniqueAddress(),
-                node,
-                LiveMembers.of(system).write(ReplicatedTable.TIMEOUT),
-                system.ignoreRef()));
-  }
-
-  /** Returns a writer for the demand. */
-  public static ReplicaWriter<PoolDemand> demandWriter(ActorSystem<?> system) {
-    return new ReplicaWriter<>(system, DEMAND, ALL, PoolDemand.NONE);
+  /** Returns an actor that writes the demand. */
+  public static Behavior<ReplicaWriter.Command<PoolDemand>> demandWriter() {
+    return ReplicaWriter.create(DEMAND, ALL);
   }
 
   private static JsonObject writeDemand(PoolDemand demand) {

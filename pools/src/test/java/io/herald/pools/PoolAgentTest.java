@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
@@ -16,6 +17,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Lane;
+import io.herald.actors.replication.ReplicaWriter;
 import io.herald.pools.dhcp.DhcpClient;
 import io.herald.pools.dhcp.DhcpPool;
 import io.herald.pools.dhcp.DhcpRequest;
@@ -68,14 +70,16 @@ class PoolAgentTest implements PoolWire {
 
     DhcpLease marker = granted(1, "dead");
     Lane gone = new Lane("127.0.0.2:1#1");
-    new ReplicaWriter<>(system, PoolReplicas.REPORTS, "dead", PoolReport.empty(gone))
-        .write(new PoolReport(gone, List.of(SUBNET), List.of(marker), Map.of()));
+    write(
+        "report",
+        ReplicaWriter.create(PoolReplicas.REPORTS, "dead"),
+        new PoolReport(gone, List.of(SUBNET), List.of(marker), Map.of()));
     // Leases that are due together are renewed in this order, so a skipped one shows at once.
     DhcpLease orphan = granted(2, "dead");
     var pool =
         new DhcpPool(
             "lan", SUBNET, false, List.of(), List.of(orphan, granted(3, "survivor"), requested(1)));
-    PoolReplicas.demandWriter(system).write(new PoolDemand(List.of(pool), List.of()));
+    write("demand", PoolReplicas.demandWriter(), new PoolDemand(List.of(pool), List.of()));
 
     // Only the report has the marker's grant, so the link stays down until the agent has read it.
     system.systemActorOf(
@@ -92,6 +96,12 @@ class PoolAgentTest implements PoolWire {
     DhcpRequest first = sent.get(0);
     assertThat(first.type()).isEqualTo(DhcpRequest.Type.REQUEST);
     assertThat(first.lease()).isEqualTo(orphan);
+  }
+
+  private <R> void write(String name, Behavior<ReplicaWriter.Command<R>> writer, R value) {
+    system
+        .systemActorOf(writer, name, Props.empty())
+        .tell(new ReplicaWriter.Write<>(Optional.of(value)));
   }
 
   private static DhcpLease requested(int number) {

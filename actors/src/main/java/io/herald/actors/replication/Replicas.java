@@ -5,11 +5,8 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.cluster.ClusterEvent.CurrentClusterState;
-import akka.cluster.ddata.LWWRegister;
-import akka.cluster.ddata.SelfUniqueAddress;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.typed.Cluster;
@@ -25,14 +22,8 @@ import java.util.Set;
 /** Actors that write this speaker's report and speed up the delivery of replicated data. */
 public final class Replicas {
 
-  /** Members that have not confirmed a report by then receive it by gossip. */
-  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
-
   /** A tenth of the time after which a speaker outside the cluster is forgotten. */
   private static final Duration REPEAT = Duration.ofMinutes(1);
-
-  /** By then the replica has passed on what was written, even on a busy node. */
-  private static final Duration VERIFY_AFTER = Duration.ofSeconds(2);
 
   /** Messages of the actor that writes the report. */
   public interface ReporterCommand {}
@@ -44,12 +35,8 @@ public final class Replicas {
   public record Stored(Map<String, SpeakerReport> reports) implements ReporterCommand {}
 
   private enum Event implements ReporterCommand {
-    /** The local replica should have the last report by now. */
-    VERIFY,
     /** Members on the other side of a partition may have forgotten this speaker. */
-    REPEAT,
-    /** Every member has the report, or the write has timed out. */
-    WRITTEN
+    REPEAT
   }
 
   private Replicas() {}
@@ -75,78 +62,53 @@ public final class Replicas {
         });
   }
 
-  /**
-   * Writes this speaker's report when it changes, and again if the replica loses it to an earlier
-   * process's report or to a removal. While all speakers reach each other, nothing else is written.
-   */
-  public static Behavior<ReporterCommand> reporter() {
-    return reporter(REPEAT);
+  /** Passes this speaker's report to a {@link ReplicaWriter}, and repeats it during a partition. */
+  public static Behavior<ReporterCommand> reporter(String node) {
+    return reporter(node, REPEAT);
   }
 
-  static Behavior<ReporterCommand> reporter(Duration repeat) {
+  static Behavior<ReporterCommand> reporter(String node, Duration repeat) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   timers.startTimerWithFixedDelay(Event.REPEAT, repeat);
-                  return new Reporter(context, timers).receive();
+                  return new Reporter(context, node).receive();
                 }));
   }
 
   private static final class Reporter {
-    private final TimerScheduler<ReporterCommand> timers;
-    private final SelfUniqueAddress self;
-    private final ActorRef<Replicator.Command> replicator;
     private final ActorSystem<?> system;
-    private final ActorRef<Replicator.UpdateResponse<LWWRegister<byte[]>>> writeReplyTo;
-    private final ActorRef<FlushBroadcast.Command> flushBroadcast;
-    private Optional<SpeakerReport> lastReport = Optional.empty();
+    private final ActorRef<ReplicaWriter.Command<SpeakerReport>> writer;
     private Map<String, SpeakerReport> storedReports = Map.of();
 
-    @SuppressWarnings("unchecked")
-    Reporter(ActorContext<ReporterCommand> context, TimerScheduler<ReporterCommand> timers) {
-      this.timers = timers;
-      self = DistributedData.get(context.getSystem()).selfUniqueAddress();
-      replicator = DistributedData.get(context.getSystem()).replicator();
+    Reporter(ActorContext<ReporterCommand> context, String node) {
       system = context.getSystem();
-      writeReplyTo =
-          context.messageAdapter(
-              (Class<Replicator.UpdateResponse<LWWRegister<byte[]>>>)
-                  (Class<?>) Replicator.UpdateResponse.class,
-              answer -> Event.WRITTEN);
-      flushBroadcast = context.spawn(FlushBroadcast.create(), "notices");
-      context.watch(flushBroadcast);
+      ActorRef<FlushBroadcast.Command> notices = context.spawn(FlushBroadcast.create(), "notices");
+      Runnable onWritten = () -> notices.tell(FlushBroadcast.Trigger.WRITTEN);
+      writer =
+          context.spawn(
+              ReplicaWriter.create(ReplicatedReports.SPEAKERS, node, onWritten), "writer");
+      context.watch(notices);
+      context.watch(writer);
     }
 
     Behavior<ReporterCommand> receive() {
       return Behaviors.receive(ReporterCommand.class)
           .onMessage(Report.class, this::onReport)
           .onMessage(Stored.class, this::onStored)
-          .onMessageEquals(Event.VERIFY, this::restore)
           .onMessageEquals(Event.REPEAT, this::onRepeat)
-          .onMessageEquals(Event.WRITTEN, this::onWritten)
           .build();
     }
 
     private Behavior<ReporterCommand> onReport(Report report) {
-      Optional<SpeakerReport> before = lastReport;
-      lastReport = Optional.of(report.report());
-      return lastReport.equals(before) ? Behaviors.same() : write();
+      writer.tell(new ReplicaWriter.Write<>(Optional.of(report.report())));
+      return Behaviors.same();
     }
 
     private Behavior<ReporterCommand> onStored(Stored now) {
-      Optional<Lane> before = storedLane();
       storedReports = now.reports();
-      return storedLane().equals(before) ? Behaviors.same() : restore();
-    }
-
-    private Optional<Lane> storedLane() {
-      return lastReport.map(own -> storedReports.get(own.node())).map(SpeakerReport::lane);
-    }
-
-    /** The value that was written most often wins, and a new process starts to count at one. */
-    private Behavior<ReporterCommand> restore() {
-      return storedLane().equals(lastReport.map(SpeakerReport::lane)) ? Behaviors.same() : write();
+      return Behaviors.same();
     }
 
     /**
@@ -160,25 +122,9 @@ public final class Replicas {
       cluster.getUnreachable().forEach(member -> reached.remove(Lane.of(member.uniqueAddress())));
       boolean allReachable =
           storedReports.values().stream().map(SpeakerReport::lane).allMatch(reached::contains);
-      return allReachable ? Behaviors.same() : write();
-    }
-
-    private Behavior<ReporterCommand> write() {
-      timers.startSingleTimer(Event.VERIFY, VERIFY_AFTER);
-      lastReport.ifPresent(
-          report ->
-              replicator.tell(
-                  ReplicatedReports.SPEAKERS.update(
-                      self,
-                      report.node(),
-                      report,
-                      LiveMembers.of(system).write(WRITE_TIMEOUT),
-                      writeReplyTo)));
-      return Behaviors.same();
-    }
-
-    private Behavior<ReporterCommand> onWritten() {
-      flushBroadcast.tell(FlushBroadcast.Trigger.WRITTEN);
+      if (!allReachable) {
+        writer.tell(new ReplicaWriter.Repeat<>());
+      }
       return Behaviors.same();
     }
   }

@@ -135,7 +135,7 @@ public record ReplicatedTable(String prefix) {
   }
 
   @SuppressWarnings("unchecked")
-  private static LWWRegister<byte[]> register(Replicator.Changed<?> changed) {
+  static LWWRegister<byte[]> register(Replicator.Changed<?> changed) {
     return (LWWRegister<byte[]>) changed.dataValue();
   }
 

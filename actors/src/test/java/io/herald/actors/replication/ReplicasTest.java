@@ -16,6 +16,7 @@ import io.herald.actors.plan.SpeakerReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,7 +43,8 @@ class ReplicasTest {
   private final Cluster cluster = Cluster.get(kit.system());
   private final DistributedData data = DistributedData.get(kit.system());
   private final SpeakerReport own = report("own", Lane.of(cluster.selfMember().uniqueAddress()));
-  private final ActorRef<Replicas.ReporterCommand> reporter = kit.spawn(Replicas.reporter(REPEAT));
+  private final ActorRef<Replicas.ReporterCommand> reporter =
+      kit.spawn(Replicas.reporter("own", REPEAT));
   private volatile Map<String, SpeakerReport> stored = Map.of();
 
   @BeforeEach
@@ -104,6 +106,17 @@ class ReplicasTest {
     write(report("own", OTHER));
 
     await().until(() -> writes() > before + 1 && own.equals(stored.get("own")));
+  }
+
+  @Test
+  void writerWithoutAValue_removesTheReportOfAnEarlierProcess() {
+    write(report("other", OTHER));
+    await().until(() -> stored.containsKey("other"));
+
+    kit.spawn(ReplicaWriter.create(ReplicatedReports.SPEAKERS, "other"))
+        .tell(new ReplicaWriter.Write<>(Optional.empty()));
+
+    await().until(() -> !stored.containsKey("other"));
   }
 
   private void write(SpeakerReport report) {

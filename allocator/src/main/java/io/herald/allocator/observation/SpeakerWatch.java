@@ -21,6 +21,7 @@ import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.replication.LiveMembers;
 import io.herald.actors.replication.ReplicatedReports;
+import io.herald.pools.PoolReplicas;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -104,6 +105,8 @@ public final class SpeakerWatch {
   private static final Duration SWEEP = Duration.ofMinutes(1);
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
 
+  private static final List<ReplicatedReports<?>> NODE_REPORTS =
+      List.of(ReplicatedReports.SPEAKERS, ReplicatedReports.ROUTERS, PoolReplicas.REPORTS);
   private static final Set<MemberStatus> STAYING =
       Set.of(MemberStatus.up(), MemberStatus.weaklyUp());
   private static final Set<MemberStatus> LEAVING =
@@ -221,7 +224,8 @@ public final class SpeakerWatch {
       SelfUniqueAddress self = DistributedData.get(system).selfUniqueAddress();
       ActorRef<Replicator.Command> replicator = DistributedData.get(system).replicator();
       Replicator.WriteConsistency most = LiveMembers.of(system).write(WRITE_TIMEOUT);
-      replicator.tell(ReplicatedReports.SPEAKERS.forget(self, node, most, system.ignoreRef()));
+      NODE_REPORTS.forEach(
+          table -> replicator.tell(table.forget(self, node, most, system.ignoreRef())));
     }
     return Behaviors.same();
   }

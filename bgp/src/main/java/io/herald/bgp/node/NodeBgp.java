@@ -13,16 +13,22 @@ import io.herald.bgp.Router;
 import io.herald.bgp.RouterListener;
 import io.herald.bgp.Session;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
- * The node's router and all that is known of it. It belongs to the process: whichever actor system
- * runs finds it as it was, and while there is none the router goes on. Thread-safe.
+ * The node's router and its last known state. It outlives the process's actor systems, so that a
+ * restart of one does not affect the routes. Thread-safe.
  */
 public final class NodeBgp implements AutoCloseable {
 
-  /** FRR's state of a session that cannot be asked for. */
+  /** The state of every session while FRR does not answer. */
   private static final String UNKNOWN = "Unknown";
 
   private final String node;
@@ -32,29 +38,70 @@ public final class NodeBgp implements AutoCloseable {
   private volatile List<Session> sessions = List.of();
   private volatile String problem = "";
   private volatile List<String> refusedExtras = List.of();
-  private volatile Runnable listener = () -> {};
+  private volatile Map<String, RouterReport> reports = Map.of();
+  private volatile boolean removed;
 
-  /** With any router. */
+  // These are guarded by this object's lock.
+  private Consumer<Optional<RouterReport>> listener = report -> {};
+  private boolean shuttingDown;
+
+  /** Uses the router that {@code start} creates. */
   public NodeBgp(String node, Function<RouterListener, Router> start) {
     this.node = node;
     this.router = start.apply(new Listener());
   }
 
   /**
-   * Begins to drive the FRR of this node, which need not run yet.
+   * Starts to configure this node's FRR, which need not be running yet.
    *
-   * @param exclusive whether it serves Herald alone
+   * @param exclusive whether only Herald uses this FRR
    */
   public static NodeBgp open(String node, Path sockets, boolean exclusive) {
     FrrSettings settings = FrrSettings.of(sockets, node, exclusive);
     return new NodeBgp(node, listener -> FrrRouter.start(settings, listener));
   }
 
-  /** Has the router do this node's part. */
-  public void obey(Routing next) {
-    routing = next;
-    nodeRouting = next.of(node);
+  /** Passes this node's part of the cluster's routing to FRR, without blocking. */
+  public synchronized void apply(Routing next) {
+    routing = shuttingDown ? withoutRedundantRoutes(next) : next;
+    nodeRouting = routing.of(node);
     router.apply(nodeRouting);
+  }
+
+  /** Takes the reports of all nodes' routers. */
+  public void updateReports(Map<String, RouterReport> next) {
+    reports = next;
+  }
+
+  /**
+   * Withdraws the routes that another node advertises too, because this node is shutting down. With
+   * graceful restart, its neighbors would otherwise keep them for two minutes.
+   */
+  public synchronized void handOver() {
+    shuttingDown = true;
+    // Before the first routing has arrived, FRR keeps what the previous speaker gave it.
+    if (!routing.equals(Routing.NONE)) {
+      apply(routing);
+    }
+  }
+
+  private Routing withoutRedundantRoutes(Routing all) {
+    Set<String> others =
+        reports.values().stream()
+            .filter(
+                report ->
+                    !report.node().equals(node)
+                        && report.sessions().stream().anyMatch(SessionState::established))
+            .map(RouterReport::node)
+            .collect(Collectors.toSet());
+    return new Routing(
+        all.neighbors(),
+        all.addresses().stream()
+            .filter(
+                routed ->
+                    routed.offers().stream()
+                        .allMatch(offer -> Collections.disjoint(offer.nodes(), others)))
+            .toList());
   }
 
   public NodeRouting nodeRouting() {
@@ -66,12 +113,12 @@ public final class NodeBgp implements AutoCloseable {
     return sessions;
   }
 
-  /** Why the router does not do what it is told; empty when it does. */
+  /** Returns why FRR does not have the desired configuration, or an empty string. */
   public String problem() {
     return problem;
   }
 
-  /** What the router does not take of the extra configuration, and why. */
+  /** Returns the lines of the extra configuration that FRR rejects, with the reasons. */
   public List<String> refusedExtras() {
     return refusedExtras;
   }
@@ -97,7 +144,7 @@ public final class NodeBgp implements AutoCloseable {
     return Hosts.inUrl(session.neighbor()) + ":" + port;
   }
 
-  /** For the allocator, which tells the users. */
+  /** Returns the report from which the allocator derives events and conditions. */
   public RouterReport report() {
     return new RouterReport(
         node,
@@ -116,17 +163,28 @@ public final class NodeBgp implements AutoCloseable {
             .toList());
   }
 
-  /** Told of every change of the report from now on, in the place of an earlier listener. */
-  public void listen(Runnable next) {
+  /**
+   * Replaces the listener, which gets the current report and every later one. It must not block.
+   */
+  public synchronized void listen(Consumer<Optional<RouterReport>> next) {
     listener = next;
+    notifyListener();
   }
 
-  /** Has the router forget all that is Herald's: no speaker follows on this node. Blocks. */
+  private synchronized void notifyListener() {
+    listener.accept(removed ? Optional.empty() : Optional.of(report()));
+  }
+
+  /**
+   * Removes the report and Herald's lines in FRR, because no speaker follows on this node. Blocks.
+   */
   public void leave() {
+    removed = true;
+    notifyListener();
     router.leave();
   }
 
-  /** The router keeps its routes, so its neighbors lose nothing while this process is down. */
+  /** Leaves FRR unchanged, so that its routes outlive this process. */
   @Override
   public void close() {
     router.close();
@@ -136,19 +194,19 @@ public final class NodeBgp implements AutoCloseable {
     @Override
     public void sessions(List<Session> now) {
       sessions = now;
-      listener.run();
+      notifyListener();
     }
 
     @Override
     public void problem(String cause) {
       problem = cause;
-      listener.run();
+      notifyListener();
     }
 
     @Override
     public void refusedExtras(List<String> refusals) {
       refusedExtras = refusals;
-      listener.run();
+      notifyListener();
     }
   }
 }

@@ -1,74 +1,37 @@
 package io.herald.bgp.node;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.ddata.typed.javadsl.DistributedData;
-import akka.cluster.ddata.typed.javadsl.Replicator;
+import io.herald.actors.replication.ReplicaWriter;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.TableReplica;
-import io.herald.actors.routing.RouterReport;
 import io.herald.actors.routing.Routing;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
-/** Tells the node's router what is replicated, and all speakers what the router says. */
+/** Connects the node's router to the replicated routing and to the routers' reports. */
 public final class RoutingFollower {
+  private RoutingFollower() {}
 
-  /** To this actor, by itself. */
-  public sealed interface Command {}
-
-  private enum RouterChanged implements Command {
-    INSTANCE
-  }
-
-  private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
-
-  private final ActorContext<Command> context;
-  private final NodeBgp bgp;
-  private @Nullable RouterReport lastReport;
-
-  private RoutingFollower(ActorContext<Command> context, NodeBgp bgp) {
-    this.context = context;
-    this.bgp = bgp;
-  }
-
-  /** The behaviour; for a member of the cluster. */
-  public static Behavior<Command> create(NodeBgp bgp) {
+  /** Creates the actor. On a node without a router, it only removes an earlier speaker's report. */
+  public static Behavior<Void> create(String node, Optional<NodeBgp> router) {
     return Behaviors.setup(
         context -> {
-          ActorRef<Command> self = context.getSelf();
-          bgp.listen(() -> self.tell(RouterChanged.INSTANCE));
-          self.tell(RouterChanged.INSTANCE);
-          context.watch(
-              context.spawn(
-                  TableReplica.ROUTING.followRefreshed(table -> bgp.obey(Routing.from(table))),
-                  "table"));
-          return new RoutingFollower(context, bgp).receive();
+          var writer =
+              context.spawn(ReplicaWriter.create(ReplicatedReports.ROUTERS, node), "writer");
+          context.watch(writer);
+          if (router.isEmpty()) {
+            writer.tell(new ReplicaWriter.Write<>(Optional.empty()));
+          } else {
+            NodeBgp bgp = router.get();
+            bgp.listen(report -> writer.tell(new ReplicaWriter.Write<>(report)));
+            context.watch(
+                context.spawn(ReplicatedReports.ROUTERS.follow(bgp::updateReports), "reports"));
+            context.watch(
+                context.spawn(
+                    TableReplica.ROUTING.followRefreshed(table -> bgp.apply(Routing.from(table))),
+                    "table"));
+          }
+          return Behaviors.empty();
         });
-  }
-
-  private Behavior<Command> receive() {
-    return Behaviors.receive(Command.class)
-        .onMessageEquals(RouterChanged.INSTANCE, this::report)
-        .build();
-  }
-
-  private Behavior<Command> report() {
-    RouterReport report = bgp.report();
-    if (!report.equals(lastReport)) {
-      lastReport = report;
-      DistributedData data = DistributedData.get(context.getSystem());
-      data.replicator()
-          .tell(
-              ReplicatedReports.ROUTERS.update(
-                  data.selfUniqueAddress(),
-                  report.node(),
-                  report,
-                  new Replicator.WriteAll(WRITE_TIMEOUT),
-                  context.getSystem().ignoreRef()));
-    }
-    return Behaviors.same();
   }
 }

@@ -1,7 +1,4 @@
-/**
- * The speaker's side of BGP: what is replicated goes to the node's router, and what the router says
- * of its sessions goes back. Decides nothing.
- */
+/** The speaker's side of BGP: it passes the replicated routing to FRR, and reports the sessions. */
 @NullMarked
 package io.herald.bgp.node;
 

@@ -8,6 +8,7 @@ import io.herald.actors.routing.Neighbors;
 import io.herald.actors.routing.NodeRouting;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;
+import io.herald.actors.routing.RouterReport;
 import io.herald.actors.routing.Routing;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.bgp.Router;
@@ -21,11 +22,14 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how a speaker configures its node's router, and what it reports about it. */
 class NodeBgpTest {
@@ -91,11 +95,11 @@ class NodeBgpTest {
 
   @Test
   void clusterRouting_onlyThisNodesPartIsApplied() {
-    bgp.obey(routing("n2"));
+    bgp.apply(routing("n2"));
     assertThat(orders.get(0).peers()).containsExactly(PEER);
     assertThat(orders.get(0).routes()).isEmpty();
     assertThat(bgp.announced()).isEmpty();
-    bgp.obey(routing("n1", "n2"));
+    bgp.apply(routing("n1", "n2"));
     assertThat(orders.get(1).routes()).hasSize(1);
     assertThat(bgp.announced()).hasSize(1);
     assertThat(BgpFormat.write(bgp).toString()).contains("fd99::1/128");
@@ -103,7 +107,7 @@ class NodeBgpTest {
 
   @Test
   void sessions_areExportedAsOneSeriesPerNeighbor() {
-    bgp.obey(routing("n1"));
+    bgp.apply(routing("n1"));
     router.sessions(List.of(session(true, "Established")));
     PrometheusRegistry registry = new PrometheusRegistry();
     BgpMetrics.register(new Registrar(registry), bgp);
@@ -116,7 +120,7 @@ class NodeBgpTest {
   @Test
   void report_includesWhyASessionEnded_andOmitsUnknownSessions() {
     AtomicInteger told = new AtomicInteger();
-    bgp.listen(told::incrementAndGet);
+    bgp.listen(report -> told.incrementAndGet());
     router.sessions(List.of(session(false, "Active")));
     assertThat(bgp.report().sessions().get(0).reason()).isEqualTo("Hold Timer Expired");
     router.sessions(List.of(session(true, "Established")));
@@ -125,6 +129,20 @@ class NodeBgpTest {
     router.sessions(List.of(session(false, "Unknown")));
     assertThat(bgp.report().sessions()).isEmpty();
     assertThat(bgp.report().problem()).isEqualTo("FRR does not answer");
-    assertThat(told).hasValue(4);
+    assertThat(told).hasValue(5);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1 n2, true, 0", "n1 n2, false, 1", "n1, true, 1"})
+  void nodeShutsDown_keepsOnlyTheRoutesThatNoOtherNodeAdvertises(
+      String offered, boolean otherIsUp, int kept) {
+    var other = new RouterReport.SessionState("tor", "fd00::1", "", otherIsUp, "");
+    bgp.updateReports(Map.of("n2", new RouterReport("n2", "", List.of(), List.of(other))));
+    bgp.apply(routing(offered.split(" ", -1)));
+
+    bgp.handOver();
+    bgp.apply(routing(offered.split(" ", -1)));
+
+    assertThat(orders).extracting(order -> order.routes().size()).containsExactly(1, kept, kept);
   }
 }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * Tests Services behind routers. The routes are read from the routers' kernels, and the client's
- * traffic follows them. The last test powers a node off.
+ * traffic follows them. The last tests power nodes off.
  */
 @NeedsRoot
 @Tag("timed")
@@ -272,5 +273,65 @@ class BgpIT {
     await(nodes.subList(0, 2), routed.bird());
     lab.powerOn(victim);
     await(nodes, routed.frr(), routed.bird());
+  }
+
+  @Test
+  @Order(10)
+  void bfdIsTurnedOff_theRoutersAlwaysHaveARoute() {
+    routed.awaitBfd(WAIT_TIMEOUT);
+    for (var peer : List.of("frr4", "frr6", "bird4", "bird6")) {
+      lab.kubectl(
+              "-n",
+              Cluster.HERALD,
+              "patch",
+              "bgppeer",
+              peer,
+              "--type=merge",
+              "-p",
+              "{\"spec\":{\"bfdProfile\":null}}")
+          .orThrow("kubectl");
+    }
+
+    Awaitility.await()
+        .atMost(WAIT_TIMEOUT.multipliedBy(2))
+        .during(Duration.ofSeconds(3))
+        .until(
+            () -> {
+              for (var router : List.of(routed.frr(), routed.bird())) {
+                assertThat(
+                        router
+                            .host()
+                            .namespace()
+                            .run("ip", "route", "show", addresses.get(0))
+                            .output())
+                    .as(router.host().name())
+                    .contains("via");
+              }
+              return nodes.stream().noneMatch(node -> routed.configuration(node).contains(" bfd"));
+            });
+  }
+
+  /** The sessions have graceful restart, and no BFD any more. */
+  @Test
+  @Order(11)
+  void nodeShutsDownInOrder_withdrawsItsRoutesFirst() {
+    await(nodes, routed.frr(), routed.bird());
+    // Without its DaemonSet, a speaker concludes that Herald is being removed.
+    lab.kubectl(
+            "-n",
+            Cluster.HERALD,
+            "apply",
+            "--validate=false",
+            "-f",
+            Checkout.file("manifests/base/daemonset.yaml").toString())
+        .orThrow("kubectl");
+
+    lab.speaker(nodes.get(1)).terminate(WAIT_TIMEOUT);
+    lab.powerOff(nodes.get(1));
+
+    for (var router : List.of(routed.frr(), routed.bird())) {
+      routed.awaitNextHops(
+          router, addresses.get(0), Duration.ofSeconds(3), nodes.get(0), nodes.get(2));
+    }
   }
 }

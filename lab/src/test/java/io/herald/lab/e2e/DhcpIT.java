@@ -227,7 +227,9 @@ class DhcpIT {
     assertThat(report).exists();
     lab.powerOff(gone);
     lab.api().delete("v1", "Node", "", gone.name());
-    eventually(() -> assertThat(report).doesNotExist());
+    await("its speaker to be forgotten")
+        .atMost(Duration.ofMinutes(14))
+        .untilAsserted(() -> assertThat(report).doesNotExist());
   }
 
   /** Of the two servers, only dnsmasq serves DNS. */

@@ -1,0 +1,143 @@
+package io.herald.actors.replication;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.ddata.LWWRegister;
+import akka.cluster.ddata.typed.javadsl.DistributedData;
+import akka.cluster.ddata.typed.javadsl.Replicator;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Keeps one value of a {@link ReplicatedReports} up to date. The value that was written most often
+ * wins, so that of an earlier process, or a removal, can replace it. It is then written again.
+ */
+public final class ReplicaWriter<R> {
+  /** By then the replica has passed on what was written, even on a busy node. */
+  private static final Duration VERIFY_AFTER = Duration.ofSeconds(2);
+
+  public sealed interface Command<R> {}
+
+  /** Sets the value. Without one, the writer only removes what an earlier process has left. */
+  public record Write<R>(Optional<R> value) implements Command<R> {}
+
+  /** Leaves the value to other writers until the next {@link Write}. */
+  public record Pause<R>() implements Command<R> {}
+
+  /** Writes the same value again, so that it outlasts a removal behind a partition. */
+  record Repeat<R>() implements Command<R> {}
+
+  private record Stored<R>(LWWRegister<byte[]> register) implements Command<R> {}
+
+  private record Verify<R>() implements Command<R> {}
+
+  private record Written<R>() implements Command<R> {}
+
+  private final ActorContext<Command<R>> context;
+  private final TimerScheduler<Command<R>> timers;
+  private final DistributedData data;
+  private final ReplicatedReports<R> table;
+  private final String name;
+  private final Runnable onWritten;
+  private Optional<R> value = Optional.empty();
+  private byte[] wanted = ReplicatedTable.NOTHING;
+  private byte[] stored = ReplicatedTable.NOTHING;
+  private boolean paused = true;
+  private long nextRepair = System.nanoTime();
+
+  private ReplicaWriter(
+      ActorContext<Command<R>> context,
+      TimerScheduler<Command<R>> timers,
+      ReplicatedReports<R> table,
+      String name,
+      Runnable onWritten) {
+    this.context = context;
+    this.timers = timers;
+    this.table = table;
+    this.name = name;
+    this.onWritten = onWritten;
+    data = DistributedData.get(context.getSystem());
+  }
+
+  /** Creates the actor, which does nothing before its first {@link Write}. */
+  public static <R> Behavior<Command<R>> create(ReplicatedReports<R> table, String name) {
+    return create(table, name, () -> {});
+  }
+
+  /** {@code onWritten} runs when every member has a value, or its write has timed out. */
+  static <R> Behavior<Command<R>> create(
+      ReplicatedReports<R> table, String name, Runnable onWritten) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new ReplicaWriter<>(context, timers, table, name, onWritten).start()));
+  }
+
+  private Behavior<Command<R>> start() {
+    data.replicator().tell(new Replicator.Subscribe<>(table.table().key(name), replyTo().narrow()));
+    return Behaviors.receiveMessage(this::onMessage);
+  }
+
+  private ActorRef<Object> replyTo() {
+    return context.messageAdapter(
+        Object.class,
+        reply ->
+            reply instanceof Replicator.Changed<?> changed
+                ? new Stored<>(ReplicatedTable.register(changed))
+                : new Written<>());
+  }
+
+  private Behavior<Command<R>> onMessage(Command<R> message) {
+    if (message instanceof Write<R> next) {
+      onWrite(next.value());
+    } else if (message instanceof Stored<R> now) {
+      onStored(now.register());
+    } else if (message instanceof Pause) {
+      paused = true;
+    } else if (message instanceof Written) {
+      onWritten.run();
+    } else if ((message instanceof Repeat && !paused) || (message instanceof Verify && isLost())) {
+      write();
+    }
+    if (isLost() && !timers.isTimerActive(new Verify<R>())) {
+      timers.startSingleTimer(new Verify<>(), VERIFY_AFTER);
+    }
+    return Behaviors.same();
+  }
+
+  private void onWrite(Optional<R> next) {
+    paused = false;
+    if (!next.equals(value)) {
+      value = next;
+      wanted = next.map(table.reports()::write).orElse(ReplicatedTable.NOTHING);
+      write();
+    }
+  }
+
+  /** Another member's value is replaced at once, but not so often that two writers race. */
+  private void onStored(LWWRegister<byte[]> register) {
+    stored = register.getValue();
+    boolean isForeign = !register.updatedBy().equals(data.selfUniqueAddress().uniqueAddress());
+    if (isForeign && value.isPresent() && isLost() && System.nanoTime() - nextRepair >= 0) {
+      nextRepair = System.nanoTime() + VERIFY_AFTER.toNanos();
+      write();
+    }
+  }
+
+  private boolean isLost() {
+    return !paused && !Arrays.equals(stored, wanted);
+  }
+
+  private void write() {
+    timers.cancel(new Verify<R>());
+    Replicator.WriteConsistency live =
+        LiveMembers.of(context.getSystem()).write(ReplicatedTable.TIMEOUT);
+    data.replicator()
+        .tell(
+            table.table().write(data.selfUniqueAddress(), name, wanted, live, replyTo().narrow()));
+  }
+}
