@@ -42,10 +42,13 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
     Map<String, Part> remaining = byKey(present);
     Map<String, Part> wanted = byKey(desired);
     List<Change> updates = new ArrayList<>();
-    for (Part part : present) {
+    for (Part part : owners(present)) {
       Part next = wanted.get(part.key());
-      if (part.kind() == Kind.INSTANCE && next == null) {
-        // FRR allows one instance per VRF, so the old one has to go first.
+      if (!remaining.containsKey(part.key())) {
+        continue;
+      }
+      if (next == null) {
+        // These go first: FRR allows one instance per VRF, and extras may define the same neighbor.
         dropContents(part, remaining, updates);
         updates.add(Change.removal(part));
         remaining.remove(part.key());
@@ -79,6 +82,14 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
   /** Returns all changes in the order in which to apply them. */
   List<Change> all() {
     return Stream.concat(updates.stream(), removals.stream()).toList();
+  }
+
+  /** Returns the instances, and then the neighbors. */
+  private static List<Part> owners(Collection<Part> parts) {
+    return parts.stream()
+        .filter(part -> part.kind() == Kind.INSTANCE || part.kind() == Kind.NEIGHBOR)
+        .sorted(Comparator.comparing(Part::kind))
+        .toList();
   }
 
   private static Map<String, Part> byKey(Collection<Part> parts) {

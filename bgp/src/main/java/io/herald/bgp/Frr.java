@@ -305,7 +305,10 @@ final class Frr implements AutoCloseable {
     Optional<String> refusal = create(desired);
     // Roll back, unless the old part was only read from FRR and its lines are unknown.
     if (refusal.isPresent() && old.isPresent() && !old.get().lines().isEmpty()) {
-      create(old.get());
+      boolean restored = create(old.get()).isEmpty();
+      if (!restored && desired.kind().isExtra() && !applied.shown().has(old.get())) {
+        forget(desired);
+      }
     }
     return refusal;
   }
