@@ -116,7 +116,8 @@ public final class PoolReplicas {
         field("prefix", seen.prefix()),
         field("router", seen.router()),
         field("since", seen.since()),
-        field("steady", seen.steady()));
+        field("steady", seen.steady()),
+        field("routed", seen.routed()));
   }
 
   private static PrefixSighting readSighting(JsonObject json) {
@@ -124,6 +125,7 @@ public final class PoolReplicas {
         Cidr.parse(Json.text(json, "prefix")),
         MacAddress.parse(Json.text(json, "router")),
         Long.parseLong(Json.text(json, "since")),
-        Boolean.parseBoolean(Json.text(json, "steady")));
+        Boolean.parseBoolean(Json.text(json, "steady")),
+        Boolean.parseBoolean(Json.text(json, "routed")));
   }
 }

@@ -41,7 +41,7 @@ class PoolReplicasTest {
     var demand =
         new PoolDemand(
             List.of(new DhcpPool("lan", SUBNET, true, excluded, leases)), List.of("", "eth1"));
-    var seen = new PrefixSighting(Cidr.parse("2001:db8::/64"), mac(), 1L << 40, true);
+    var seen = new PrefixSighting(Cidr.parse("2001:db8::/64"), mac(), 1L << 40, true, true);
     var report =
         new PoolReport(
             new Lane("10.0.0.1:7946#-5"),

@@ -8,5 +8,7 @@ import io.herald.actors.net.MacAddress;
  *
  * @param since when it appeared, in that node's monotonic milliseconds
  * @param steady whether it has been advertised for long enough to be used
+ * @param routed whether a default router has advertised it
  */
-public record PrefixSighting(Cidr prefix, MacAddress router, long since, boolean steady) {}
+public record PrefixSighting(
+    Cidr prefix, MacAddress router, long since, boolean steady, boolean routed) {}

@@ -21,12 +21,19 @@ public final class PrefixVote {
         nodes.stream()
             .map(
                 all -> all.stream().filter(one -> within.contains(one.prefix().address())).toList())
-            .flatMap(seen -> successor(current, seen).stream())
+            .flatMap(seen -> successor(current, withoutStrays(seen)).stream())
             .toList();
     return votes.stream()
         .filter(prefix -> 2 * Collections.frequency(votes, prefix) > nodes.size())
         .findFirst()
         .or(() -> current);
+  }
+
+  /** Hosts that are not default routers count only while no default router has a steady prefix. */
+  private static List<PrefixSighting> withoutStrays(List<PrefixSighting> seen) {
+    return seen.stream().anyMatch(one -> one.routed() && one.steady())
+        ? seen.stream().filter(PrefixSighting::routed).toList()
+        : seen;
   }
 
   /**

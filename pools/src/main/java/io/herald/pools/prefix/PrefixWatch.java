@@ -2,7 +2,6 @@ package io.herald.pools.prefix;
 
 import io.herald.actors.config.PoolNetwork;
 import io.herald.actors.net.Cidr;
-import io.herald.actors.net.MacAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,10 +61,10 @@ public final class PrefixWatch {
     }
     advertisement.preferred().stream()
         .filter(configured::contains)
-        .forEach(prefix -> onPrefix(prefix, advertisement.router(), now));
+        .forEach(prefix -> onPrefix(prefix, advertisement, now));
   }
 
-  private void onPrefix(Cidr prefix, MacAddress router, long now) {
+  private void onPrefix(Cidr prefix, RouterAdvertisement source, long now) {
     Heard before = heard.get(prefix);
     if (before != null) {
       long since = before.sighting().since();
@@ -73,10 +72,18 @@ public final class PrefixWatch {
           prefix,
           new Heard(
               new PrefixSighting(
-                  prefix, before.sighting().router(), since, now - since >= HOLD_TIME),
+                  prefix,
+                  before.sighting().router(),
+                  since,
+                  now - since >= HOLD_TIME,
+                  before.sighting().routed() || source.defaultRouter()),
               now));
     } else if (heard.size() < MAX_PREFIXES) {
-      heard.put(prefix, new Heard(new PrefixSighting(prefix, router, now, false), now));
+      heard.put(
+          prefix,
+          new Heard(
+              new PrefixSighting(prefix, source.router(), now, false, source.defaultRouter()),
+              now));
       solicit(now);
     }
   }

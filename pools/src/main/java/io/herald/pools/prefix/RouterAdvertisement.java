@@ -13,14 +13,16 @@ import java.util.Set;
 /**
  * The prefixes in a router advertisement (RFC 4861, 4.2).
  *
+ * @param defaultRouter whether its router lifetime is above 0
  * @param preferred the on-link or autonomous /64 prefixes that the router has not withdrawn
  */
-public record RouterAdvertisement(MacAddress router, Set<Cidr> preferred) {
+public record RouterAdvertisement(MacAddress router, boolean defaultRouter, Set<Cidr> preferred) {
   /** The capture filter for the frames that {@link #parse} accepts. */
   public static final String FILTER = "icmp6 and ip6[40] = 134";
 
   private static final int IP = 14;
   private static final int ICMP = IP + 40;
+  private static final int ROUTER_LIFETIME = ICMP + 6;
   private static final int OPTIONS = ICMP + 16;
   private static final int PREFIX_OPTION = 3;
   private static final int PREFIX_OPTION_LENGTH = 32;
@@ -45,7 +47,9 @@ public record RouterAdvertisement(MacAddress router, Set<Cidr> preferred) {
       }
       at += length;
     }
-    return Optional.of(new RouterAdvertisement(MacAddress.of(frame, 6), preferred));
+    return Optional.of(
+        new RouterAdvertisement(
+            MacAddress.of(frame, 6), in.getChar(ROUTER_LIFETIME) > 0, preferred));
   }
 
   private static boolean hasValidHeaders(ByteBuffer in) {

@@ -27,7 +27,7 @@ class PrefixWatchTest {
 
   /**
    * Each phase has its seconds, and then the prefixes of each router as letters. A router with "-"
-   * advertises no prefix, and one with "." is silent.
+   * advertises no prefix, and one with "." is silent. The third is not a default router.
    */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
@@ -45,6 +45,7 @@ class PrefixWatchTest {
       a stray router that stays        | 600 a b                                  | a
       the same, and a short withdrawal | 100 a b, 20 - b, 100 a b                 | a
       a stray router during a change   | 100 a b, 60 c b                          | ac
+      a stray host during an outage    | 100 a . b, 45 - . b, 60 c . b            | abc
       the prefix flaps                 | 25 b, 2 a, 25 b, 2 a, 25 b, 600 a        | a
       a stray router flaps             | 20 . b, 15 ., 20 . b, 15 ., 20 . b, 60 a | a
       """)
@@ -70,7 +71,7 @@ class PrefixWatchTest {
     List<List<PrefixSighting>> nodes = new ArrayList<>(Collections.nCopies(blind, List.of()));
     nodes.addAll(
         Collections.nCopies(
-            seeing, List.of(new PrefixSighting(prefix('b'), MacAddress.ZERO, 0, true))));
+            seeing, List.of(new PrefixSighting(prefix('b'), MacAddress.ZERO, 0, true, true))));
 
     assertThat(PrefixVote.choose(Optional.of(prefix('a')), Cidr.parse(within), nodes))
         .contains(prefix(chosen));
@@ -103,7 +104,8 @@ class PrefixWatchTest {
               .chars()
               .mapToObj(PrefixWatchTest::prefix)
               .collect(Collectors.toSet());
-      watch.onAdvertisement(new RouterAdvertisement(new MacAddress(router), prefixes), now);
+      watch.onAdvertisement(
+          new RouterAdvertisement(new MacAddress(router), router < 3, prefixes), now);
       // The kernel keeps its addresses for hours.
       addresses.addAll(prefixes);
       watch.updateAddresses(addresses, now);

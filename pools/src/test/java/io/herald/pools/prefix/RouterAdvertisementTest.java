@@ -7,6 +7,7 @@ import java.util.HexFormat;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -43,6 +44,15 @@ class RouterAdvertisementTest {
                 .map(one -> one.preferred().toString())
                 .orElse("rejected"))
         .isEqualTo(prefixes);
+  }
+
+  @Test
+  void routerLifetimeOfZero_isNoDefaultRouter() {
+    byte[] frame = frame();
+    assertThat(RouterAdvertisement.parse(frame).orElseThrow().defaultRouter()).isTrue();
+
+    Arrays.fill(frame, 60, 62, (byte) 0);
+    assertThat(RouterAdvertisement.parse(frame).orElseThrow().defaultRouter()).isFalse();
   }
 
   @Property
