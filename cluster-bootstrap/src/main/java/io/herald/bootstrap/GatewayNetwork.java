@@ -4,6 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.announcer.wire.Wire;
 import io.herald.datapath.served.Gateways;
+import io.herald.health.neighbor.KernelNeighborTable;
 import io.herald.health.neighbor.LanProbes;
 import io.herald.health.neighbor.NodeIdentity;
 import java.time.Duration;
@@ -26,5 +27,10 @@ record GatewayNetwork(Wire wire) implements Gateways.Network {
   public CompletionStage<Boolean> answers(IpAddress gateway, Link link) {
     var path = new NodeIdentity(gateway, List.of(), Set.of()).pathTo(gateway, link);
     return wire.check(path.stream().toList(), TIMEOUT).thenApply(LanProbes.Result.ANSWERED::equals);
+  }
+
+  @Override
+  public List<IpAddress> defaultRouters(String link) {
+    return KernelNeighborTable.defaultRouters(link);
   }
 }

@@ -56,6 +56,23 @@ public final class Kernel {
     }
   }
 
+  /**
+   * Whether an Ethernet interface is a tap device, as VPNs have, or one of the kernel's tunnels.
+   */
+  public static boolean isTunnel(String name) {
+    Path device = DEVICES.resolve(name);
+    try {
+      // GRE devices declare no type, but have the link index 0 unless they are bound to an
+      // interface.
+      return Files.exists(device.resolve("tun_flags"))
+          || Files.readString(device.resolve("iflink")).strip().equals("0")
+          || Files.readAllLines(device.resolve("uevent")).stream()
+              .anyMatch(line -> line.matches("DEVTYPE=(vxlan|geneve|l2tpeth)"));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private static List<String> names(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();

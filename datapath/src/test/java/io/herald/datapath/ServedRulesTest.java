@@ -5,7 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
+import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.served.MacWire;
 import io.herald.actors.served.ServedAddress;
 import io.herald.actors.served.VirtualMacUse;
@@ -18,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -100,6 +104,30 @@ class ServedRulesTest {
       assertThat(new TreeSet<>(rules.status().problems().keySet())).hasToString(tried);
       assertThat(rules.status().skippedPods()).isEmpty();
       assertThat(rules.status().pinged()).isZero();
+    }
+  }
+
+  @Test
+  void speakerWithoutNodeRules_doesNotTurnOffTheGatewaysOfTheOthers() {
+    var reports = ThreeNodes.reports();
+    reports.put("c", reports.get("c").withDataPath(Optional.empty()));
+    var loopback =
+        new Link("lo", 1, MacAddress.ZERO, true, true, List.of(Cidr.parse("10.9.0.11/24")));
+    reports.put(
+        "a",
+        new SpeakerReport("a", reports.get("a").lane(), List.of(loopback), false)
+            .withDataPath(reports.get("a").dataPath()));
+    var options = new AddressRules.Options(false, false, false);
+    try (var rules =
+        AddressRules.start(
+            "a", options, new Nft((script, arguments) -> ""), new IdleWire(), new FakeNetwork())) {
+      rules.updateReports(reports);
+      rules.updateTable(
+          List.of(
+              new ServedAddress(
+                  WEB.address(), false, List.of(), List.of(), IpAddress.tryParse("10.9.0.254"))));
+
+      await().untilAsserted(() -> assertThat(rules.status().gateways()).hasSize(1));
     }
   }
 }

@@ -18,8 +18,8 @@ public final class GatewayRules {
 
   public static final String TABLE = "netdev herald-gateway";
 
-  /** An interface, and the size of the largest packet that it carries. */
-  public record Port(Device device, int mtu) {}
+  /** An interface, the size of the largest packet that it carries, and whether it is a tunnel. */
+  public record Port(Device device, int mtu, boolean tunnel) {}
 
   /** The addresses whose replies leave through one gateway. */
   public record Way(IpAddress gateway, Port port, List<IpAddress> addresses) {}

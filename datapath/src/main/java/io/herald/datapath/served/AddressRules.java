@@ -172,7 +172,12 @@ public final class AddressRules implements AutoCloseable {
               syncDetours(current),
               syncPing(current, own),
               virtual,
-              gatewayTable.sync(current, own.links(), this::readHost, System.nanoTime()),
+              // Unlike the other features, a gateway needs nothing from the other speakers.
+              gatewayTable.sync(
+                  replaced ? List.of() : table.get(),
+                  own.links(),
+                  this::readHost,
+                  System.nanoTime()),
               Map.copyOf(problems));
       status = replaced ? withoutKubeProxy() : next;
       if (!status.virtualMacs().equals(before)) {

@@ -54,7 +54,9 @@ final class GatewayTable {
           .devices(links)
           .forEach(
               (name, device) ->
-                  Kernel.mtu(name).ifPresent(mtu -> ports.put(name, new Port(device, mtu))));
+                  Kernel.mtu(name)
+                      .ifPresent(
+                          mtu -> ports.put(name, new Port(device, mtu, Kernel.isTunnel(name)))));
     }
     Set<IpAddress> announced =
         wire.announcing(entries.stream().map(ServedAddress::address).collect(Collectors.toSet()))

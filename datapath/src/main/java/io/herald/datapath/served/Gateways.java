@@ -26,14 +26,17 @@ import java.util.concurrent.CompletionStage;
 public final class Gateways {
 
   /** A busy node may miss a reply, so a gateway counts as silent only after this many probes. */
-  private static final int ATTEMPTS = 3;
+  static final int ATTEMPTS = 3;
 
-  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
+  static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
   /** What this class needs to know about the node's networks. */
   public interface Network {
     /** Returns the names of the interfaces that have a default route. */
     Set<String> defaultLinks();
+
+    /** Returns the next hops of the default routes through an interface. */
+    List<IpAddress> defaultRouters(String link);
 
     /** Asks a gateway by ARP or NDP, without blocking. */
     CompletionStage<Boolean> answers(IpAddress gateway, Link link);
@@ -64,12 +67,14 @@ public final class Gateways {
   }
 
   private final Network network;
+  private final DefaultRouters defaultRouters;
   private final Runnable onAnswer;
   private final Map<Key, Contact> contacts = new HashMap<>();
 
   /** {@code onAnswer} runs on any thread when a gateway has answered. */
   Gateways(Network network, Runnable onAnswer) {
     this.network = network;
+    defaultRouters = new DefaultRouters(network);
     this.onAnswer = onAnswer;
   }
 
@@ -122,7 +127,10 @@ public final class Gateways {
                         + ", or give the node an address on the pool's network"));
           } else if (contact(key, link.get(), now).hasAnswered()) {
             ways.add(new Way(key.gateway(), ports.get(key.link()), addresses));
-            statuses.add(active(key, ports.get(key.link()), exits));
+            statuses.add(
+                defaultRouters
+                    .problem(key.gateway(), key.link(), usable, now)
+                    .orElseGet(() -> active(key, ports.get(key.link()), exits)));
           } else {
             statuses.add(contacts.get(key).isSilent() ? silent(key) : status(key, false, "", ""));
           }
@@ -163,11 +171,14 @@ public final class Gateways {
         "correct the annotation " + AddressPool.GATEWAY + ", or check the router and its VLAN");
   }
 
-  /** Containers and virtual machines behind a private bridge get their replies directly. */
+  /** Clients behind a private bridge or a tunnel get their replies directly. */
   private List<Port> exits(Map<String, Port> ports) {
     Set<String> defaults = network.defaultLinks();
     return ports.values().stream()
-        .filter(port -> !port.device().isBridge() || defaults.contains(port.device().name()))
+        .filter(
+            port ->
+                !(port.device().isBridge() || port.tunnel())
+                    || defaults.contains(port.device().name()))
         .toList();
   }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 public final class FakeNetwork implements Gateways.Network {
 
   final List<CompletableFuture<Boolean>> probes = new ArrayList<>();
+  List<IpAddress> routers = List.of();
 
   @Override
   public Set<String> defaultLinks() {
@@ -23,5 +24,10 @@ public final class FakeNetwork implements Gateways.Network {
     var probe = new CompletableFuture<Boolean>();
     probes.add(probe);
     return probe;
+  }
+
+  @Override
+  public List<IpAddress> defaultRouters(String link) {
+    return routers;
   }
 }

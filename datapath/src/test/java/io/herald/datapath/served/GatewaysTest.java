@@ -43,7 +43,7 @@ class GatewaysTest {
     links.add(new Link(name, index, mac, true, true, List.of(Cidr.parse(subnet))));
     var members =
         Stream.of(bridgePorts).collect(Collectors.toMap(port -> port, port -> 10 + index));
-    ports.put(name, new Port(new Device(name, index, mac, members), mtu));
+    ports.put(name, new Port(new Device(name, index, mac, members), mtu, name.startsWith("tap")));
   }
 
   private void twoNetworks() {
@@ -150,5 +150,31 @@ class GatewaysTest {
     assertThat(outcome.script()).contains("maxseg size set 1460");
     assertThat(outcome.statuses().get(0).problem())
         .startsWith("UDP replies of more than 1500 bytes");
+  }
+
+  @Test
+  void tunnel_getsNoHook_butAThirdNetworkDoes() {
+    twoNetworks();
+    link("tap0", "10.88.0.1/24", 2800);
+    link("eth2", "10.3.0.11/24", 1500);
+
+    assertThat(afterProbe(true).script()).contains("eth0", "eth2").doesNotContain("tap0", "maxseg");
+  }
+
+  @Test
+  void silentDefaultRouter_isReportedWithTheRemedy_untilItAnswers() {
+    twoNetworks();
+    network.routers = List.of(IpAddress.parse("10.1.0.1"));
+    afterProbe(true);
+    for (; seconds < 20; seconds += 10) {
+      assertThat(afterProbe(false).statuses().get(0).problem()).isEmpty();
+    }
+
+    var outcome = afterProbe(false);
+    assertThat(outcome.script()).contains(RULE);
+    assertThat(outcome.statuses().get(0).fix()).contains("ip neigh replace 10.1.0.1 dev eth0");
+
+    seconds += 10;
+    assertThat(afterProbe(true).statuses().get(0).problem()).isEmpty();
   }
 }

@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /** Reads the kernel's neighbors and default gateways, with their interfaces. */
-final class KernelNeighborTable {
+public final class KernelNeighborTable {
   private static final String INCOMPLETE = "0x0";
   private static final String DEFAULT_IPV6 = "0".repeat(32) + " 00 ";
   private static final int IPV6_NEXT_HOP = 4;
@@ -25,6 +25,15 @@ final class KernelNeighborTable {
   /** {@code folder} is {@code /proc/net}, except in tests. */
   KernelNeighborTable(Path folder) {
     this.folder = folder;
+  }
+
+  /** Returns the next hops of this host's default routes through an interface. */
+  public static List<IpAddress> defaultRouters(String link) {
+    return new KernelNeighborTable(Path.of("/proc/net"))
+        .neighbors().stream()
+            .filter(one -> one.router() && one.link().equals(link))
+            .map(Neighbor::address)
+            .toList();
   }
 
   /** Returns the known hosts, skipping files that cannot be read. */
