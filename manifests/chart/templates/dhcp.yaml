@@ -1,14 +1,17 @@
 {{- /*
-These are hooks, because Helm cannot create a custom resource together with its CRD. Helm would replace
-a hook's object in each upgrade, so they are left out once the pool exists.
+These are hooks, because Helm cannot create a custom resource together with its CRD. The objects belong to the user
+afterwards, so only an installation, or the upgrade that turns the value on, creates those that are missing. A template
+cannot read earlier values, so objects.yaml marks the DaemonSet while this one is off.
 */ -}}
 {{- if (.Values.dhcp | default dict).enabled }}
+{{- $speakers := lookup "apps/v1" "DaemonSet" .Release.Namespace "speaker" }}
+{{- if or .Release.IsInstall (dig "metadata" "annotations" "herald.io/chart-dhcp" "" $speakers) }}
+{{- range $kind, $spec := dict "IPAddressPool" "{dhcp: {}}" "L2Advertisement" "{ipAddressPools: [dhcp]}" }}
 {{- $exists := false }}
-{{- if .Capabilities.APIVersions.Has "metallb.io/v1beta1/IPAddressPool" }}
-{{- $exists = lookup "metallb.io/v1beta1" "IPAddressPool" .Release.Namespace "dhcp" }}
+{{- if $.Capabilities.APIVersions.Has (print "metallb.io/v1beta1/" $kind) }}
+{{- $exists = lookup "metallb.io/v1beta1" $kind $.Release.Namespace "dhcp" }}
 {{- end }}
 {{- if not $exists }}
-{{- range $kind, $spec := dict "IPAddressPool" "{dhcp: {}}" "L2Advertisement" "{ipAddressPools: [dhcp]}" }}
 ---
 apiVersion: metallb.io/v1beta1
 kind: {{ $kind }}
@@ -18,6 +21,7 @@ metadata:
   annotations:
     helm.sh/hook: post-install,post-upgrade
 spec: {{ $spec }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

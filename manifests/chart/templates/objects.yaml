@@ -28,6 +28,9 @@
 {{- $object := fromYaml . }}
 {{- if eq $object.kind "DaemonSet" }}
 {{- include "herald.speaker" (dict "object" $object "settings" $settings "Values" $.Values "Chart" $.Chart) }}
+{{- if not ($.Values.dhcp | default dict).enabled }}
+{{- $_ := set $object.metadata "annotations" (merge (dict "herald.io/chart-dhcp" "disabled") ($object.metadata.annotations | default dict)) }}
+{{- end }}
 {{- with print (include "herald.podProblems" $object) (include "herald.settingProblems" $) }}
 {{- fail (print "the speakers could not start with these values:" .) }}
 {{- end }}

@@ -44,6 +44,26 @@ class ChartDhcpIT {
                       "-n", "lb", "get", "ipaddresspool/dhcp", "l2advertisement/dhcp", "-o", "yaml")
                   .orThrow("kubectl get"))
           .contains("dhcp: {}", "autoAssign: false");
+
+      var edit = "{\"spec\": {\"ipAddressPools\": [\"fixed\"]}}";
+      cluster
+          .kubectl("-n", "lb", "patch", "l2advertisement/dhcp", "--type=merge", "-p", edit)
+          .orThrow("kubectl patch");
+      cluster.kubectl("-n", "lb", "delete", "ipaddresspool/dhcp").orThrow("kubectl delete");
+      helm.get().run("", install).orThrow("helm upgrade");
+      assertThat(objects(cluster)).contains("- fixed").doesNotContain("dhcp: {}");
+
+      helm.get()
+          .run("", "upgrade", "herald", chart, "-n", "lb", "--set", "dhcp.enabled=false")
+          .orThrow("helm upgrade");
+      helm.get().run("", install).orThrow("helm upgrade");
+      assertThat(objects(cluster)).as("turned on by an upgrade").contains("- fixed", "dhcp: {}");
     }
+  }
+
+  private static String objects(RealCluster cluster) {
+    return cluster
+        .kubectl("-n", "lb", "get", "ipaddresspools,l2advertisements", "-o", "yaml")
+        .orThrow("kubectl get");
   }
 }

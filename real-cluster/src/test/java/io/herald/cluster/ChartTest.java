@@ -100,6 +100,8 @@ final class ChartTest {
     for (var object : expected) {
       if (Json.text(object, "kind").equals("CustomResourceDefinition")) {
         Json.child(object, "metadata", "annotations").put("helm.sh/resource-policy", "keep");
+      } else if (Json.text(object, "kind").equals("DaemonSet")) {
+        Json.child(object, "metadata", "annotations").put("herald.io/chart-dhcp", "disabled");
       }
     }
 
