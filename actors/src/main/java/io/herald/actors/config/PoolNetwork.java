@@ -72,6 +72,19 @@ public record PoolNetwork(Optional<Dhcp> dhcp, Optional<Prefix> prefix, NetworkS
     return family == IpFamily.IPV4 ? dhcp.isPresent() : prefix.isPresent();
   }
 
+  /** Whether a route of this length could cover addresses of other hosts on the network. */
+  public boolean isTooWide(IpFamily family, int length) {
+    if (family == IpFamily.IPV4) {
+      return dhcp.isPresent() && length < family.bits();
+    }
+    return prefix.stream()
+        .flatMap(spec -> spec.suffixes().stream())
+        .anyMatch(
+            range ->
+                !range.contains(new Cidr(range.first(), length).range().first())
+                    || !range.contains(new Cidr(range.last(), length).range().last()));
+  }
+
   /** The number of further leases that the pool may ask for. */
   public int freeLeases() {
     return dhcp.map(spec -> Math.max(0, spec.maxLeases() - state.leases().size())).orElse(0);

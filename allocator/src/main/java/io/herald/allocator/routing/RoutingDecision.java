@@ -4,7 +4,9 @@ import io.herald.actors.api.Event;
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.BgpAdvertisement;
 import io.herald.actors.config.Configuration;
+import io.herald.actors.config.PoolNetwork;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
@@ -104,7 +106,7 @@ public final class RoutingDecision {
     Optional<Endpoints> local =
         service.localTrafficOnly() ? Optional.of(endpoints) : Optional.empty();
     AnnouncingNodes.Result result = announcingNodes.of(matching, address, local);
-    List<Offer> offers = result.offers();
+    List<Offer> offers = narrowed(result.offers(), address);
     result.refusal().ifPresent(why -> refuse(service, why));
     result.unserved().ifPresent(why -> refuse(service, why.unservedAt(address)));
     if (!offers.isEmpty()) {
@@ -117,6 +119,29 @@ public final class RoutingDecision {
     if (result.excludedOnly()) {
       warn(service, "excludedNodesOnly", excludedOnly(address));
     }
+  }
+
+  /**
+   * A pool that follows the network shares its subnet with other hosts, whose traffic must stay.
+   */
+  private List<Offer> narrowed(List<Offer> offers, IpAddress address) {
+    PoolNetwork network = pools.covering(address).orElseThrow().network();
+    if (!network.isUsed()) {
+      return offers;
+    }
+    IpFamily family = address.family();
+    return offers.stream()
+        .map(
+            offer ->
+                network.isTooWide(family, offer.prefixLength())
+                    ? new Offer(
+                        family.bits(),
+                        offer.localPref(),
+                        offer.communities(),
+                        offer.peers(),
+                        offer.nodes())
+                    : offer)
+        .toList();
   }
 
   private static Unannounced withoutRouter(List<Offer> offers) {

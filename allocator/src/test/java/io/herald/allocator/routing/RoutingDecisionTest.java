@@ -6,8 +6,12 @@ import static io.herald.allocator.routing.RoutedSite.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.api.Event;
+import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.BgpPeer;
+import io.herald.actors.config.NetworkState;
+import io.herald.actors.config.PoolNetwork;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpRange;
 import io.herald.actors.pace.CpuThrottle;
 import io.herald.actors.routing.RouterReport;
 import io.herald.actors.snapshot.Node;
@@ -417,5 +421,28 @@ class RoutingDecisionTest {
             why ->
                 why.cause() == Cause.NO_SESSION
                     && why.message().endsWith("node a with BGPPeer tor is down: Bad Peer AS"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"64, fd01::1005/128", "116, fd01::1000/116"})
+  void poolThatFollowsTheNetwork_advertisesNoAddressOfOtherHosts(int length, String ipv6) {
+    RoutedSite site =
+        RoutedSite.with("a")
+            .advertise(ad("x").length(25, length))
+            .service(service("web"), "192.168.1.140", "fd01::1005");
+    var prefix =
+        new PoolNetwork.Prefix(
+            List.of(IpRange.parse("::1000-::1fff")), PoolNetwork.Prefix.GLOBAL, "");
+    AddressPool pool = Pools.pool("p", "192.168.1.140/32", "fd01::1000/116");
+    site.pools =
+        List.of(
+            pool.with(
+                pool.ranges(),
+                new PoolNetwork(
+                    Optional.of(PoolNetwork.Dhcp.DEFAULT),
+                    Optional.of(prefix),
+                    NetworkState.NONE)));
+
+    assertThat(site.routes("a")).containsExactly("192.168.1.140/32 tor", ipv6 + " tor6");
   }
 }
