@@ -35,6 +35,12 @@ spec:
         - name: Addresses
           type: string
           jsonPath: .spec.addresses
+        - name: DHCP Subnet
+          type: string
+          jsonPath: .status.network.subnet
+        - name: IPv6 Prefix
+          type: string
+          jsonPath: .status.network.ipv6Prefix
         - name: Free IPv4
           type: integer
           priority: 10
@@ -59,7 +65,7 @@ spec:
               type: object
               x-kubernetes-validations:
                 - rule: has(self.addresses) || has(self.dhcp) || has(self.ipv6Prefix)
-                  message: spec.addresses is required, unless the pool has spec.dhcp or spec.ipv6Prefix
+                  message: spec.addresses is required, unless the pool has spec.dhcp or spec.ipv6Prefix; for DHCP with its defaults, set spec.dhcp to {}
                 - rule: "!has(self.dhcp) || !has(self.addresses) || self.addresses.all(a, a.contains(':'))"
                   message: a pool with spec.dhcp cannot list IPv4 addresses, move them to another pool
                 - rule: "!has(self.ipv6Prefix) || !has(self.addresses) || self.addresses.all(a, !a.contains(':'))"

@@ -49,7 +49,10 @@ final class Fields {
       return new Fields(path, value.line(), mapping.entries(), problems, typed);
     }
     if (!(value instanceof Value.Null)) {
-      problems.add(path, at(value.line()) + Value.describe(value) + " is not a map", "give keys");
+      problems.add(
+          path,
+          at(value.line()) + Value.describe(value) + " is not a map",
+          "give keys, or {} for none");
     }
     return new Fields(path, value.line(), Map.of(), problems, typed);
   }
@@ -101,6 +104,11 @@ final class Fields {
 
   boolean has(String field) {
     return get(field) != null;
+  }
+
+  /** Whether the key is written without a value. */
+  boolean isNull(String field) {
+    return entries.get(field) instanceof Value.Null;
   }
 
   boolean isBlank(String field) {

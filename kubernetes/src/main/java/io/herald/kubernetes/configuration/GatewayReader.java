@@ -52,6 +52,16 @@ final class GatewayReader {
                       "give the router's address on the pool's network, without a prefix length; separate an IPv4 and an IPv6 address by a comma")),
           () -> gateways.add(address.orElseThrow()));
     }
+    for (IpAddress gateway : gateways) {
+      if (network.prefix().isPresent() && PoolNetwork.Prefix.GLOBAL.contains(gateway)) {
+        problems.accept(
+            ConfigurationProblem.warning(
+                pool.ref(),
+                FIELD,
+                gateway + " stops working when the prefix changes",
+                "give the router's link-local address"));
+      }
+    }
     return gateways;
   }
 

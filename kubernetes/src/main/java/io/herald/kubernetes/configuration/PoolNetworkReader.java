@@ -1,8 +1,11 @@
 package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.AddressPool;
+import io.herald.actors.config.BgpAdvertisement;
+import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.PoolNetwork;
+import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
@@ -11,10 +14,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads a pool's fields {@code dhcp} and {@code ipv6Prefix}. */
 final class PoolNetworkReader {
   private static final int MAX_RELEASE_SECONDS = 7 * 24 * 3600;
+  private static final Cidr UNIQUE_LOCAL = Cidr.parse("fc00::/7");
   private static final String SUFFIX_FIX =
       "give the last 64 bits of the addresses, such as \"::1000-::1fff\"";
 
@@ -22,6 +27,9 @@ final class PoolNetworkReader {
 
   static PoolNetwork read(ResourceSource source, Fields spec) {
     Optional<Fields> dhcp = spec.map("dhcp");
+    if (spec.isNull("dhcp")) {
+      spec.warning("dhcp", "has no value, so it is ignored", "write dhcp: {}");
+    }
     Optional<Fields> prefix = spec.map("ipv6Prefix");
     var network =
         new PoolNetwork(
@@ -69,6 +77,37 @@ final class PoolNetworkReader {
     return Optional.empty();
   }
 
+  /** Warns about BGPAdvertisements that do not suit a pool that follows the network. */
+  static List<ConfigurationProblem> checkRouting(
+      AddressPool pool, Configuration all, References references) {
+    if (!pool.network().isUsed() || !all.isRouted(pool)) {
+      return List.of();
+    }
+    List<ConfigurationProblem> problems = new ArrayList<>();
+    ObjectRef object = references.ref("IPAddressPool", pool.name());
+    if (all.l2Advertisements().stream().noneMatch(ad -> ad.covers(pool))) {
+      problems.add(
+          ConfigurationProblem.warning(
+              object,
+              pool.network().dhcp().isPresent() ? "spec.dhcp" : "spec.ipv6Prefix",
+              "gives addresses on the nodes' own network, whose hosts do not reach them by BGP",
+              "add an L2Advertisement for the pool"));
+    }
+    for (BgpAdvertisement ad : all.bgp().advertisements()) {
+      for (IpFamily family : IpFamily.values()) {
+        if (ad.covers(pool) && pool.network().isTooWide(family, ad.aggregationLength(family))) {
+          problems.add(
+              ConfigurationProblem.warning(
+                  references.ref("BGPAdvertisement", ad.name()),
+                  family == IpFamily.IPV4 ? "spec.aggregationLength" : "spec.aggregationLengthV6",
+                  "is ignored for " + object + ", because the route would cover other hosts",
+                  "remove the field, or leave that pool out"));
+        }
+      }
+    }
+    return problems;
+  }
+
   private static PoolNetwork.Dhcp dhcp(Fields fields) {
     var defaults = PoolNetwork.Dhcp.DEFAULT;
     return new PoolNetwork.Dhcp(
@@ -89,7 +128,18 @@ final class PoolNetworkReader {
     List<IpRange> suffixes = new ArrayList<>();
     for (int i = 0; i < texts.size(); i++) {
       try {
-        suffixes.add(suffixes(texts.get(i).strip()));
+        String text = texts.get(i).strip();
+        IpRange range = suffixes(text);
+        suffixes.add(range);
+        if (Cidr.tryParse(text).filter(cidr -> !cidr.equals(cidr.masked())).isPresent()) {
+          fields.itemProblem(
+              ConfigurationProblem.Severity.WARNING,
+              "suffixes",
+              i,
+              "\"%s\" has host bits, and means all suffixes from %s to %s"
+                  .formatted(text, range.first(), range.last()),
+              "leave out the length for a single suffix, or give a range");
+        }
       } catch (IllegalArgumentException e) {
         fields.itemProblem(
             "suffixes",
@@ -98,11 +148,24 @@ final class PoolNetworkReader {
             SUFFIX_FIX);
       }
     }
-    return new PoolNetwork.Prefix(
-        List.copyOf(suffixes),
+    Cidr within =
         network(fields, "within", IpFamily.IPV6, PoolNetwork.Prefix.LENGTH, "2001:db8::/32")
-            .orElse(PoolNetwork.Prefix.GLOBAL),
-        fields.text("interface").orElse(""));
+            .orElse(PoolNetwork.Prefix.GLOBAL);
+    if (Stream.of(PoolNetwork.Prefix.GLOBAL, UNIQUE_LOCAL)
+        .noneMatch(usable -> usable.range().overlaps(within.range()))) {
+      fields.warning(
+          "within",
+          within + " has no global or unique local prefix",
+          "give your provider's network or " + UNIQUE_LOCAL + ", or remove the field");
+    }
+    String link = fields.text("interface").orElse("");
+    if (!link.matches("[^\\s,/*^]{0,15}")) {
+      fields.warning(
+          "interface",
+          "\"" + Value.shorten(link) + "\" is not the name of an interface",
+          "give one name, such as eth0, or remove the field");
+    }
+    return new PoolNetwork.Prefix(List.copyOf(suffixes), within, link);
   }
 
   private static IpRange suffixes(String text) {

@@ -56,6 +56,7 @@ final class References {
       problems.addAll(missing("BGPAdvertisement", ad.name(), ad.peers(), "BGPPeer"));
     }
     read.bgp().peers().forEach(peer -> checkProfile(peer, problems));
+    read.pools().forEach(pool -> problems.addAll(PoolNetworkReader.checkRouting(pool, read, this)));
     read.pools().stream()
         .filter(pool -> !pool.gateways().isEmpty() && read.isRouted(pool))
         .forEach(pool -> problems.add(GatewayReader.routed(ref("IPAddressPool", pool.name()))));

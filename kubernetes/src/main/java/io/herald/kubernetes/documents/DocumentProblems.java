@@ -71,6 +71,15 @@ public final class DocumentProblems {
     DocumentProblems found = new DocumentProblems(namespace, configMap);
     for (Document document : documents.all()) {
       found.check(document);
+      for (ConfigurationProblem gateway : MisplacedGateways.of(document)) {
+        // This replaces the guess at one of a Service's own annotations.
+        found.problems.removeIf(
+            guess ->
+                !guess.isError()
+                    && guess.object().equals(gateway.object())
+                    && guess.field().equals(gateway.field()));
+        found.problems.add(gateway);
+      }
     }
     return List.copyOf(found.problems);
   }

@@ -11,12 +11,13 @@ import java.util.stream.Stream;
 final class ForeignAnnotations {
 
   private static final String ADDRESS = "loadBalancerIPs";
+  private static final String MAC = "kube-vip.io/hwaddr";
   private static final String SHARING = "allow-shared-ip";
 
   /**
    * Another product's annotation.
    *
-   * @param equivalent the annotation that Herald reads instead, without its prefix
+   * @param equivalent the annotation that Herald reads instead, without its prefix; may be empty
    */
   private record Foreign(String name, String product, String equivalent) {}
 
@@ -24,6 +25,7 @@ final class ForeignAnnotations {
       List.of(
           new Foreign("io.cilium/lb-ipam-ips", "Cilium", ADDRESS),
           new Foreign("io.cilium/lb-ipam-sharing-key", "Cilium", SHARING),
+          new Foreign(MAC, "kube-vip", ""),
           new Foreign("kube-vip.io/loadbalancerIPs", "kube-vip", ADDRESS),
           new Foreign("lbipam.cilium.io/ips", "Cilium", ADDRESS),
           new Foreign("lbipam.cilium.io/sharing-key", "Cilium", SHARING),
@@ -51,8 +53,18 @@ final class ForeignAnnotations {
                     service.ref(),
                     "metadata.annotations." + foreign.name(),
                     "is an annotation of " + foreign.product() + ", which Herald does not read",
-                    "write metallb.io/" + foreign.equivalent() + ", or remove it"))
+                    fix(foreign, annotations)))
         .toList();
+  }
+
+  private static String fix(Foreign foreign, Map<String, String> annotations) {
+    if (foreign.name().equals(MAC)) {
+      return "remove it, and change the router's reservation to the MAC address that herald explain shows";
+    }
+    // kube-vip takes this address as a request for DHCP.
+    return "0.0.0.0".equals(annotations.get(foreign.name()))
+        ? "remove it; a pool with spec.dhcp leases an address without any request"
+        : "write metallb.io/" + foreign.equivalent() + ", or remove it";
   }
 
   private static boolean hasEquivalent(

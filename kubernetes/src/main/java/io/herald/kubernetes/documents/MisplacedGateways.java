@@ -1,0 +1,36 @@
+package io.herald.kubernetes.documents;
+
+import io.herald.actors.config.AddressPool;
+import io.herald.actors.config.ConfigurationProblem;
+import io.herald.actors.json.Json;
+import io.herald.kubernetes.configuration.Spelling;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds a gateway that is misspelt, or anywhere but in the annotations of a pool. */
+final class MisplacedGateways {
+  private MisplacedGateways() {}
+
+  static List<ConfigurationProblem> of(Document document) {
+    List<ConfigurationProblem> problems = new ArrayList<>();
+    for (String place : List.of("annotations", "labels")) {
+      boolean isRightPlace = document.kind().equals("IPAddressPool") && place.equals("annotations");
+      for (String key : Json.child(document.metadata(), place).keySet()) {
+        if (meansGateway(key) && !(isRightPlace && key.equals(AddressPool.GATEWAY))) {
+          problems.add(
+              ConfigurationProblem.warning(
+                  document.ref(),
+                  "metadata." + place + "." + key,
+                  "has no effect",
+                  "give the IPAddressPool the annotation " + AddressPool.GATEWAY));
+        }
+      }
+    }
+    return problems;
+  }
+
+  private static boolean meansGateway(String key) {
+    String own = key.replaceFirst("^metallb\\.(io|universe\\.tf)/", "herald.io/");
+    return own.equals(AddressPool.GATEWAY) || Spelling.isNearly(own, AddressPool.GATEWAY);
+  }
+}
