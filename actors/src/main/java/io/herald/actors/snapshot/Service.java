@@ -139,4 +139,11 @@ public record Service(
   public ObjectRef ref() {
     return new ObjectRef("v1", "Service", key.namespace(), key.name(), uid);
   }
+
+  /** Returns the key under which the Service shares its address, or an empty string. */
+  public String sharingKey() {
+    return annotations.getOrDefault(
+        "metallb.io/allow-shared-ip",
+        annotations.getOrDefault("metallb.universe.tf/allow-shared-ip", ""));
+  }
 }

@@ -3,6 +3,7 @@ package io.herald.allocator.allocation;
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
+import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
@@ -30,11 +31,11 @@ final class AddressChooser {
   private final AddressTable table;
   private final NetworkAddresses network;
 
-  AddressChooser(PoolIndex pools, PendingPools pendingPools, AddressTable table) {
+  AddressChooser(PoolIndex pools, ClusterSnapshot snapshot, AddressTable table) {
     this.pools = pools;
-    this.pendingPools = pendingPools;
+    pendingPools = new PendingPools(snapshot);
     this.table = table;
-    network = new NetworkAddresses(table);
+    network = new NetworkAddresses(table, snapshot);
   }
 
   /** Returns the Services that were told to wait for a DHCP lease, by pool. */
@@ -144,7 +145,8 @@ final class AddressChooser {
   private Choice chooseSpecific(Service service, Request request, Stack stack) {
     List<IpAddress> wanted = request.addresses();
     String requested = "requested loadBalancer IP(s) " + Texts.quoted(wanted);
-    if (!Stack.of(wanted).equals(Optional.of(stack))) {
+    if (!Stack.of(wanted).equals(Optional.of(stack))
+        && !pools.isIndependentIpv6(wanted, service, request.pool())) {
       return new Choice.None(
           Cause.WRONG_FAMILY,
           requested + " does not match the ipFamily of the service",

@@ -51,7 +51,7 @@ final class AllocationPass {
     this.settings = settings;
     pools = new PoolIndex(configuration.pools(), snapshot.namespaceLabels());
     table = new AddressTable(settings.quarantined());
-    chooser = new AddressChooser(pools, new PendingPools(snapshot), table);
+    chooser = new AddressChooser(pools, snapshot, table);
     events = new EventRecorder(ledger.publishedEvents(), settings.node());
     foreignAddresses = new ForeignAddresses(settings, chooser, table, events);
     additionalAddresses = new AdditionalAddresses(settings.gate(), chooser, events);
@@ -108,7 +108,8 @@ final class AllocationPass {
         keepInFlight(subject);
       } else if (stack(subject).isPresent()) {
         warnOfStatus(subject);
-        (adopt(additionalAddresses.first(subject)) ? keeping : waiting).add(subject);
+        (adopt(withoutLostLease(additionalAddresses.first(subject))) ? keeping : waiting)
+            .add(subject);
       }
     }
     // This comes after adoption, so that no Service loses its only address to an additional one.
@@ -290,6 +291,22 @@ final class AllocationPass {
     unassigned.put(subject.key(), why);
   }
 
+  /**
+   * A Service whose IPv4 address has left a pool that follows the network keeps its IPv6 address.
+   */
+  private Subject withoutLostLease(Subject subject) {
+    if (!pools.followNetwork()) {
+      return subject;
+    }
+    List<IpAddress> kept =
+        subject.current().stream().filter(address -> pools.covering(address).isPresent()).toList();
+    return isIndependentIpv6(subject, kept) ? subject.withAddresses(kept) : subject;
+  }
+
+  private boolean isIndependentIpv6(Subject subject, List<IpAddress> addresses) {
+    return pools.isIndependentIpv6(addresses, subject.service(), subject.request().pool());
+  }
+
   private boolean adopt(Subject subject) {
     Service service = subject.service();
     List<IpAddress> current = subject.current();
@@ -305,7 +322,7 @@ final class AllocationPass {
     Request request = subject.request();
     if (request.problem().isPresent()) {
       reportInvalid(subject, request.problem().get());
-    } else if (!meets(request, found)) {
+    } else if (!meets(subject, found)) {
       return false;
     }
     hold(subject, found);
@@ -339,10 +356,13 @@ final class AllocationPass {
     }
   }
 
-  private static boolean meets(Request request, Choice.Found found) {
+  private boolean meets(Subject subject, Choice.Found found) {
+    Request request = subject.request();
     boolean rightPool = request.pool().map(found.pool()::equals).orElse(true);
     return rightPool
         && (request.addresses().isEmpty()
+            || (isIndependentIpv6(subject, request.addresses())
+                && found.addresses().containsAll(request.addresses()))
             || new HashSet<>(request.addresses()).equals(new HashSet<>(found.addresses())));
   }
 
@@ -365,6 +385,7 @@ final class AllocationPass {
     Optional<Stack> wanted = Stack.of(service.clusterIps());
     Optional<Stack> present = Stack.of(subject.current());
     return present.equals(wanted)
+        || isIndependentIpv6(subject, subject.current())
         || (wanted.equals(Optional.of(Stack.DUAL))
             && service.ipFamilyPolicy() == IpFamilyPolicy.PREFER_DUAL_STACK);
   }
@@ -381,26 +402,33 @@ final class AllocationPass {
     }
   }
 
-  /** Adds the second family, once it is available, to a Service that prefers dual stack. */
+  /** Adds the second family, once it is available, to a dual-stack Service that has only one. */
   private void addMissingFamily(Subject subject) {
     Service service = subject.service();
     Holding holding = holdings.get(subject.key());
     if (holding == null
         || holding.addresses().stream().map(IpAddress::family).distinct().count() != 1
-        || service.ipFamilyPolicy() != IpFamilyPolicy.PREFER_DUAL_STACK
         || !Stack.of(service.clusterIps()).equals(Optional.of(Stack.DUAL))
-        || !subject.request().addresses().isEmpty()
+        || (subject.isSpecific() && !isIndependentIpv6(subject, subject.request().addresses()))
         || subject.request().problem().isPresent()) {
       return;
     }
+    boolean required = service.ipFamilyPolicy() != IpFamilyPolicy.PREFER_DUAL_STACK;
     IpFamily missing = holding.addresses().get(0).family().other();
     Choice choice = chooser.chooseAdditional(service, subject.request(), missing, holding.pool());
     if (choice instanceof Choice.Found found) {
       IpAddress added = found.addresses().get(0);
       List<IpAddress> all = new ArrayList<>(holding.addresses());
-      all.add(added);
+      // With RequireDualStack, the IPv4 address is always the first in the status.
+      all.add(required ? 0 : all.size(), added);
       hold(subject, new Choice.Found(all, found.pool()));
       events.oneTime(service, "IPAllocated", "Assigned additional IP " + Texts.quoted(added));
+    } else if (required && choice instanceof Choice.None none) {
+      events.persistent(
+          service,
+          none.waits() ? Event.Type.NORMAL : Event.Type.WARNING,
+          "AdditionalAssignFailed",
+          "the Service has no IPv4 address: " + Unassigned.of(service, none));
     } else if (choice instanceof Choice.None none) {
       events.persistent(
           service,

@@ -57,7 +57,7 @@ public final class Annotations {
   }
 
   public static String sharingKey(Service service) {
-    return value(service, ALLOW_SHARED_IP).orElse("");
+    return service.sharingKey();
   }
 
   /** Whether the sharing annotation is present, even if empty. */

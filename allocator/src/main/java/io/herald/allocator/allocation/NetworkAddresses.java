@@ -6,8 +6,10 @@ import io.herald.actors.config.PoolNetwork;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.IpRange;
+import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.pools.dhcp.LeaseIdentity;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -17,18 +19,20 @@ import java.util.stream.Stream;
 
 /**
  * The rules for choosing from a pool that follows the network. A lease is reserved for the Service
- * that it was requested for, and a Service waits for an address that is still to come. Used for one
- * pass.
+ * or the sharing key that it was requested for, and a Service waits for an address that is still to
+ * come. Used for one pass.
  */
 final class NetworkAddresses {
   private final AddressTable table;
+  private final ClusterSnapshot snapshot;
   private final Map<String, Set<ServiceKey>> waiting = new HashMap<>();
   private final Map<String, Integer> newLeases = new HashMap<>();
 
   /** Only the first Service with a sharing key asks for a lease, since the others may share it. */
   private final Map<Map.Entry<String, SharingKey>, Choice.None> sharedWaits = new HashMap<>();
 
-  NetworkAddresses(AddressTable table) {
+  NetworkAddresses(AddressTable table, ClusterSnapshot snapshot) {
+    this.snapshot = snapshot;
     this.table = table;
   }
 
@@ -52,8 +56,7 @@ final class NetworkAddresses {
     return pool.network()
         .state()
         .leaseOf(address)
-        .filter(
-            lease -> !table.isUsed(address) && !lease.service().equals(service.key().toString()))
+        .filter(lease -> !table.isUsed(address) && leases(pool, service).noneMatch(lease::equals))
         .map(
             lease ->
                 new Choice.None(
@@ -122,13 +125,13 @@ final class NetworkAddresses {
     return waiting.getOrDefault(pool.name(), Set.of()).contains(service.key());
   }
 
-  private static Optional<DhcpLease> pending(AddressPool pool, Service service) {
+  private Optional<DhcpLease> pending(AddressPool pool, Service service) {
     return leases(pool, service).filter(lease -> lease.address().isEmpty()).findFirst();
   }
 
-  private static Stream<DhcpLease> leases(AddressPool pool, Service service) {
+  private Stream<DhcpLease> leases(AddressPool pool, Service service) {
     return pool.network().state().leases().stream()
-        .filter(lease -> lease.service().equals(service.key().toString()));
+        .filter(LeaseIdentity.of(pool, snapshot).leasesOf(service));
   }
 
   /** Explains why a DHCP pool asks for no further lease. */

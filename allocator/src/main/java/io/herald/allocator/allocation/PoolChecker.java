@@ -37,7 +37,7 @@ final class PoolChecker {
             addresses.forEach(address -> table.reserve(address, key, sharing, holder.ports()));
           }
         });
-    chooser = new AddressChooser(this.pools, new PendingPools(snapshot), table);
+    chooser = new AddressChooser(this.pools, snapshot, table);
   }
 
   List<PoolVerdict> verdicts() {

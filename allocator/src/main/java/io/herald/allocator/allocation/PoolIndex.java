@@ -4,6 +4,7 @@ import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.ServiceAllocation;
 import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.IpRange;
 import io.herald.actors.snapshot.Labels;
 import io.herald.actors.snapshot.Service;
@@ -72,6 +73,21 @@ public final class PoolIndex {
         .filter(
             pool -> pool.network().prefix().filter(spec -> spec.hasSuffixOf(suffix)).isPresent())
         .findFirst();
+  }
+
+  /**
+   * Whether this is a single IPv6 address or suffix in a dual-stack pool that follows the network.
+   * The families of such a pool come and go separately, so a dual-stack Service can have it alone.
+   */
+  boolean isIndependentIpv6(
+      List<IpAddress> addresses, Service service, Optional<String> requested) {
+    return addresses.size() == 1
+        && !addresses.get(0).isIpv4()
+        && covering(addresses.get(0))
+            .or(() -> ofSuffix(addresses.get(0), service, requested))
+            .filter(pool -> pool.network().isUsed() && pool.has(IpFamily.IPV4))
+            .isPresent()
+        && Stack.of(service.clusterIps()).equals(Optional.of(Stack.DUAL));
   }
 
   List<AddressPool> all() {

@@ -8,6 +8,7 @@ import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.DhcpLease;
 import io.herald.actors.config.NetworkState;
 import io.herald.actors.config.PoolNetwork;
+import io.herald.actors.json.Json;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpRange;
@@ -18,6 +19,7 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.actors.snapshot.Node;
+import io.herald.actors.state.NetworkStateJson;
 import io.herald.allocator.Pools;
 import io.herald.allocator.ServiceBuilder;
 import io.herald.pools.prefix.PrefixSighting;
@@ -36,6 +38,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Allocation from pools that follow the network. The tests play the speakers' part. */
@@ -102,7 +105,7 @@ class NetworkPoolsTest {
     assertThat(leases()).isEmpty();
 
     // A dead speaker's report of the released lease must not count.
-    apply(service("a"));
+    apply(service("a").sharing("key"));
     assertThat(api.status("a")).isEmpty();
     assertThat(leases().get(0).mac()).isEqualTo(granted.get(0).mac());
   }
@@ -275,6 +278,67 @@ class NetworkPoolsTest {
     assertThat(tracker.demand()).isEqualTo(PoolDemand.NONE);
   }
 
+  @ParameterizedTest(name = "after {0} minutes")
+  @ValueSource(ints = {1, 60})
+  void sharingServices_returnInTheOtherOrder_underTheSameMacAddress(int minutes) {
+    apply(service("dns").sharing("key").ports(53));
+    grant(0, "10.0.0.53");
+    api.delete("dns");
+    passMinutes(minutes);
+
+    apply(service("admin").sharing("key").ports(80), service("dns").sharing("key").ports(53));
+
+    assertThat(leases())
+        .extracting(lease -> lease.mac().toString())
+        .containsExactly("92:94:b0:35:6a:3a");
+    grant(0, "10.0.0.53");
+    assertThat(List.of(api.status("admin"), api.status("dns"))).containsOnly(List.of("10.0.0.53"));
+  }
+
+  @Test
+  void sharedLeaseOfTheLastRelease_keepsTheMacAddressOfItsFirstService() {
+    String status =
+        """
+        {"subnet": "10.0.0.0/24", "leases": [{"service": "default/web", "mac": "5a:ed:16:c6:1d:13", "revision": 7, "node": "n1",
+         "address": "10.0.0.53", "server": "10.0.0.1", "serverMAC": "02:00:00:00:00:01", "expires": "1970-01-02T00:00:00Z", "seconds": 86400}]}
+        """;
+    api.pools(LAN.with(List.of(), NETWORK.withState(NetworkStateJson.read(Json.parse(status)))));
+
+    apply(service("web").sharing("key"));
+
+    assertThat(api.status("web")).containsExactly("10.0.0.53");
+    assertThat(leases())
+        .extracting(lease -> lease.mac().toString())
+        .containsExactly("5a:ed:16:c6:1d:13");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REQUIRE_DUAL_STACK", "PREFER_DUAL_STACK"})
+  void lostLease_leavesTheIpv6Address(IpFamilyPolicy policy) {
+    advertise("2001:db8:a::/64");
+    apply(service("first").ipv6());
+    apply(service("a").dual(policy));
+    grant(0, "10.0.0.100");
+    api.delete("first");
+
+    occupied = Set.of(IpAddress.parse("10.0.0.100"));
+    apply();
+    assertThat(api.status("a")).containsExactly("2001:db8:a::11");
+
+    grant(0, "10.0.0.101");
+    assertThat(api.status("a")).containsExactlyInAnyOrder("10.0.0.101", "2001:db8:a::11");
+  }
+
+  @Test
+  void dualStackService_canAskForItsSuffixAlone() {
+    apply(service("a").dual(IpFamilyPolicy.REQUIRE_DUAL_STACK).loadBalancerIp("::1a"));
+    advertise("2001:db8:a::/64");
+    grant(0, "10.0.0.100");
+
+    assertThat(api.status("a")).containsExactly("10.0.0.100", "2001:db8:a::1a");
+    assertThat(api.events).noneMatch(event -> event.type() == Event.Type.WARNING);
+  }
+
   private List<DhcpLease> leases() {
     return tracker.demand().dhcp().get(0).leases();
   }
@@ -288,7 +352,7 @@ class NetworkPoolsTest {
   }
 
   private void advertise(String prefix) {
-    seen = List.of(new PrefixSighting(Cidr.parse(prefix), MacAddress.ZERO, 0, true));
+    seen = List.of(new PrefixSighting(Cidr.parse(prefix), MacAddress.ZERO, 0, true, true));
     apply();
   }
 

@@ -17,13 +17,14 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The allocator's list of one pool's leases. Not thread-safe. */
@@ -31,12 +32,14 @@ final class PoolLeases {
   private final Map<MacAddress, DhcpLease> leases = new LinkedHashMap<>();
   private final Map<MacAddress, Long> unusedSince = new HashMap<>();
   private AddressPool pool;
-  private String cluster = "";
+  private LeaseIdentity identity;
+  private Map<ServiceKey, Service> services = Map.of();
   private Optional<Cidr> subnet = Optional.empty();
   private List<IpRange> excluded = List.of();
 
   PoolLeases(AddressPool pool) {
     this.pool = pool;
+    identity = new LeaseIdentity("", pool.name());
   }
 
   /**
@@ -52,13 +55,10 @@ final class PoolLeases {
       PoolFacts facts,
       boolean recover) {
     pool = next;
-    // The API server creates its own Service once, so the UID differs between clusters.
-    cluster =
-        spec().clusterId().isEmpty()
-            ? Optional.ofNullable(now.services().get(ServiceKey.API_SERVER))
-                .map(Service::uid)
-                .orElse(cluster)
-            : spec().clusterId();
+    services = now.services();
+    LeaseIdentity current = LeaseIdentity.of(pool, now);
+    // The API server's Service is briefly missing if somebody deletes it.
+    identity = current.cluster().isEmpty() ? identity : current;
     Set<IpAddress> nodes =
         now.nodes().values().stream()
             .flatMap(node -> node.addresses().stream())
@@ -67,14 +67,20 @@ final class PoolLeases {
       recover(facts);
     }
     subnet = spec().subnet().or(() -> subnetOf(nodes, facts));
+    mergeResults(facts);
+    List<IpRange> ofOthers =
+        Stream.concat(fixed.stream(), facts.occupied().stream().map(IpRange::of)).toList();
+    rules(ofOthers).ifPresent(this::dropUnusableAddresses);
+    // As in any pool, a Service keeps an address that appears on a node. It only gets no new one.
+    Stream<IpAddress> ofNodes =
+        Stream.concat(nodes.stream(), facts.interfaceAddresses().map(Cidr::address));
+    excluded = inSubnet(Stream.concat(ofOthers.stream(), ofNodes.map(IpRange::of)));
+  }
+
+  private void mergeResults(PoolFacts facts) {
     facts.reports().stream()
         .flatMap(report -> report.leases().stream())
         .forEach(copy -> leases.computeIfPresent(copy.mac(), (mac, known) -> known.merge(copy)));
-
-    exclude(fixed, facts.occupied().stream());
-    demand().ifPresent(this::dropUnusableAddresses);
-    // As in any pool, a Service keeps an address that appears on a node. It only gets no new one.
-    exclude(excluded, Stream.concat(nodes.stream(), facts.interfaceAddresses().map(Cidr::address)));
   }
 
   /** The pool's status can be late or lost, so the Services' own addresses count as well. */
@@ -97,10 +103,12 @@ final class PoolLeases {
   }
 
   private void adopt(Service service, IpAddress address, Instant time) {
-    of(service.key())
+    // Another Service with the same key may have an address of its own, whose lease must stay.
+    leases.values().stream()
+        .filter(lease -> lease.service().equals(service.key().toString()))
         .filter(own -> own.address().filter(service.ingress()::contains).isEmpty())
         .findFirst()
-        .or(() -> create(service.key(), time))
+        .or(() -> create(service, time))
         .ifPresent(lease -> leases.put(lease.mac(), lease.assuming(address)));
   }
 
@@ -116,20 +124,25 @@ final class PoolLeases {
             .map(Cidr::masked)
             .sorted(Comparator.comparing(Cidr::address).thenComparing(Cidr::prefixLength))
             .toList();
-    Optional<Cidr> kept = subnet.filter(known -> nodes.stream().anyMatch(known::contains));
+    Optional<Cidr> inUse = subnet.filter(known -> nodes.stream().anyMatch(known::contains));
+    Comparator<Cidr> byNodeCount =
+        Comparator.comparingInt(one -> Collections.frequency(found, one));
     return found.stream()
-        .filter(one -> kept.map(known -> known.range().without(one.range()).isEmpty()).orElse(true))
-        .max(Comparator.comparingInt(one -> Collections.frequency(found, one)))
+        .filter(one -> inUse.isEmpty() || includes(one, inUse.get()))
+        .max(byNodeCount)
         .or(() -> subnet);
   }
 
-  private void exclude(List<IpRange> ranges, Stream<IpAddress> addresses) {
-    excluded =
-        Stream.concat(ranges.stream(), addresses.map(IpRange::of))
-            .filter(range -> subnet.filter(known -> known.range().overlaps(range)).isPresent())
-            .distinct()
-            .sorted()
-            .toList();
+  private static boolean includes(Cidr outer, Cidr inner) {
+    return outer.prefixLength() <= inner.prefixLength() && outer.contains(inner.address());
+  }
+
+  private List<IpRange> inSubnet(Stream<IpRange> ranges) {
+    return ranges
+        .filter(range -> subnet.isPresent() && subnet.get().range().overlaps(range))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   private void dropUnusableAddresses(DhcpPool rules) {
@@ -140,16 +153,19 @@ final class PoolLeases {
 
   /** Adds a lease for each waiting Service, and removes those that have long been unused. */
   void settle(Set<ServiceKey> waiting, Set<IpAddress> used, Instant time, long nanos) {
-    for (ServiceKey service : waiting) {
-      if (of(service).noneMatch(lease -> lease.address().isEmpty())) {
-        create(service, time).ifPresent(lease -> leases.put(lease.mac(), lease));
-      }
+    Set<MacAddress> awaited = new HashSet<>();
+    for (ServiceKey key : waiting) {
+      Service service = Objects.requireNonNull(services.get(key));
+      pending(service)
+          .or(() -> create(service, time))
+          .ifPresent(
+              lease -> {
+                leases.put(lease.mac(), lease);
+                awaited.add(lease.mac());
+              });
     }
     for (DhcpLease lease : all()) {
-      if (lease
-          .address()
-          .map(used::contains)
-          .orElse(waiting.contains(ServiceKey.parse(lease.service())))) {
+      if (awaited.contains(lease.mac()) || lease.address().filter(used::contains).isPresent()) {
         unusedSince.remove(lease.mac());
       } else if (nanos - unusedSince.computeIfAbsent(lease.mac(), mac -> nanos)
           >= spec().releaseAfter().toNanos()) {
@@ -159,19 +175,22 @@ final class PoolLeases {
     }
   }
 
-  private Optional<DhcpLease> create(ServiceKey service, Instant time) {
+  private Optional<DhcpLease> create(Service service, Instant time) {
     if (leases.size() >= spec().maxLeases()) {
       return Optional.empty();
     }
-    return IntStream.rangeClosed(0, leases.size())
-        .mapToObj(index -> LeaseIdentity.mac(cluster, pool.name(), service, index))
+    return identity
+        .candidates(service)
         .filter(mac -> !leases.containsKey(mac))
         .findFirst()
-        .map(mac -> DhcpLease.requested(mac, service.toString(), time));
+        .map(mac -> DhcpLease.requested(mac, service.key().toString(), time));
   }
 
-  private Stream<DhcpLease> of(ServiceKey service) {
-    return leases.values().stream().filter(lease -> lease.service().equals(service.toString()));
+  private Optional<DhcpLease> pending(Service service) {
+    return leases.values().stream()
+        .filter(identity.leasesOf(service))
+        .filter(lease -> lease.address().isEmpty())
+        .findFirst();
   }
 
   private PoolNetwork.Dhcp spec() {
@@ -188,7 +207,11 @@ final class PoolLeases {
 
   /** Empty while the subnet is unknown. */
   Optional<DhcpPool> demand() {
+    return rules(excluded);
+  }
+
+  private Optional<DhcpPool> rules(List<IpRange> unusable) {
     return subnet.map(
-        known -> new DhcpPool(pool.name(), known, pool.avoidBuggyIps(), excluded, all()));
+        known -> new DhcpPool(pool.name(), known, pool.avoidBuggyIps(), unusable, all()));
   }
 }
