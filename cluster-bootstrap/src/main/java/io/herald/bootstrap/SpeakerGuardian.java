@@ -99,7 +99,6 @@ public final class SpeakerGuardian {
     var health = startHealthMonitor(courier);
     startAnnouncing(startAllocator(), health, courier, readiness);
     children.spawn(deadNodes(health), "dead-nodes", URGENT);
-    parts.wire().ifPresent(this::startPoolAgent);
     startMembership();
     return Behaviors.receive(Command.class)
         .onMessage(Ping.class, SpeakerGuardian::onPing)
@@ -153,7 +152,8 @@ public final class SpeakerGuardian {
             speaker.knownSpeakers(),
             parts.dataPath())
         .follow(parts.clusterState);
-    connectWire(new WireRelay(node, controller, evidenceTo(health), allocator, ownReport));
+    var pools = parts.wire().map(this::startPoolAgent).orElseGet(system::ignoreRef);
+    connectWire(new WireRelay(node, controller, evidenceTo(health), allocator, ownReport, pools));
     startReplication(readiness, takeover, health);
     prepareShutdown(controller, () -> ownReport.tell(OwnReport.Event.HANDED_OVER));
   }
@@ -277,14 +277,14 @@ public final class SpeakerGuardian {
         Threads.pool("herald-dead-pods", 8, Integer.MAX_VALUE));
   }
 
-  private void startPoolAgent(Wire wire) {
+  private ActorRef<PoolAgent.Command> startPoolAgent(Wire wire) {
     var setup =
         new PoolAgent.Setup(
             node,
             new PoolWireAdapter(wire, new PolledCaptures()),
             address -> parts.clusterState.plan().assignment(address).isPresent(),
             parts.dhcpMetrics::update);
-    children.spawn(PoolAgent.create(setup), "pools", OWN_THREAD);
+    return children.spawn(PoolAgent.create(setup), "pools", OWN_THREAD);
   }
 
   private void startMembership() {

@@ -8,6 +8,7 @@ import io.herald.announcer.ControllerCommand;
 import io.herald.announcer.wire.Conflict;
 import io.herald.announcer.wire.WireListener;
 import io.herald.health.NodeEvidence;
+import io.herald.pools.PoolAgent;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -18,7 +19,8 @@ record WireRelay(
     ActorRef<ControllerCommand> controller,
     Consumer<NodeEvidence> health,
     ActorRef<AllocatorCommand> allocator,
-    ActorRef<OwnReport.Command> ownReport)
+    ActorRef<OwnReport.Command> ownReport,
+    ActorRef<PoolAgent.Command> pools)
     implements WireListener {
   /** The lock makes both actors see concurrent changes in the same order. */
   @Override
@@ -43,6 +45,7 @@ record WireRelay(
     if (conflict.speaker()) {
       controller.tell(new ControllerCommand.RivalSeen(address, conflict.mac()));
     } else {
+      pools.tell(new PoolAgent.Conflict(address));
       allocator.tell(
           new AllocatorCommand.Conflict(address, node, conflict.link(), conflict.mac(), true));
     }

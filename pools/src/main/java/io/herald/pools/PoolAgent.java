@@ -53,6 +53,9 @@ public final class PoolAgent {
 
   public sealed interface Command {}
 
+  /** Another host claims an address that this node announces. */
+  public record Conflict(IpAddress address) implements Command {}
+
   private record Demanded(PoolDemand demand) implements Command {}
 
   private record Reported(Map<String, PoolReport> reports) implements Command {}
@@ -119,6 +122,7 @@ public final class PoolAgent {
         .onMessage(Demanded.class, next -> update(next.demand(), reports))
         .onMessage(Reported.class, next -> update(demand, next.reports()))
         .onMessage(Probed.class, this::onProbed)
+        .onMessage(Conflict.class, this::onConflict)
         .onMessage(Tick.class, tick -> onTick())
         .onSignal(PreRestart.class, signal -> closeCaptures())
         .onSignal(PostStop.class, signal -> closeCaptures())
@@ -138,6 +142,11 @@ public final class PoolAgent {
   private Behavior<Command> onProbed(Probed probed) {
     client.onProbe(probed.address(), probed.holder(), millis());
     return Behaviors.same();
+  }
+
+  private Behavior<Command> onConflict(Conflict conflict) {
+    client.onConflict(conflict.address(), millis(), Instant.now());
+    return onTick();
   }
 
   private Behavior<Command> onTick() {
@@ -168,7 +177,9 @@ public final class PoolAgent {
             .filter(lease -> lease.attempt().node().equals(setup.node()))
             .toList();
     if (!own.equals(ownResults)) {
-      own.stream().filter(lease -> !ownResults.contains(lease)).forEach(PoolAgent::logResult);
+      own.stream()
+          .filter(lease -> ownResults.stream().noneMatch(lease::isSameExceptForRenewals))
+          .forEach(PoolAgent::logResult);
       ownResults = own;
     }
     List<Cidr> subnets =
@@ -253,6 +264,13 @@ public final class PoolAgent {
     @Override
     public boolean isPlanned(IpAddress address) {
       return setup.planned().test(address);
+    }
+
+    @Override
+    public boolean isLocal(IpAddress address) {
+      return setup.wire().links().stream()
+          .flatMap(link -> link.subnets().stream())
+          .anyMatch(own -> own.address().equals(address));
     }
   }
 }

@@ -71,6 +71,16 @@ public record DhcpLease(
     return grant.filter(last -> !now.isBefore(last.expires())).isPresent();
   }
 
+  /** Whether the two differ at most in their expiry, and in the node that renewed them. */
+  public boolean isSameExceptForRenewals(DhcpLease other) {
+    return mac.equals(other.mac)
+        && service.equals(other.service)
+        && address.equals(other.address)
+        && previous.equals(other.previous)
+        && grant.map(Grant::server).equals(other.grant.map(Grant::server))
+        && attempt.failures() == other.attempt.failures();
+  }
+
   public DhcpLease granted(IpAddress next, Grant terms, String node) {
     return new DhcpLease(
         mac,

@@ -5,9 +5,13 @@ import static io.herald.actors.json.Json.object;
 
 import com.google.gson.JsonObject;
 import io.herald.actors.api.StatusReport.PoolStatus;
+import io.herald.actors.config.DhcpLease;
+import io.herald.actors.config.NetworkState;
 import io.herald.actors.json.Json;
 import io.herald.actors.state.NetworkStateJson;
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.List;
 
 /** Reads and writes the {@code status} of an IPAddressPool as JSON. */
 final class PoolStatusObject {
@@ -16,6 +20,8 @@ final class PoolStatusObject {
   private static final String ASSIGNED_IPV6 = "assignedIPv6";
   private static final String AVAILABLE_IPV4 = "availableIPv4";
   private static final String AVAILABLE_IPV6 = "availableIPv6";
+
+  private static final long MIN_RENEWAL_WRITE_SECONDS = 600;
 
   private PoolStatusObject() {}
 
@@ -49,5 +55,35 @@ final class PoolStatusObject {
       fields.add("network", NetworkStateJson.write(status.network()));
     }
     return object(field("status", fields));
+  }
+
+  /** Whether a write would only record renewals, and the recorded expiries are still recent. */
+  static boolean isCurrent(PoolStatus recorded, PoolStatus wanted) {
+    NetworkState state = wanted.network();
+    List<DhcpLease> leases =
+        state.leases().stream()
+            .map(
+                lease ->
+                    recorded.network().leases().stream()
+                        .filter(old -> isRecent(old, lease))
+                        .findFirst()
+                        .orElse(lease))
+            .toList();
+    return recorded.equals(
+        new PoolStatus(
+            wanted.assignedIpv4(),
+            wanted.assignedIpv6(),
+            wanted.availableIpv4(),
+            wanted.availableIpv6(),
+            new NetworkState(state.subnet(), leases, state.prefix())));
+  }
+
+  private static boolean isRecent(DhcpLease recorded, DhcpLease lease) {
+    if (!lease.isSameExceptForRenewals(recorded) || lease.grant().isEmpty()) {
+      return false;
+    }
+    DhcpLease.Grant old = recorded.grant().orElseThrow();
+    long lag = Duration.between(old.expires(), lease.grant().get().expires()).abs().toSeconds();
+    return lag < Math.max(old.seconds() / 2, MIN_RENEWAL_WRITE_SECONDS);
   }
 }

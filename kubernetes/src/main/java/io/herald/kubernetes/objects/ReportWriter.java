@@ -131,7 +131,9 @@ public final class ReportWriter implements AutoCloseable {
     Map<String, PoolStatus> present = pools.all().orElse(Map.of());
     for (Map.Entry<String, PoolStatus> pool : new TreeMap<>(wanted).entrySet()) {
       PoolStatus before = present.get(pool.getKey());
-      if (before != null && !before.equals(pool.getValue()) && !loop.isClosed()) {
+      if (before != null
+          && !PoolStatusObject.isCurrent(before, pool.getValue())
+          && !loop.isClosed()) {
         unlessRefused(pool, () -> write(pool.getKey(), before, pool.getValue()));
       }
     }

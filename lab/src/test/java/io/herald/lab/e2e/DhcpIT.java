@@ -74,7 +74,7 @@ class DhcpIT {
           serverLosesItsDatabase();
           announcerDiesWithTheApiServer();
           allNodesRestartWhileTheServerIsDown();
-          offerInAnotherPoolIsDeclined();
+          offerInAnotherPoolIsIgnored();
           reservationRenumbers();
           nodes.assertUndisturbed();
           assertNodesKeepTheirNames();
@@ -193,9 +193,10 @@ class DhcpIT {
         });
   }
 
-  private void offerInAnotherPoolIsDeclined() throws IOException {
+  private void offerInAnotherPoolIsIgnored() throws IOException {
     server.reserve(mac, "192.168.1.212");
-    eventually(() -> assertThat(server.log()).containsPattern("DECLINE.*192.168.1.212"));
+    eventually(() -> assertThat(pool().toString()).contains("offers 192.168.1.212"));
+    assertThat(server.log()).doesNotContainPattern("DECLINE.*192.168.1.212");
     assertThat(server.leases()).doesNotContainKey("192.168.1.212");
     assertThat(cluster.ingress("web")).containsExactly(address);
   }

@@ -23,7 +23,9 @@ import java.util.stream.Stream;
  * make the next attempt. Times are monotonic milliseconds. Not thread-safe.
  */
 public final class DhcpClient {
-  private static final int MAX_EXCHANGES = 8;
+  /** An attempt without an answer takes 16 s, and must not delay the other leases. */
+  private static final int MAX_EXCHANGES = 64;
+
   private static final long BETWEEN_EXCHANGES = 250;
 
   /** Until the others have reported a new subnet, each speaker believes that it is alone there. */
@@ -31,6 +33,15 @@ public final class DhcpClient {
 
   /** After a partition, an outdated list of leases can be replicated for a few seconds. */
   private static final long RELEASE_DELAY = 15_000;
+
+  /** How long after a failed attempt only the lease's own server counts. */
+  private static final long SERVER_TIMEOUT = 90_000;
+
+  /** A host that goes on using an address causes one renewal in this time. */
+  private static final long CONFLICT_INTERVAL = 10_000;
+
+  /** Common servers withhold a declined address for this long. */
+  private static final long DECLINE_TIME = 3_600_000;
 
   /** The client's surroundings. */
   public interface Network {
@@ -45,15 +56,25 @@ public final class DhcpClient {
 
     /** Whether any node is meant to announce the address. */
     boolean isPlanned(IpAddress address);
+
+    /** Whether one of this node's interfaces has the address. */
+    boolean isLocal(IpAddress address);
   }
 
   /** A lease with the name of its pool. */
   public record Known(String pool, DhcpLease lease) {}
 
+  private record Declined(IpAddress address, long at) {}
+
   private final class Entry implements DhcpExchange.Port {
     DhcpPool pool;
     DhcpLease lease;
     long due;
+    long nextConflict = Long.MIN_VALUE;
+
+    /** Since when attempts have failed without a word from the lease's server. */
+    long silentSince;
+
     boolean wanted = true;
     Optional<DhcpExchange> exchange = Optional.empty();
 
@@ -62,11 +83,13 @@ public final class DhcpClient {
       this.pool = pool;
       this.lease = lease;
       due = now;
+      silentSince = now;
     }
 
     void merge(DhcpLease copy, long now) {
       if (wanted && !lease.merge(copy).equals(lease)) {
         due = now + LeaseTurns.pause(lease, copy).toMillis();
+        silentSince = lease.attempt().failures() == 0 ? now : silentSince;
         lease = copy;
         exchange = Optional.empty();
       }
@@ -94,7 +117,30 @@ public final class DhcpClient {
 
     @Override
     public void probe(IpAddress address) {
-      network.probe(pool.subnet(), address);
+      if (pool.subnet().contains(address)) {
+        network.probe(pool.subnet(), address);
+      }
+    }
+
+    @Override
+    public boolean isInUse(IpAddress address) {
+      return network.isPlanned(address) || network.isLocal(address);
+    }
+
+    /** A host with proxy ARP answers for free addresses too, so each host counts for only one. */
+    @Override
+    public boolean believes(MacAddress holder, IpAddress address) {
+      declined.values().removeIf(one -> lastTick - one.at() >= DECLINE_TIME);
+      return declined
+          .computeIfAbsent(holder, first -> new Declined(address, lastTick))
+          .address()
+          .equals(address);
+    }
+
+    @Override
+    public Optional<IpAddress> server() {
+      boolean isGone = lease.attempt().failures() > 0 && lastTick - silentSince >= SERVER_TIMEOUT;
+      return isGone ? Optional.empty() : lease.grant().map(DhcpLease.Grant::server);
     }
 
     @Override
@@ -111,6 +157,8 @@ public final class DhcpClient {
   private final IntSupplier transactions;
   private final Map<MacAddress, Entry> entries = new LinkedHashMap<>();
   private final Set<Cidr> subnets = new HashSet<>();
+  private final Map<MacAddress, Declined> declined = new HashMap<>();
+  private long lastTick;
   private long nextStart = Long.MIN_VALUE;
 
   /** Creates a client; {@code transactions} supplies random transaction identifiers. */
@@ -142,8 +190,29 @@ public final class DhcpClient {
   }
 
   public void onReply(DhcpReply reply, long now) {
-    Optional.ofNullable(entries.get(reply.client()))
-        .ifPresent(entry -> advance(entry, exchange -> exchange.onReply(reply, now), now));
+    Entry entry = entries.get(reply.client());
+    if (entry == null) {
+      return;
+    }
+    if (entry.lease.grant().filter(grant -> grant.server().equals(reply.server())).isPresent()) {
+      entry.silentSince = now;
+    }
+    advance(entry, exchange -> exchange.onReply(reply, now), now);
+  }
+
+  /** Asks the server at once about an address that another host claims, whoever's turn it is. */
+  public void onConflict(IpAddress address, long now, Instant time) {
+    for (Entry entry : entries.values()) {
+      // A lease that is failing is retried soon anyway, and may have to wait after a DECLINE.
+      boolean isIdle =
+          entry.wanted && entry.exchange.isEmpty() && entry.lease.attempt().failures() == 0;
+      if (isIdle
+          && now >= entry.nextConflict
+          && entry.lease.address().equals(Optional.of(address))) {
+        entry.nextConflict = now + CONFLICT_INTERVAL;
+        start(entry, now, time);
+      }
+    }
   }
 
   public void onProbe(IpAddress address, Optional<MacAddress> holder, long now) {
@@ -154,6 +223,7 @@ public final class DhcpClient {
 
   /** Does what is due; {@code time} is the wall clock, for the expiry that users see. */
   public void onTick(long now, Instant time) {
+    lastTick = now;
     entries.values().forEach(entry -> advance(entry, exchange -> exchange.onTick(now), now));
     entries.values().stream()
         .filter(entry -> !entry.wanted && now >= entry.due)
@@ -218,6 +288,7 @@ public final class DhcpClient {
           new DhcpRequest(
               DhcpRequest.Type.RELEASE,
               transactions.getAsInt(),
+              0,
               lease,
               lease.address(),
               lease.grant().map(DhcpLease.Grant::server)));

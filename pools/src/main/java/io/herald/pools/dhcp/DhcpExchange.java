@@ -2,10 +2,12 @@ package io.herald.pools.dhcp;
 
 import io.herald.actors.config.DhcpLease;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.MacAddress;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
  * One attempt to obtain or renew a lease. It tries every way to keep the current address, and
@@ -15,7 +17,12 @@ final class DhcpExchange {
   /** dnsmasq answers nothing for 3 s while it pings an address that it wants to offer. */
   private static final long TIMEOUT = 4_000;
 
-  private static final long AFTER_DECLINE = 1_000;
+  private static final int SUGGESTION_DISTANCE = 256;
+  private static final int SUGGESTIONS_PER_SIDE = 16;
+  private static final String SILENCE = "no DHCP server answers";
+
+  /** After this many failed attempts, a server's silence about the current address is a refusal. */
+  private static final int PATIENCE = 3;
 
   /** The network, as seen by one exchange. */
   interface Port {
@@ -26,6 +33,17 @@ final class DhcpExchange {
 
     /** Returns why an offered address cannot be used. */
     Optional<String> objection(IpAddress address);
+
+    /** Whether a Service or this node uses the address, which a probe might not show. */
+    boolean isInUse(IpAddress address);
+
+    /** Whether a host's answer to a probe shows that it really has the address. */
+    boolean believes(MacAddress holder, IpAddress address);
+
+    /**
+     * Returns the lease's server, unless it has been silent for so long that others may replace it.
+     */
+    Optional<IpAddress> server();
   }
 
   private enum Step {
@@ -37,7 +55,9 @@ final class DhcpExchange {
     /** Asks for the current address, which a server does not offer if it answers ping. */
     ASK_OFFERING_SERVER(1),
     PROBE(1),
-    REQUEST_OFFER(2);
+    REQUEST_OFFER(2),
+    /** Sends nothing for more than the 10 s of RFC 2131, 3.1, and keeps the turn meanwhile. */
+    DECLINED(3);
 
     private final int transmissions;
 
@@ -54,11 +74,13 @@ final class DhcpExchange {
   private Step step = Step.DISCOVER;
   private long deadline;
   private long sendAt;
-  private boolean declined;
+  private long startedAt;
+  private int seconds;
   private boolean refused;
   private boolean finished;
   private Optional<DhcpReply> offer = Optional.empty();
-  private String problem = "no DHCP server answers";
+  private Optional<DhcpReply> unusableOffer = Optional.empty();
+  private String problem = SILENCE;
 
   DhcpExchange(DhcpLease lease, String node, int transaction, Port port, Instant began) {
     this.lease = lease;
@@ -69,6 +91,7 @@ final class DhcpExchange {
   }
 
   void start(long now) {
+    startedAt = now;
     enter(lease.address().isPresent() ? Step.INIT_REBOOT : Step.DISCOVER, now);
   }
 
@@ -86,7 +109,14 @@ final class DhcpExchange {
         case INIT_REBOOT ->
             enter(ownServer().isPresent() ? Step.ASK_OWN_SERVER : Step.DISCOVER, now);
         case ASK_OWN_SERVER -> enter(Step.DISCOVER, now);
-        case DISCOVER, ASK_OFFERING_SERVER, PROBE, REQUEST_OFFER -> fail(problem);
+        case ASK_OFFERING_SERVER -> {
+          if (lease.attempt().failures() < PATIENCE) {
+            fail(problem);
+          } else {
+            enter(Step.PROBE, now);
+          }
+        }
+        case DISCOVER, PROBE, REQUEST_OFFER, DECLINED -> fail(problem);
       }
     } else if (now >= sendAt) {
       transmit(now);
@@ -94,24 +124,47 @@ final class DhcpExchange {
   }
 
   void onReply(DhcpReply reply, long now) {
-    if (!finished && reply.transaction() == transaction) {
-      switch (reply.type()) {
-        case OFFER -> onOffer(reply, now);
-        case ACK -> onAck(reply);
-        case NAK -> onNak(reply, now);
+    if (finished || step == Step.DECLINED || reply.transaction() != transaction) {
+      return;
+    }
+    if (port.server().filter(own -> !own.equals(reply.server())).isPresent()) {
+      if (problem.equals(SILENCE)) {
+        problem =
+            "DHCP server %s does not answer; Herald turns to %s if that lasts"
+                .formatted(port.server().orElseThrow(), reply.server());
       }
+      return;
+    }
+    switch (reply.type()) {
+      case OFFER -> onOffer(reply, now);
+      case ACK -> onAck(reply);
+      case NAK -> onNak(reply, now);
     }
   }
 
   void onProbe(IpAddress address, Optional<MacAddress> holder, long now) {
-    if (finished || step != Step.PROBE || !offered().equals(Optional.of(address))) {
+    Optional<DhcpReply> probed =
+        switch (step) {
+          case PROBE -> offer;
+          case DISCOVER -> unusableOffer;
+          default -> Optional.empty();
+        };
+    if (finished || probed.filter(one -> one.address().equals(address)).isEmpty()) {
       return;
     }
     if (holder.isEmpty()) {
-      enter(Step.REQUEST_OFFER, now);
+      if (step == Step.PROBE) {
+        enter(Step.REQUEST_OFFER, now);
+      }
+    } else if (port.believes(holder.get(), address)) {
+      decline(probed.get(), "is in use by the host " + holder.get(), now);
     } else {
-      decline(offer.orElseThrow(), "is in use by the host " + holder.get());
-      fail(problem);
+      fail(
+          describe(
+              probed.get(),
+              "the host "
+                  + holder.get()
+                  + " claims, like other addresses before; turn off its proxy ARP"));
     }
   }
 
@@ -121,11 +174,7 @@ final class DhcpExchange {
   }
 
   private void onOffer(DhcpReply reply, long now) {
-    // While the lease is valid, another server must not renumber the Service.
-    boolean boundToAnother =
-        !lease.isExpired(began)
-            && ownServer().filter(own -> !own.equals(reply.server())).isPresent();
-    if (step != Step.DISCOVER || (boundToAnother && !isCurrent(reply))) {
+    if (step != Step.DISCOVER) {
       return;
     }
     Optional<String> objection =
@@ -137,9 +186,14 @@ final class DhcpExchange {
       Step otherwise =
           lease.address().isPresent() && !refused ? Step.ASK_OFFERING_SERVER : Step.PROBE;
       enter(isCurrent(reply) ? Step.REQUEST_OFFER : otherwise, now);
-    } else if (!declined) {
-      decline(reply, objection.get());
-      sendAt = Math.min(sendAt, now + AFTER_DECLINE);
+    } else if (port.isInUse(reply.address())) {
+      decline(reply, objection.get(), now);
+    } else {
+      // A server withholds a declined address from everybody, so only one that is in use is
+      // declined.
+      problem = describe(reply, objection.get());
+      unusableOffer = Optional.of(reply);
+      port.probe(reply.address());
     }
   }
 
@@ -159,7 +213,9 @@ final class DhcpExchange {
   }
 
   private void onNak(DhcpReply reply, long now) {
-    if (!offeringServer().or(this::ownServer).equals(Optional.of(reply.server()))) {
+    // An address from a Service's status has no known server, so only an offering one can refuse
+    // it.
+    if (!offeringServer().map(reply.server()::equals).orElse(lease.grant().isPresent())) {
       return;
     }
     problem = "DHCP server " + reply.server() + " refuses the address";
@@ -171,16 +227,34 @@ final class DhcpExchange {
       }
       case ASK_OFFERING_SERVER -> enter(Step.PROBE, now);
       case REQUEST_OFFER -> fail(problem);
-      case DISCOVER, PROBE -> {}
+      case DISCOVER, PROBE, DECLINED -> {}
     }
   }
 
   /** The address is never requested first, since that would take it from the host that has it. */
-  private void decline(DhcpReply reply, String reason) {
-    declined = true;
-    problem =
-        "DHCP server %s offers %s, which %s".formatted(reply.server(), reply.address(), reason);
+  private void decline(DhcpReply reply, String reason, long now) {
+    problem = describe(reply, reason);
     send(DhcpRequest.Type.DECLINE, Optional.of(reply.address()), Optional.of(reply.server()));
+    enter(Step.DECLINED, now);
+  }
+
+  private static String describe(DhcpReply offer, String reason) {
+    return "DHCP server %s offers %s, which %s".formatted(offer.server(), offer.address(), reason);
+  }
+
+  /**
+   * Suggests a usable address near an unusable offer. The server's range is unknown, so attempts
+   * alternate between the two sides, and move outwards.
+   */
+  private Optional<IpAddress> suggestion(DhcpReply unusable) {
+    int failures = lease.attempt().failures();
+    long direction = failures % 2 == 0 ? 1 : -1;
+    return LongStream.rangeClosed(1, SUGGESTION_DISTANCE)
+        .map(distance -> (unusable.address().low() + direction * distance) & 0xffff_ffffL)
+        .mapToObj(bits -> new IpAddress(IpFamily.IPV4, 0, bits))
+        .filter(address -> port.objection(address).isEmpty())
+        .skip(failures / 2 % SUGGESTIONS_PER_SIDE)
+        .findFirst();
   }
 
   private void enter(Step next, long now) {
@@ -191,20 +265,28 @@ final class DhcpExchange {
 
   private void transmit(long now) {
     sendAt = now + TIMEOUT;
-    declined = false;
+    // The request for an offer repeats the value of its DISCOVER (RFC 2131, 3.1).
+    if (offer.isEmpty()) {
+      seconds = (int) ((now - startedAt) / 1000);
+    }
     switch (step) {
       case INIT_REBOOT -> send(DhcpRequest.Type.REQUEST, lease.address(), Optional.empty());
       case ASK_OWN_SERVER -> send(DhcpRequest.Type.REQUEST, lease.address(), ownServer());
-      case DISCOVER -> send(DhcpRequest.Type.DISCOVER, lease.address(), Optional.empty());
+      case DISCOVER ->
+          send(
+              DhcpRequest.Type.DISCOVER,
+              unusableOffer.flatMap(this::suggestion).or(lease::address),
+              Optional.empty());
       case ASK_OFFERING_SERVER -> send(DhcpRequest.Type.REQUEST, lease.address(), offeringServer());
       case PROBE -> port.probe(offered().orElseThrow());
       case REQUEST_OFFER -> send(DhcpRequest.Type.REQUEST, offered(), offeringServer());
+      case DECLINED -> {}
     }
   }
 
   private void send(
       DhcpRequest.Type type, Optional<IpAddress> address, Optional<IpAddress> server) {
-    port.send(new DhcpRequest(type, transaction, lease, address, server));
+    port.send(new DhcpRequest(type, transaction, seconds, lease, address, server));
   }
 
   private boolean isCurrent(DhcpReply reply) {

@@ -3,6 +3,7 @@ package io.herald.pools.dhcp;
 /** The offsets and option codes of a DHCP message (RFC 2131 and 2132). */
 final class DhcpFormat {
   static final int TRANSACTION = 4;
+  static final int SECONDS = 8;
   static final int FLAGS = 10;
   static final int CLIENT_ADDRESS = 12;
   static final int YOUR_ADDRESS = 16;

@@ -24,7 +24,8 @@ public record DhcpPool(
   public Optional<String> objection(IpAddress address) {
     IpRange all = subnet.range();
     if (!all.contains(address) || address.equals(all.first()) || address.equals(all.last())) {
-      return Optional.of("is not a host address in " + subnet);
+      return Optional.of(
+          "is not a host address in " + subnet + "; spec.dhcp.subnet must name the whole network");
     }
     if (avoidBuggyIps && AddressPool.isBuggy(address)) {
       return Optional.of("is ruled out by avoidBuggyIPs");

@@ -9,12 +9,14 @@ import java.util.Optional;
 /**
  * A message to a DHCP server.
  *
+ * @param seconds the time since the attempt began, which a standby server waits for
  * @param address the address that is requested, declined or released
  * @param server the server that is meant; empty for any
  */
 public record DhcpRequest(
     Type type,
     int transaction,
+    int seconds,
     DhcpLease lease,
     Optional<IpAddress> address,
     Optional<IpAddress> server) {
@@ -58,6 +60,7 @@ public record DhcpRequest(
       address.ifPresent(one -> option(out, DhcpFormat.REQUESTED_ADDRESS, one.toBytes()));
     }
     if (type == Type.DISCOVER || type == Type.REQUEST) {
+      out.putShort(DhcpFormat.SECONDS, (short) seconds);
       // No interface has the lease's MAC address, so a unicast reply would be lost.
       out.putShort(DhcpFormat.FLAGS, BROADCAST_FLAG);
       option(

@@ -10,7 +10,7 @@ final class LeaseTurns {
   private static final long MIN_RENEWAL_SECONDS = 5;
 
   /** A server that has lost its database learns of a long lease again within this time. */
-  private static final long MAX_RENEWAL_SECONDS = 3600;
+  private static final long MAX_RENEWAL_SECONDS = 120;
 
   private static final long RETRY_STEP_SECONDS = 2;
   private static final long MAX_RETRY_SECONDS = 30;

@@ -59,11 +59,13 @@ class DhcpClientTest implements DhcpClient.Network {
           """
       first lease             | new     | OFFER 100 1, free 100, ACK 100 1 | DISCOVER, probe 100, REQUEST 100 1 | 100
       no server               | new     | wait, wait                       | DISCOVER, DISCOVER                 | none: no DHCP server answers
-      a host has the address  | new     | OFFER 100 1, used 100            | DISCOVER, probe 100, DECLINE 100 1 | none: .*in use by the host.*
-      address of a node       | new     | OFFER 11 1, OFFER 11 1           | DISCOVER, DECLINE 11 1             | none
-      another Service has it  | new     | OFFER 150 1                      | DISCOVER, DECLINE 150 1            | none
-      broadcast address       | new     | OFFER 255 1                      | DISCOVER, DECLINE 255 1            | none
-      another subnet is first | new     | OFFER 300 2, OFFER 100 1         | DISCOVER, DECLINE 300 2, probe 100 | none
+      a host has the address  | new     | OFFER 100 1, used 100, wait, wait, wait | DISCOVER, probe 100, DECLINE 100 1 | none: .*in use by the host.*
+      wait after a DECLINE    | new     | OFFER 100 1, used 100, OFFER 101 1, wait, wait | DISCOVER, probe 100, DECLINE 100 1 | none
+      address of this node    | new     | OFFER 11 1, OFFER 11 1           | DISCOVER, DECLINE 11 1             | none
+      another Service has it  | new     | OFFER 150 1, used 150            | DISCOVER, probe 150, DECLINE 150 1 | none
+      unusable, but free      | new     | OFFER 150 1, free 150, wait      | DISCOVER, probe 150, DISCOVER 151  | none
+      outside the subnet      | new     | OFFER 300 1, wait, wait          | DISCOVER, DISCOVER                 | none: .*spec.dhcp.subnet.*
+      another subnet is first | new     | OFFER 300 2, OFFER 100 1         | DISCOVER, probe 100                | none
       ACK without an offer    | new     | ACK 100 1                        | DISCOVER                           | none
       ACK for another address | new     | OFFER 100 1, free 100, ACK 11 1  | DISCOVER, probe 100, REQUEST 100 1 | none
       renewal                 | held    | ACK 100 1                        | REQUEST 100                        | 100
@@ -73,7 +75,9 @@ class DhcpClientTest implements DhcpClient.Network {
       address answers ping    | assumed | wait, OFFER 101 1, ACK 100 1     | REQUEST 100, DISCOVER 100, REQUEST 100 1 | 100
       refused, with no offer  | held    | NAK 0 1, wait, wait              | REQUEST 100, DISCOVER 100, DISCOVER 100  | 100: .*refuses.*
       offer from a stranger   | held    | wait, wait, OFFER 101 2          | REQUEST 100, REQUEST 100 1, DISCOVER 100 | 100
-      replaced server         | expired | wait, wait, OFFER 101 2, ACK 100 2 | REQUEST 100, REQUEST 100 1, DISCOVER 100, REQUEST 100 2 | 100
+      only a stranger answers | expired | ACK 100 2, wait, wait, wait, wait | REQUEST 100, REQUEST 100 1, DISCOVER 100, DISCOVER 100 | 100: .*turns to 10.0.0.2.*
+      refused, with a stranger | held   | NAK 0 1, OFFER 101 2, OFFER 53 1 | REQUEST 100, DISCOVER 100, probe 53 | 100
+      conflict                | held    | ACK 100 1, conflict 100, ACK 100 1, conflict 100 | REQUEST 100, REQUEST 100 | 100
       new reservation         | held    | NAK 0 1, OFFER 53 1, free 53, ACK 53 1 | REQUEST 100, DISCOVER 100, probe 53, REQUEST 53 1 | 53
       renumbering             | assumed | wait, OFFER 53 1, NAK 0 1, free 53, ACK 53 1 | REQUEST 100, DISCOVER 100, REQUEST 100 1, probe 53, REQUEST 53 1 | 53
       """)
@@ -91,7 +95,7 @@ class DhcpClientTest implements DhcpClient.Network {
   }
 
   @ParameterizedTest
-  @CsvSource({"120, 60", "1, 5", "4294967295, 3600"})
+  @CsvSource({"120, 60", "1, 5", "4294967295, 120"})
   void renewingNodeDies_theNextOneRenewsAtTheUsualTime(long seconds, int renewal) {
     start(OTHER);
     client.update(pools(OTHER), List.of(granted(OTHER, "150", seconds, "b")), now);
@@ -151,7 +155,7 @@ class DhcpClientTest implements DhcpClient.Network {
 
   @Test
   void identity_neverChanges() {
-    MacAddress mac = LeaseIdentity.mac("home", "default", ServiceKey.parse(WEB), 0);
+    MacAddress mac = new LeaseIdentity("home", "default").mac(ServiceKey.parse(WEB), 0);
 
     assertThat(mac).hasToString("5a:ed:16:c6:1d:13");
     assertThat(LeaseIdentity.hostName(DhcpLease.requested(mac, WEB, Instant.EPOCH)))
@@ -163,7 +167,7 @@ class DhcpClientTest implements DhcpClient.Network {
     var lease =
         DhcpLease.requested(NEW.mac(), "n".repeat(63) + "/" + "s".repeat(63), Instant.EPOCH);
     var request =
-        new DhcpRequest(DhcpRequest.Type.REQUEST, 7, lease, HELD.address(), HELD.address());
+        new DhcpRequest(DhcpRequest.Type.REQUEST, 7, 0, lease, HELD.address(), HELD.address());
 
     assertThat(LeaseIdentity.hostName(lease)).hasSize(63);
     assertThat(new String(request.encode(), StandardCharsets.ISO_8859_1))
@@ -193,6 +197,7 @@ class DhcpClientTest implements DhcpClient.Network {
     String[] words = event.split(" ", -1);
     switch (words[0]) {
       case "wait" -> pass(4_000);
+      case "conflict" -> client.onConflict(ip(words[1]), now, Instant.ofEpochMilli(now));
       case "free" -> client.onProbe(ip(words[1]), Optional.empty(), now);
       case "used" -> client.onProbe(ip(words[1]), Optional.of(MacAddress.ZERO), now);
       default ->
@@ -254,5 +259,10 @@ class DhcpClientTest implements DhcpClient.Network {
   @Override
   public boolean isPlanned(IpAddress address) {
     return planned;
+  }
+
+  @Override
+  public boolean isLocal(IpAddress address) {
+    return address.equals(ip("11"));
   }
 }
