@@ -25,11 +25,18 @@ record Rendering(
 
   static final String NO_IMPORT_CHECK = "no bgp network import-check";
 
+  /**
+   * By default, FRR 8.4 pauses for a second in a new session, and loses the withdrawals of that
+   * time.
+   */
+  private static final String NO_COALESCING = "coalesce-time 0";
+
   /** The settings of an instance that Herald creates, besides its router ID. */
   static final List<String> INSTANCE_SETTINGS =
       List.of(
           "no bgp default ipv4-unicast",
           "no bgp ebgp-requires-policy",
+          NO_COALESCING,
           NO_IMPORT_CHECK,
           "bgp graceful-restart preserve-fw-state");
 
@@ -38,7 +45,7 @@ record Rendering(
    * an administrator may later add neighbors that expect FRR's defaults.
    */
   private static final List<String> FOR_ALL_NEIGHBORS =
-      List.of("no bgp default ipv4-unicast", "no bgp ebgp-requires-policy");
+      List.of("no bgp default ipv4-unicast", "no bgp ebgp-requires-policy", NO_COALESCING);
 
   Rendering {
     parts = List.copyOf(parts);
@@ -123,12 +130,13 @@ record Rendering(
   /** Leaves out the settings that an extra line overrides, so that the two do not alternate. */
   private static Part withoutOverridden(Part instance, ExtraConfiguration extra) {
     List<String> lines = new ArrayList<>(instance.lines());
-    lines.removeIf(
-        line ->
-            extra.overrides(
-                List.of(instance.key()),
-                line.contains("router-id") ? "bgp router-id.*" : ConfigLines.positive(line)));
+    lines.removeIf(line -> extra.overrides(List.of(instance.key()), anyValueOf(line)));
     return instance(lines);
+  }
+
+  /** Returns a regular expression for a setting with any number or address as its value. */
+  private static String anyValueOf(String line) {
+    return ConfigLines.positive(line).replaceFirst(" [0-9.]+$", "") + "( [0-9.]+)?";
   }
 
   /** Marks the instances that only extra lines need, so that they are removed with those. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.herald.actors.config.BgpPeer;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.routing.NodeRouting;
+import io.herald.actors.routing.Route;
 import io.herald.actors.testing.NeedsRoot;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +142,41 @@ class EditsIT {
 
     assertThat(connection()).isEqualTo(session);
     assertThat(rack.configuration()).as("what a rollback compares").containsAll(before);
+  }
+
+  @Test
+  void routesComeAndGoWhileTheSessionOpens_theRouterKeepsNone() {
+    // An edit of an outbound filter makes FRR send its routes before its initial pause has ended.
+    String filter =
+        "router bgp 64512\n neighbor 10.7.0.2 prefix-list all out\nip prefix-list all seq 5 permit any\n";
+    AtomicInteger count = new AtomicInteger();
+    await()
+        .atMost(Rack.TIMEOUT)
+        .pollInterval(Duration.ofMillis(20))
+        .during(Duration.ofSeconds(2))
+        .until(
+            () -> {
+              int first = count.incrementAndGet();
+              List<Route> routes =
+                  IntStream.range(first, first + 20)
+                      .mapToObj(
+                          i ->
+                              RoutingCases.route(
+                                  "10.80.%d.%d/32".formatted(i / 256, i % 256), 0, "", "tor"))
+                      .toList();
+              rack.submit(
+                  new NodeRouting(
+                      List.of(tor.peer()),
+                      List.of(),
+                      routes,
+                      filter + (first % 4 < 2 ? "" : "ip prefix-list all seq 9 deny any")));
+              return rack.heard.isEstablished("tor");
+            });
+
+    apply("");
+
+    eventually(
+        () -> assertThat(rack.advertised()).isNotEmpty().allMatch(line -> line.startsWith(PREFIX)));
   }
 
   @Test

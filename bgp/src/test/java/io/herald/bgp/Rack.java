@@ -80,6 +80,10 @@ final class Rack implements AutoCloseable {
     startSpeaker();
   }
 
+  void submit(NodeRouting routing) {
+    speaker.apply(routing);
+  }
+
   /** Applies the routing and waits for it, by a further route that comes and goes. */
   void apply(NodeRouting routing) {
     String marker = "198.18.%d.%d/32".formatted(++edits / 256, edits % 256);

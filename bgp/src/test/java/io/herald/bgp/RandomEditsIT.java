@@ -32,9 +32,10 @@ class RandomEditsIT {
   private static final int EDITS = 6;
 
   /** The racks work in parallel, because they mostly wait for FRR's timers. */
-  private static final int RACKS = 3;
+  private static final int RACKS = Math.min(SEQUENCES, 8);
 
   @TempDir Path folder;
+  private volatile boolean failed;
 
   @Test
   @Timeout(value = 2, unit = TimeUnit.HOURS)
@@ -56,7 +57,7 @@ class RandomEditsIT {
     RandomEdits edits = new RandomEdits(seed);
     try (Rack edited = new Rack(folder, true);
         Rack fresh = new Rack(folder, true)) {
-      for (int sequence = 0; sequence * RACKS < SEQUENCES; sequence++) {
+      for (int sequence = 0; sequence * RACKS < SEQUENCES && !failed; sequence++) {
         List<NodeRouting> steps = Stream.generate(edits::next).limit(EDITS).toList();
         NodeRouting last = steps.get(EDITS - 1);
         if (sequence > 0) {
@@ -77,6 +78,9 @@ class RandomEditsIT {
             .untilAsserted(() -> compare(edited, fresh, last));
         System.out.println(name + ": equal, with " + edited.advertised().size() + " attributes");
       }
+    } catch (RuntimeException e) {
+      failed = true;
+      throw e;
     }
   }
 
