@@ -47,7 +47,10 @@ final class GracePeriods {
     pending.put(service.key(), problem);
     ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
     // A message that keeps changing must neither hide the problem nor cause a write each time.
-    long since = shown == null || shown.holds() ? problem.reasonSince() : problem.messageSince();
+    long since =
+        shown == null || !shown.reason().equals(now.get().reason())
+            ? problem.reasonSince()
+            : problem.messageSince();
     return nanos - since >= grace(now.get(), shown).toNanos() ? now : Optional.ofNullable(shown);
   }
 
@@ -59,16 +62,16 @@ final class GracePeriods {
     pending.keySet().retainAll(services);
   }
 
-  /** Returns the grace period. The long one applies only to Services that were healthy. */
+  /** Returns the grace period. The long ones apply only to Services that were healthy. */
   private static Duration grace(ServiceCondition problem, @Nullable ServiceCondition shown) {
     if (problem.reason().equals(Cause.NODE_CHECK_FAILED.toString())) {
       // The speakers have confirmed the failure already.
       return Duration.ZERO;
     }
-    if (problem.reason().equals(Cause.NO_SESSION.toString())) {
+    boolean wasHealthy = shown == null || shown.holds();
+    if (wasHealthy && problem.reason().equals(Cause.NO_SESSION.toString())) {
       return SESSION_GRACE;
     }
-    boolean wasHealthy = shown == null || shown.holds();
     return wasHealthy && problem.reason().equals(Cause.NO_ENDPOINTS.toString())
         ? POD_START_GRACE
         : GRACE;
