@@ -66,13 +66,15 @@ class NetworkPoolsIT {
     var mac = dhcp.leases().get(address);
 
     assertThat(explained)
-        .containsPattern("default/web +default +%s +%s +\\S+ +20\\S+Z".formatted(address, mac));
+        .containsPattern("default/web +dhcp +%s +%s +\\S+ +20\\S+Z".formatted(address, mac));
     assertThat(terminal.run("bin/herald status").output()).contains(mac);
-    assertThat(herald.kubectl("-n herald-system get ipaddresspool default -o yaml"))
+    assertThat(herald.kubectl("-n herald-system get ipaddresspool dhcp -o yaml"))
         .contains(mac, "expires:");
+    assertThat(herald.kubectl("-n herald-system get ipaddresspools"))
+        .containsPattern("192.168.\\S+/\\d+");
     assertThat(SpeakerExpectations.ask(herald.allocator(), "/metrics"))
         .contains(
-            "herald_dhcp_lease_duration_seconds{ip=\"%s\",mac=\"%s\",pool=\"default\"} 120"
+            "herald_dhcp_lease_duration_seconds{ip=\"%s\",mac=\"%s\",pool=\"dhcp\"} 120"
                 .formatted(address, mac));
 
     long began = System.nanoTime();
