@@ -156,6 +156,10 @@ final class ExtraConfiguration {
   private void leave(int depth) {
     if (!unit.isEmpty()) {
       add(path, unit);
+      if (unit.stream().anyMatch(line -> line.contains(" address prefix-list "))) {
+        // FRR 8.4 drops a prefix from a route map's index when any list entry with it is removed.
+        add(path, List.of("no route-map " + unit.get(0).split(" +", -1)[1] + " optimization"));
+      }
       unit.clear();
     }
     while (path.size() > depth) {

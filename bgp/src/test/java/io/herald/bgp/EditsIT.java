@@ -180,6 +180,17 @@ class EditsIT {
   }
 
   @Test
+  void denyingEntryIsRemoved_thePermittingOneForItsPrefixApplies() {
+    String other = "ip prefix-list offices seq 9 permit 172.16.3.0/24\n";
+    apply(INBOUND + other + "ip prefix-list offices seq 2 deny 172.16.1.0/24\n");
+    eventually(() -> assertThat(rack.accepted()).containsExactly("172.16.3.0/24"));
+
+    apply(INBOUND + other);
+
+    eventually(() -> assertThat(rack.accepted()).containsExactly("172.16.1.0/24", "172.16.3.0/24"));
+  }
+
+  @Test
   void extraLineIsRemovedByHand_isRestored() {
     apply(STANDBY);
     Set<String> before = rack.configuration();
