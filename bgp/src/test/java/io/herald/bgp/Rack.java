@@ -70,16 +70,6 @@ final class Rack implements AutoCloseable {
     startSpeaker();
   }
 
-  /** Replaces the speaker, bgpd and bfdd with new processes that know nothing. */
-  void renew() {
-    speaker.close();
-    for (String daemon : List.of("bgpd", "bfdd")) {
-      frr.crash(daemon);
-      frr.start(daemon);
-    }
-    startSpeaker();
-  }
-
   void submit(NodeRouting routing) {
     speaker.apply(routing);
   }

@@ -55,32 +55,33 @@ class RandomEditsIT {
   /** Each sequence continues from the previous one, so that leftovers add up. */
   private void run(long seed) {
     RandomEdits edits = new RandomEdits(seed);
-    try (Rack edited = new Rack(folder, true);
-        Rack fresh = new Rack(folder, true)) {
+    try (Rack edited = new Rack(folder, true)) {
       for (int sequence = 0; sequence * RACKS < SEQUENCES && !failed; sequence++) {
-        List<NodeRouting> steps = Stream.generate(edits::next).limit(EDITS).toList();
-        NodeRouting last = steps.get(EDITS - 1);
-        if (sequence > 0) {
-          fresh.renew();
-        }
-        fresh.apply(last);
-        for (NodeRouting step : steps) {
-          if (edits.restartsSpeaker()) {
-            edited.restartSpeaker();
-          }
-          edited.apply(step);
-        }
-        String name = "seed " + seed + ", sequence " + sequence;
-        await(name)
-            .atMost(Rack.TIMEOUT)
-            .pollInterval(Duration.ofSeconds(1))
-            .during(Duration.ofSeconds(1))
-            .untilAsserted(() -> compare(edited, fresh, last));
-        System.out.println(name + ": equal, with " + edited.advertised().size() + " attributes");
+        runSequence("seed " + seed + ", sequence " + sequence, edits, edited);
       }
     } catch (RuntimeException e) {
       failed = true;
       throw e;
+    }
+  }
+
+  private void runSequence(String name, RandomEdits edits, Rack edited) {
+    List<NodeRouting> steps = Stream.generate(edits::next).limit(EDITS).toList();
+    NodeRouting last = steps.get(EDITS - 1);
+    try (Rack fresh = new Rack(folder, true)) {
+      fresh.submit(last);
+      for (NodeRouting step : steps) {
+        if (edits.restartsSpeaker()) {
+          edited.restartSpeaker();
+        }
+        edited.apply(step);
+      }
+      await(name)
+          .atMost(Rack.TIMEOUT)
+          .pollInterval(Duration.ofSeconds(1))
+          .during(Duration.ofSeconds(1))
+          .untilAsserted(() -> compare(edited, fresh, last));
+      System.out.println(name + ": equal, with " + edited.advertised().size() + " attributes");
     }
   }
 
