@@ -145,7 +145,7 @@ public final class PoolAgent {
   }
 
   private Behavior<Command> onConflict(Conflict conflict) {
-    client.onConflict(conflict.address(), millis(), Instant.now());
+    client.onConflict(conflict.address(), millis());
     return onTick();
   }
 

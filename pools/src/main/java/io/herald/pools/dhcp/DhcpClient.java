@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -70,7 +71,7 @@ public final class DhcpClient {
     DhcpPool pool;
     DhcpLease lease;
     long due;
-    long nextConflict = Long.MIN_VALUE;
+    long nextEarlyRenewal = Long.MIN_VALUE;
 
     /** Since when attempts have failed without a word from the lease's server. */
     long silentSince;
@@ -159,6 +160,7 @@ public final class DhcpClient {
   private final Set<Cidr> subnets = new HashSet<>();
   private final Map<MacAddress, Declined> declined = new HashMap<>();
   private long lastTick;
+  private Instant wallClock = Instant.EPOCH;
   private long nextStart = Long.MIN_VALUE;
 
   /** Creates a client; {@code transactions} supplies random transaction identifiers. */
@@ -196,21 +198,35 @@ public final class DhcpClient {
     }
     if (entry.lease.grant().filter(grant -> grant.server().equals(reply.server())).isPresent()) {
       entry.silentSince = now;
+      if (reply.type() == DhcpReply.Type.NAK
+          && entry.lease.attempt().failures() == 0
+          && entry.exchange.filter(one -> one.isAnsweredBy(reply)).isPresent()) {
+        // The server may have forgotten the other leases too, and would offer their addresses.
+        renewEarly(other -> other.pool.name().equals(entry.pool.name()), now);
+      }
     }
     advance(entry, exchange -> exchange.onReply(reply, now), now);
   }
 
   /** Asks the server at once about an address that another host claims, whoever's turn it is. */
-  public void onConflict(IpAddress address, long now, Instant time) {
+  public void onConflict(IpAddress address, long now) {
+    renewEarly(entry -> entry.lease.address().equals(Optional.of(address)), now);
+  }
+
+  private void renewEarly(Predicate<Entry> affected, long now) {
     for (Entry entry : entries.values()) {
       // A lease that is failing is retried soon anyway, and may have to wait after a DECLINE.
       boolean isIdle =
-          entry.wanted && entry.exchange.isEmpty() && entry.lease.attempt().failures() == 0;
+          entry.wanted
+              && entry.exchange.isEmpty()
+              && entry.lease.attempt().failures() == 0
+              && now < entry.due;
       if (isIdle
-          && now >= entry.nextConflict
-          && entry.lease.address().equals(Optional.of(address))) {
-        entry.nextConflict = now + CONFLICT_INTERVAL;
-        start(entry, now, time);
+          && now >= entry.nextEarlyRenewal
+          && affected.test(entry)
+          && running().count() < MAX_EXCHANGES) {
+        entry.nextEarlyRenewal = now + CONFLICT_INTERVAL;
+        start(entry, now);
       }
     }
   }
@@ -224,6 +240,7 @@ public final class DhcpClient {
   /** Does what is due; {@code time} is the wall clock, for the expiry that users see. */
   public void onTick(long now, Instant time) {
     lastTick = now;
+    wallClock = time;
     entries.values().forEach(entry -> advance(entry, exchange -> exchange.onTick(now), now));
     entries.values().stream()
         .filter(entry -> !entry.wanted && now >= entry.due)
@@ -235,7 +252,7 @@ public final class DhcpClient {
       due(now)
           .filter(entry -> !acquiring || entry.lease.address().isPresent())
           .min(Comparator.comparingLong(entry -> entry.due))
-          .ifPresent(entry -> start(entry, now, time));
+          .ifPresent(entry -> start(entry, now));
     }
   }
 
@@ -267,10 +284,10 @@ public final class DhcpClient {
                 entry.wanted && entry.exchange.isEmpty() && now >= entry.due && entry.isOwnTurn());
   }
 
-  private void start(Entry entry, long now, Instant time) {
+  private void start(Entry entry, long now) {
     nextStart = now + BETWEEN_EXCHANGES;
     entry.exchange =
-        Optional.of(new DhcpExchange(entry.lease, node, transactions.getAsInt(), entry, time));
+        Optional.of(new DhcpExchange(entry.lease, node, transactions.getAsInt(), entry, wallClock));
     advance(entry, exchange -> exchange.start(now), now);
   }
 

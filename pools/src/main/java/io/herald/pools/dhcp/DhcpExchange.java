@@ -123,8 +123,12 @@ final class DhcpExchange {
     }
   }
 
+  boolean isAnsweredBy(DhcpReply reply) {
+    return reply.transaction() == transaction;
+  }
+
   void onReply(DhcpReply reply, long now) {
-    if (finished || step == Step.DECLINED || reply.transaction() != transaction) {
+    if (finished || step == Step.DECLINED || !isAnsweredBy(reply)) {
       return;
     }
     if (port.server().filter(own -> !own.equals(reply.server())).isPresent()) {

@@ -125,6 +125,16 @@ class DhcpClientTest implements DhcpClient.Network {
   }
 
   @Test
+  void serverRefusesOneLease_isRemindedOfTheOthersBeforeItMakesAnOffer() {
+    start(HELD, OTHER);
+    client.update(pools(HELD, granted(OTHER, "150", 120, "b")), List.of(), now);
+
+    receive("NAK 0 1");
+
+    assertThat(sent).containsExactly("REQUEST 100", "REQUEST 150", "DISCOVER 100");
+  }
+
+  @Test
   void nodeThatGetsNoAnswer_passesTheTurnOn() {
     start(OTHER.failed("b", "no answer"));
     pass(600_000);
@@ -197,7 +207,7 @@ class DhcpClientTest implements DhcpClient.Network {
     String[] words = event.split(" ", -1);
     switch (words[0]) {
       case "wait" -> pass(4_000);
-      case "conflict" -> client.onConflict(ip(words[1]), now, Instant.ofEpochMilli(now));
+      case "conflict" -> client.onConflict(ip(words[1]), now);
       case "free" -> client.onProbe(ip(words[1]), Optional.empty(), now);
       case "used" -> client.onProbe(ip(words[1]), Optional.of(MacAddress.ZERO), now);
       default ->
