@@ -99,7 +99,6 @@ public final class SpeakerGuardian {
     var health = startHealthMonitor(courier);
     startAnnouncing(startAllocator(), health, courier, readiness);
     children.spawn(deadNodes(health), "dead-nodes", URGENT);
-    parts.wire().ifPresent(this::startPoolAgent);
     startMembership();
     return Behaviors.receive(Command.class)
         .onMessage(Ping.class, SpeakerGuardian::onPing)
@@ -129,7 +128,7 @@ public final class SpeakerGuardian {
       HelloCourier courier,
       StandbyReadiness readiness) {
     var takeover = takeoverGate();
-    var reporter = children.spawn(Replicas.reporter(), "reporter");
+    var reporter = children.spawn(Replicas.reporter(node), "reporter");
     var ownReport =
         children.spawn(
             OwnReport.create(settings, parts.hello(), parts.dataPath(), reporter), "own-report");
@@ -153,7 +152,8 @@ public final class SpeakerGuardian {
             speaker.knownSpeakers(),
             parts.dataPath())
         .follow(parts.clusterState);
-    connectWire(new WireRelay(node, controller, evidenceTo(health), allocator, ownReport));
+    var pools = parts.wire().map(this::startPoolAgent).orElseGet(system::ignoreRef);
+    connectWire(new WireRelay(node, controller, evidenceTo(health), allocator, ownReport, pools));
     startReplication(readiness, takeover, health);
     prepareShutdown(controller, () -> ownReport.tell(OwnReport.Event.HANDED_OVER));
   }
@@ -235,15 +235,21 @@ public final class SpeakerGuardian {
         ReplicatedReports.SPEAKERS.follow(parts.clusterState::updateSpeakers), "reports");
     var receivers =
         new ReplicaStartup.Receivers(
-            parts.clusterState, readiness, takeover, health, parts.bgp(), parts.dataPath());
+            node, parts.clusterState, readiness, takeover, health, parts.bgp(), parts.dataPath());
     children.spawn(ReplicaStartup.create(speaker.keys(), receivers), "replicas");
   }
 
   private void prepareShutdown(ActorRef<ControllerCommand> controller, Runnable handedOver) {
+    var cleanup = new NodeCleanup(parts.bgp(), parts.dataPath(), settings);
     new Shutdown(
-            system, settings, parts.hello().service(), parts.addresses(), controller, handedOver)
+            system,
+            settings,
+            parts.hello().service(),
+            parts.addresses(),
+            controller,
+            cleanup,
+            handedOver)
         .prepare();
-    NodeCleanup.register(system, parts.bgp(), parts.dataPath(), settings);
   }
 
   private Behavior<DeadNodeCommand> deadNodes(ActorRef<HealthMonitor.Command> health) {
@@ -271,14 +277,14 @@ public final class SpeakerGuardian {
         Threads.pool("herald-dead-pods", 8, Integer.MAX_VALUE));
   }
 
-  private void startPoolAgent(Wire wire) {
+  private ActorRef<PoolAgent.Command> startPoolAgent(Wire wire) {
     var setup =
         new PoolAgent.Setup(
             node,
             new PoolWireAdapter(wire, new PolledCaptures()),
             address -> parts.clusterState.plan().assignment(address).isPresent(),
             parts.dhcpMetrics::update);
-    children.spawn(PoolAgent.create(setup), "pools", OWN_THREAD);
+    return children.spawn(PoolAgent.create(setup), "pools", OWN_THREAD);
   }
 
   private void startMembership() {

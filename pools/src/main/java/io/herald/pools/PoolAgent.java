@@ -16,6 +16,7 @@ import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.replication.LiveMembers;
+import io.herald.actors.replication.ReplicaWriter;
 import io.herald.pools.dhcp.DhcpClient;
 import io.herald.pools.dhcp.DhcpPool;
 import io.herald.pools.dhcp.DhcpReply;
@@ -52,6 +53,9 @@ public final class PoolAgent {
 
   public sealed interface Command {}
 
+  /** Another host claims an address that this node announces. */
+  public record Conflict(IpAddress address) implements Command {}
+
   private record Demanded(PoolDemand demand) implements Command {}
 
   private record Reported(Map<String, PoolReport> reports) implements Command {}
@@ -78,7 +82,7 @@ public final class PoolAgent {
   private final Lane lane;
   private final DhcpClient client;
   private final PrefixListener prefixes;
-  private final ReplicaWriter<PoolReport> writer;
+  private final ActorRef<ReplicaWriter.Command<PoolReport>> writer;
   private final long origin = System.nanoTime();
   private PoolDemand demand = PoolDemand.NONE;
   private Map<String, PoolReport> reports = Map.of();
@@ -91,9 +95,8 @@ public final class PoolAgent {
     lane = Lane.of(Cluster.get(context.getSystem()).selfMember().uniqueAddress());
     client = new DhcpClient(setup.node(), new ClientNetwork(), new SecureRandom()::nextInt);
     prefixes = new PrefixListener(setup.wire(), IpAddress.tryParse(lane.host()));
-    writer =
-        new ReplicaWriter<>(
-            context.getSystem(), PoolReplicas.REPORTS, setup.node(), PoolReport.empty(lane));
+    writer = context.spawn(ReplicaWriter.create(PoolReplicas.REPORTS, setup.node()), "writer");
+    context.watch(writer);
   }
 
   /**
@@ -119,6 +122,7 @@ public final class PoolAgent {
         .onMessage(Demanded.class, next -> update(next.demand(), reports))
         .onMessage(Reported.class, next -> update(demand, next.reports()))
         .onMessage(Probed.class, this::onProbed)
+        .onMessage(Conflict.class, this::onConflict)
         .onMessage(Tick.class, tick -> onTick())
         .onSignal(PreRestart.class, signal -> closeCaptures())
         .onSignal(PostStop.class, signal -> closeCaptures())
@@ -128,7 +132,6 @@ public final class PoolAgent {
   private Behavior<Command> update(PoolDemand nextDemand, Map<String, PoolReport> nextReports) {
     demand = nextDemand;
     reports = nextReports;
-    writer.onStored(reports.getOrDefault(setup.node(), PoolReport.empty(lane)));
     client.update(
         demand.dhcp(),
         reports.values().stream().flatMap(one -> one.leases().stream()).toList(),
@@ -139,6 +142,11 @@ public final class PoolAgent {
   private Behavior<Command> onProbed(Probed probed) {
     client.onProbe(probed.address(), probed.holder(), millis());
     return Behaviors.same();
+  }
+
+  private Behavior<Command> onConflict(Conflict conflict) {
+    client.onConflict(conflict.address(), millis());
+    return onTick();
   }
 
   private Behavior<Command> onTick() {
@@ -169,7 +177,9 @@ public final class PoolAgent {
             .filter(lease -> lease.attempt().node().equals(setup.node()))
             .toList();
     if (!own.equals(ownResults)) {
-      own.stream().filter(lease -> !ownResults.contains(lease)).forEach(PoolAgent::logResult);
+      own.stream()
+          .filter(lease -> ownResults.stream().noneMatch(lease::isSameExceptForRenewals))
+          .forEach(PoolAgent::logResult);
       ownResults = own;
     }
     List<Cidr> subnets =
@@ -177,7 +187,10 @@ public final class PoolAgent {
             .map(DhcpPool::subnet)
             .filter(subnet -> linkTo(subnet).isPresent())
             .toList();
-    writer.write(new PoolReport(lane, subnets, own, sightings));
+    var report = new PoolReport(lane, subnets, own, sightings);
+    writer.tell(
+        new ReplicaWriter.Write<>(
+            Optional.of(report).filter(one -> !one.equals(PoolReport.empty(lane)))));
   }
 
   private static void logResult(DhcpLease lease) {
@@ -251,6 +264,13 @@ public final class PoolAgent {
     @Override
     public boolean isPlanned(IpAddress address) {
       return setup.planned().test(address);
+    }
+
+    @Override
+    public boolean isLocal(IpAddress address) {
+      return setup.wire().links().stream()
+          .flatMap(link -> link.subnets().stream())
+          .anyMatch(own -> own.address().equals(address));
     }
   }
 }

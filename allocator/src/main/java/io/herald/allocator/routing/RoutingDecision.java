@@ -4,7 +4,9 @@ import io.herald.actors.api.Event;
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.BgpAdvertisement;
 import io.herald.actors.config.Configuration;
+import io.herald.actors.config.PoolNetwork;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
@@ -17,7 +19,6 @@ import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ public final class RoutingDecision {
 
   private final ClusterSnapshot snapshot;
   private final PlacementSettings settings;
-  private final Optional<Set<String>> routers;
+  private final Routers routers;
   private final PoolIndex pools;
   private final List<BgpAdvertisement> advertisements;
   private final AnnouncingNodes announcingNodes;
@@ -45,7 +46,7 @@ public final class RoutingDecision {
   private RoutingDecision(
       ClusterSnapshot snapshot,
       Configuration configuration,
-      Optional<Set<String>> routers,
+      Routers routers,
       PlacementSettings settings) {
     this.routers = routers;
     this.snapshot = snapshot;
@@ -56,11 +57,20 @@ public final class RoutingDecision {
         new AnnouncingNodes(snapshot.nodes(), configuration.bgp().peers(), routers, settings);
   }
 
-  /** Decides for the whole cluster; {@code routers} is empty if unknown. */
+  /** Decides as if all sessions were established; {@code routers} is empty if unknown. */
   public static RoutingResult decide(
       ClusterSnapshot snapshot,
       Map<ServiceKey, List<IpAddress>> held,
       Optional<Set<String>> routers,
+      PlacementSettings settings) {
+    return decide(snapshot, held, new Routers(routers, Map.of()), settings);
+  }
+
+  /** Decides for the whole cluster. */
+  public static RoutingResult decide(
+      ClusterSnapshot snapshot,
+      Map<ServiceKey, List<IpAddress>> held,
+      Routers routers,
       PlacementSettings settings) {
     Optional<Configuration> configuration =
         snapshot.configuration().filter(all -> !all.bgp().advertisements().isEmpty());
@@ -96,14 +106,12 @@ public final class RoutingDecision {
     Optional<Endpoints> local =
         service.localTrafficOnly() ? Optional.of(endpoints) : Optional.empty();
     AnnouncingNodes.Result result = announcingNodes.of(matching, address, local);
-    List<Offer> offers = result.offers();
+    List<Offer> offers = narrowed(result.offers(), address);
     result.refusal().ifPresent(why -> refuse(service, why));
     result.unserved().ifPresent(why -> refuse(service, why.unservedAt(address)));
     if (!offers.isEmpty()) {
       routed.add(new RoutedAddress(address, service.key(), offers));
-      if (routers
-          .filter(all -> offers.stream().noneMatch(offer -> includesAny(offer, all)))
-          .isPresent()) {
+      if (offers.stream().noneMatch(offer -> offer.nodes().stream().anyMatch(routers::runsOn))) {
         refuse(service, withoutRouter(offers));
       }
     }
@@ -111,6 +119,29 @@ public final class RoutingDecision {
     if (result.excludedOnly()) {
       warn(service, "excludedNodesOnly", excludedOnly(address));
     }
+  }
+
+  /**
+   * A pool that follows the network shares its subnet with other hosts, whose traffic must stay.
+   */
+  private List<Offer> narrowed(List<Offer> offers, IpAddress address) {
+    PoolNetwork network = pools.covering(address).orElseThrow().network();
+    if (!network.isUsed()) {
+      return offers;
+    }
+    IpFamily family = address.family();
+    return offers.stream()
+        .map(
+            offer ->
+                network.isTooWide(family, offer.prefixLength())
+                    ? new Offer(
+                        family.bits(),
+                        offer.localPref(),
+                        offer.communities(),
+                        offer.peers(),
+                        offer.nodes())
+                    : offer)
+        .toList();
   }
 
   private static Unannounced withoutRouter(List<Offer> offers) {
@@ -123,10 +154,6 @@ public final class RoutingDecision {
     return new Unannounced(
         Cause.NO_ROUTER,
         "no node that may announce it has an FRR for Herald and a working speaker; check " + nodes);
-  }
-
-  private static boolean includesAny(Offer offer, Set<String> nodes) {
-    return !Collections.disjoint(offer.nodes(), nodes);
   }
 
   private List<BgpAdvertisement> covering(AddressPool pool) {

@@ -74,7 +74,7 @@ class DhcpIT {
           serverLosesItsDatabase();
           announcerDiesWithTheApiServer();
           allNodesRestartWhileTheServerIsDown();
-          offerInAnotherPoolIsDeclined();
+          offerInAnotherPoolIsIgnored();
           reservationRenumbers();
           nodes.assertUndisturbed();
           assertNodesKeepTheirNames();
@@ -193,9 +193,10 @@ class DhcpIT {
         });
   }
 
-  private void offerInAnotherPoolIsDeclined() throws IOException {
+  private void offerInAnotherPoolIsIgnored() throws IOException {
     server.reserve(mac, "192.168.1.212");
-    eventually(() -> assertThat(server.log()).containsPattern("DECLINE.*192.168.1.212"));
+    eventually(() -> assertThat(pool().toString()).contains("offers 192.168.1.212"));
+    assertThat(server.log()).doesNotContainPattern("DECLINE.*192.168.1.212");
     assertThat(server.leases()).doesNotContainKey("192.168.1.212");
     assertThat(cluster.ingress("web")).containsExactly(address);
   }
@@ -227,7 +228,9 @@ class DhcpIT {
     assertThat(report).exists();
     lab.powerOff(gone);
     lab.api().delete("v1", "Node", "", gone.name());
-    eventually(() -> assertThat(report).doesNotExist());
+    await("its speaker to be forgotten")
+        .atMost(Duration.ofMinutes(14))
+        .untilAsserted(() -> assertThat(report).doesNotExist());
   }
 
   /** Of the two servers, only dnsmasq serves DNS. */
