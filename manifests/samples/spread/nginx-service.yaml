@@ -1,5 +1,5 @@
 # A Service whose connections are spread over all nodes with its pods. The pods see the client's address.
-# It needs the overlay "spread"; see docs/spreading.md.
+# It needs bin/install --spread; see docs/spreading.md.
 apiVersion: v1
 kind: Service
 metadata:

@@ -48,7 +48,7 @@ final class CheckCommand extends Subcommand {
   @Override
   int run() throws IOException {
     Documents documents = FileOptions.given(files, System.in, cluster.configMap(), this::printNote);
-    String namespace = cluster.namespace(documents);
+    String namespace = files.isEmpty() ? cluster.liveNamespace() : cluster.namespace(documents);
     cluster.assumption(documents).ifPresent(this::printNote);
     if (files.isEmpty()) {
       LiveCluster.Listing listing =

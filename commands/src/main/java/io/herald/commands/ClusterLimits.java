@@ -247,7 +247,7 @@ final class ClusterLimits {
         warn(
             users.getOrDefault(address, List.of()).get(0).ref(),
             "",
-            "the spread overlay has no room left for %s, so it neither skips its dead pods nor answers ping"
+            "the node rules have no room left for %s, so they neither skip its dead pods nor answer ping"
                 .formatted(address),
             "reduce the pods, ports or source ranges of the largest Services");
       }

@@ -4,6 +4,8 @@ import io.herald.bootstrap.settings.InCluster;
 import io.herald.commands.preview.PreviewSettings;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.documents.Documents;
+import io.herald.kubernetes.documents.LiveCluster;
+import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -21,7 +23,7 @@ final class ClusterOptions {
       paramLabel = "NAME",
       description =
           "Namespace of Herald's configuration. Default: the pod's own, else that of the"
-              + " configuration in the files, else herald-system.")
+              + " configuration in the files or, for check without files, of the speakers, else herald-system.")
   private @Nullable String namespace;
 
   @Option(
@@ -57,6 +59,14 @@ final class ClusterOptions {
       return namespace;
     }
     return InCluster.namespace().or(() -> files.namespace(configMap)).orElse(DEFAULT_NAMESPACE);
+  }
+
+  /** Returns the namespace of the configuration in the running cluster. */
+  String liveNamespace() throws IOException {
+    Optional<String> known = givenNamespace().or(InCluster::namespace);
+    return known.isPresent()
+        ? known.get()
+        : LiveCluster.speakerNamespace(kubeconfig()).orElse(DEFAULT_NAMESPACE);
   }
 
   /** Returns a note if {@link #namespace} had to guess. */

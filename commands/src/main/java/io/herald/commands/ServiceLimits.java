@@ -86,7 +86,7 @@ final class ServiceLimits {
     if (ranges > Exposure.MAX_RANGES) {
       warn(
           inField > 0 ? "spec.loadBalancerSourceRanges" : "metadata.annotations." + RANGES,
-          "has %d ranges, and the spread overlay answers ping only from the first %d"
+          "has %d ranges, and the node rules answer ping only from the first %d"
               .formatted(ranges, Exposure.MAX_RANGES),
           "merge some ranges, or put those first that need ping");
     }
@@ -97,13 +97,13 @@ final class ServiceLimits {
         .anyMatch(family -> podPorts(service, family, snapshot) > ServedTable.MAX_PER_SERVICE)) {
       warn(
           PORTS,
-          "pods times ports is more than %d, so the spread overlay does not skip dead pods"
+          "pods times ports is more than %d, so the node rules do not skip dead pods"
               .formatted(ServedTable.MAX_PER_SERVICE),
           SPLIT + ", or run fewer pods");
     } else if (portCount() > Exposure.MAX_PORTS) {
       warn(
           PORTS,
-          "has %d ports, and the spread overlay skips dead pods only for the first %d"
+          "has %d ports, and the node rules skip dead pods only for the first %d"
               .formatted(portCount(), Exposure.MAX_PORTS),
           SPLIT);
     }

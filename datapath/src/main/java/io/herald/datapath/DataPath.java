@@ -159,7 +159,7 @@ public final class DataPath implements AutoCloseable {
     } catch (IOException e) {
       log.atWarn()
           .addKeyValue("reason", e.getMessage())
-          .log("cannot remove the rules for spread addresses; they expire by themselves");
+          .log("cannot remove the node rules; they expire by themselves");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -92,6 +92,7 @@ final class Reconciler {
   private HostState host = HostState.PLAIN;
   private OptionalLong hostReadAt = OptionalLong.empty();
   private @Nullable Inputs inputs;
+  private boolean ringsChanged;
   private LocalView view;
   private @Nullable Target target;
 
@@ -153,7 +154,8 @@ final class Reconciler {
   /** Returns the nanoseconds until the next round, unless the inputs change before. */
   long pause() {
     boolean idle =
-        inputs != null
+        !ringsChanged
+            && inputs != null
             && inputs.table().filter(List::isEmpty).isPresent()
             && failures == 0
             && status().settled();
@@ -182,7 +184,7 @@ final class Reconciler {
       failures = 0;
       return ringChanged || state != State.CURRENT;
     } catch (IOException e) {
-      log.atDebug().setCause(e).log("cannot change the rules for spread addresses");
+      log.atDebug().setCause(e).log("cannot change the node rules");
       // The tables, or a port of a bridge, may have vanished.
       installer.checkSoon();
       hostReadAt = OptionalLong.empty();
@@ -219,10 +221,7 @@ final class Reconciler {
             .map(SpeakerReport::links)
             .orElse(List.of());
     boolean changed = hasRings() && rings.probe(activeRuleset().orElseThrow(), next.nodes(), links);
-    if (changed) {
-      // The next round then makes a new target.
-      inputs = null;
-    }
+    ringsChanged |= changed;
     return changed;
   }
 
@@ -235,19 +234,22 @@ final class Reconciler {
     HostState nextHost = readHost(table.isEmpty() ? RETRY_INTERVAL : HOST_INTERVAL, now);
     Set<String> blocked = table.isEmpty() ? Set.of() : rings.outsiders();
     Set<String> heard = view.skippedSince().isEmpty() ? Set.of() : heard(next.nodes());
-    if (next.equals(inputs)
+    if (!ringsChanged
+        && next.equals(inputs)
         && nextHost.equals(host)
         && view.at(now).with(heard, blocked).equals(view)) {
       return;
     }
     if (next.table().isPresent()
-        && (inputs == null
+        && (ringsChanged
+            || inputs == null
             || target == null
             || !next.plan().equals(inputs.plan())
             || !next.reports().equals(inputs.reports()))) {
       rings.update(next, own);
     }
     inputs = next;
+    ringsChanged = false;
     host = nextHost;
     view = view.next(table, next.reports(), next.nodes(), now).with(heard, blocked);
     held =

@@ -1,4 +1,4 @@
-/** Loads the rules for spread addresses into the kernel, and keeps them current. */
+/** Loads the node rules into the kernel, and keeps them current. */
 @NullMarked
 package io.herald.datapath;
 

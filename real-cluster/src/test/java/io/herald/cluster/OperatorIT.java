@@ -116,7 +116,7 @@ class OperatorIT {
     type(terminal, "## drain");
     assertThat(herald.awaitAnnouncer(WEB).name()).isNotEqualTo("k8s-node");
     assertThat(terminal.run("kubectl herald explain web -n default").output())
-        .contains("k8s-node, which has the label");
+        .contains("k8s-node, which is excluded by herald drain");
     terminal.run("kubectl herald drain k8s-node --undo").orThrow("undo");
     assertThat(herald.kubectl("get node k8s-node --show-labels")).doesNotContain(EXCLUDED);
 

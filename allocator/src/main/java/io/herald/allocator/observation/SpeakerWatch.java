@@ -116,7 +116,7 @@ public final class SpeakerWatch {
   private final TimerScheduler<Command> timers;
   private final ActorRef<Live> owner;
   private final ActorSystem<?> system;
-  private final DepartedSpeakers departed = new DepartedSpeakers();
+  private final DepartedSpeakers retention = new DepartedSpeakers();
   private Map<String, SpeakerReport> reports = Map.of();
   private final Map<Lane, Long> unreachableSince = new HashMap<>();
   private @Nullable Live lastSent;
@@ -191,12 +191,12 @@ public final class SpeakerWatch {
 
   /** Downs the unreachable members whose Nodes were deleted. A live speaker would rejoin. */
   private Behavior<Command> onNodes(Nodes nodes) {
-    Set<Lane> lost = lost(unreachable());
+    Set<Lane> timedOut = timedOut(unreachable());
     Set<Lane> deleted =
         reports.values().stream()
             .filter(report -> !nodes.names().contains(report.node()))
             .map(SpeakerReport::lane)
-            .filter(lost::contains)
+            .filter(timedOut::contains)
             .collect(Collectors.toSet());
     for (Member member : cluster.state().getUnreachable()) {
       if (deleted.contains(Lane.of(member.uniqueAddress()))) {
@@ -217,7 +217,7 @@ public final class SpeakerWatch {
             .filter(report -> !members.contains(report.lane()))
             .map(SpeakerReport::node)
             .collect(Collectors.toSet());
-    for (String node : departed.forgotten(departedNodes, System.nanoTime())) {
+    for (String node : retention.forgotten(departedNodes, System.nanoTime())) {
       log.atInfo()
           .addKeyValue("node", node)
           .log("forgetting a speaker that left the cluster long ago");
@@ -237,50 +237,75 @@ public final class SpeakerWatch {
   }
 
   /** Returns the members that are unreachable for longer than a load spike or a brief outage. */
-  private Set<Lane> lost(Set<Lane> unreachable) {
+  private Set<Lane> timedOut(Set<Lane> unreachable) {
     long now = System.nanoTime();
     unreachableSince.keySet().retainAll(unreachable);
     unreachable.forEach(lane -> unreachableSince.putIfAbsent(lane, now));
-    Set<Lane> lost = new HashSet<>(unreachable);
-    lost.removeIf(lane -> now - unreachableSince.get(lane) < UNREACHABLE_TIMEOUT.toNanos());
-    if (lost.size() < unreachable.size() && !timers.isTimerActive(Timer.RECHECK)) {
+    Set<Lane> timedOut = new HashSet<>(unreachable);
+    timedOut.removeIf(lane -> now - unreachableSince.get(lane) < UNREACHABLE_TIMEOUT.toNanos());
+    if (timedOut.size() < unreachable.size() && !timers.isTimerActive(Timer.RECHECK)) {
       timers.startSingleTimer(Timer.RECHECK, UNREACHABLE_TIMEOUT);
     }
-    return lost;
+    return timedOut;
+  }
+
+  /** What a speaker's last report counts for in the next plan. */
+  private enum Presence {
+    REACHABLE,
+    /** It keeps its addresses, because the observer itself may be cut off. */
+    BRIEFLY_UNREACHABLE,
+    /** It has been unreachable for longer than the timeout. */
+    TIMED_OUT,
+    /** It is no longer a member, and did not announce a handover. */
+    DEPARTED,
+    /** It has handed over and left. */
+    SHUT_DOWN;
+
+    static Presence of(
+        SpeakerReport report, MemberStatus status, Set<Lane> unreachable, Set<Lane> timedOut) {
+      if (timedOut.contains(report.lane()) && !report.leaving()) {
+        return TIMED_OUT;
+      } else if (STAYING.contains(status)) {
+        return unreachable.contains(report.lane()) ? BRIEFLY_UNREACHABLE : REACHABLE;
+      } else if (!report.leaving()) {
+        return DEPARTED;
+      }
+      return LEAVING.contains(status) ? REACHABLE : SHUT_DOWN;
+    }
   }
 
   private Live live() {
     Map<Lane, MemberStatus> members = members();
     Set<Lane> unreachable = unreachable();
-    Set<Lane> lost = lost(unreachable);
+    Set<Lane> timedOut = timedOut(unreachable);
     Map<String, SpeakerReport> live = new TreeMap<>();
-    Map<String, SpeakerReport> missingSpeakers = new TreeMap<>();
-    Set<String> left = new TreeSet<>();
+    Map<String, SpeakerReport> missing = new TreeMap<>();
+    Set<String> departed = new TreeSet<>();
     Map<String, List<Link>> links = new TreeMap<>();
-    Set<Lane> reported = new HashSet<>();
     reports.forEach(
         (node, report) -> {
-          reported.add(report.lane());
           links.put(node, report.links());
           MemberStatus status = members.getOrDefault(report.lane(), MemberStatus.removed());
-          if (lost.contains(report.lane()) && !report.leaving()) {
-            missingSpeakers.put(node, report);
-          } else if (STAYING.contains(status)) {
-            live.put(
-                node, unreachable.contains(report.lane()) ? report.thatIsUnreachable() : report);
-          } else if (!report.leaving()) {
-            // This includes a speaker that leaves the cluster without announcing a handover.
-            missingSpeakers.put(node, report);
-            left.add(node);
-          } else if (LEAVING.contains(status)) {
-            live.put(node, report);
+          switch (Presence.of(report, status, unreachable, timedOut)) {
+            case REACHABLE -> live.put(node, report);
+            case BRIEFLY_UNREACHABLE -> live.put(node, report.thatIsUnreachable());
+            case TIMED_OUT -> missing.put(node, report);
+            case DEPARTED -> {
+              missing.put(node, report);
+              departed.add(node);
+            }
+            case SHUT_DOWN -> {}
           }
         });
-    members.keySet().removeAll(unreachable);
-    boolean complete =
-        members.entrySet().stream()
-            .filter(member -> STAYING.contains(member.getValue()))
-            .allMatch(member -> reported.contains(member.getKey()));
-    return new Live(live, missingSpeakers, left, links, complete);
+    return new Live(live, missing, departed, links, haveAllReported(members, unreachable));
+  }
+
+  private boolean haveAllReported(Map<Lane, MemberStatus> members, Set<Lane> unreachable) {
+    Set<Lane> reported =
+        reports.values().stream().map(SpeakerReport::lane).collect(Collectors.toSet());
+    return members.entrySet().stream()
+        .filter(member -> STAYING.contains(member.getValue()))
+        .map(Map.Entry::getKey)
+        .allMatch(lane -> reported.contains(lane) || unreachable.contains(lane));
   }
 }

@@ -104,7 +104,7 @@ final class Contenders {
     } else if (contender.availability() == Contender.Availability.RETIRING) {
       return "which is retiring";
     } else if (contender.availability().isExcluded()) {
-      return "which has the label that excludes nodes";
+      return "which is excluded by herald drain or by its label";
     }
     if (contender.terminatingServices() > 0) {
       return "whose pods are terminating";

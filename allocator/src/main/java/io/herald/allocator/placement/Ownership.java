@@ -140,7 +140,8 @@ final class Ownership {
                     node,
                     isOwner(node.node(), before)
                         ? "stays on " + node.node()
-                        : Annotations.PREFERRED_NODE + " names " + node.node()));
+                        : "herald move, herald rebalance or %s chose %s"
+                            .formatted(Annotations.PREFERRED_NODE, node.node())));
   }
 
   /**

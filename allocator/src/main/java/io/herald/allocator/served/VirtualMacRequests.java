@@ -102,7 +102,7 @@ public final class VirtualMacRequests {
       return Optional.of(
           refusal(
               "NotEnabled",
-              "virtual MAC addresses are turned off; run bin/install --spread, apply the overlay \"spread\" or set the Helm value speaker.spread.enabled"));
+              "virtual MAC addresses are turned off; run bin/install --spread, or set the Helm value speaker.spread.enabled"));
     }
     if (!isAllowed(address)) {
       return Optional.of(
@@ -154,7 +154,7 @@ public final class VirtualMacRequests {
               "NotEnabled",
               "the speaker on "
                   + lacking.get()
-                  + " is of an earlier release or lacks NET_ADMIN; apply the overlay \"spread\" or set the Helm value speaker.spread.enabled"));
+                  + " is of an earlier release or lacks NET_ADMIN; run bin/install --spread, or set the Helm value speaker.spread.enabled"));
     }
     if (planned.owner().isEmpty()) {
       return Optional.of(notAnnounced());

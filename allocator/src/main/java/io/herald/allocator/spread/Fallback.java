@@ -33,7 +33,7 @@ record Fallback(String reason, String message) {
         "NotEnabled",
         "the speaker on "
             + node
-            + " is of an earlier release or is not set up for spreading; apply the overlay \"spread\" or set the Helm value speaker.spread.enabled");
+            + " is of an earlier release or is not set up for spreading; run bin/install --spread, or set the Helm value speaker.spread.enabled");
   }
 
   static Fallback shared(IpAddress address, Service other) {

@@ -114,7 +114,8 @@ class PlacementTest {
     site.service(service("s").annotation("herald.io/preferred-node", other), VIP).place();
     assertThat(site.owner(VIP)).isEqualTo(other);
     assertThat(site.assignment(VIP).epoch()).isEqualTo(2);
-    assertThat(site.explanation(VIP)).isEqualTo("herald.io/preferred-node names " + other);
+    assertThat(site.explanation(VIP))
+        .isEqualTo("herald move, herald rebalance or herald.io/preferred-node chose " + other);
 
     site.service(service("s"), VIP).place();
     assertThat(site.owner(VIP)).isEqualTo(other);
@@ -152,7 +153,10 @@ class PlacementTest {
     site.label(owner, Node.EXCLUDE_LABEL).place();
     assertThat(site.explanation(VIP))
         .isEqualTo(
-            other + " took over from " + owner + ", which has the label that excludes nodes");
+            other
+                + " took over from "
+                + owner
+                + ", which is excluded by herald drain or by its label");
   }
 
   /** The node's speaker reports the loss. Without a router, no node has a default route. */

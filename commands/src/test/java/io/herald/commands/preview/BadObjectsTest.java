@@ -174,7 +174,8 @@ class BadObjectsTest {
 
     ClusterSnapshot healed = reading.read(list(SERVICES + NEWCOMER + good)).snapshot();
     assertThat(healed.problems()).noneMatch(ConfigurationProblem::isError);
-    assertThat(healed.configuration()).isEqualTo(snapshot.configuration());
+    assertThat(healed.configuration().orElseThrow().pools())
+        .isEqualTo(snapshot.configuration().orElseThrow().pools());
   }
 
   private static Documents list(String items) throws Exception {

@@ -1,14 +1,18 @@
 package io.herald.kubernetes.documents;
 
 import com.google.gson.JsonObject;
+import io.herald.actors.json.Json;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.configuration.ResourceKind;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** Reads the configuration, Services and Nodes of a running cluster. */
 public final class LiveCluster {
@@ -68,6 +72,26 @@ public final class LiveCluster {
       live.configMap(configMap);
       return live.documents;
     }
+  }
+
+  /**
+   * Returns the namespace of the speakers, if there is exactly one and the user may list its pods.
+   *
+   * @throws IOException if there are no credentials, or a request fails
+   */
+  public static Optional<String> speakerNamespace(Kubeconfig kubeconfig) throws IOException {
+    Set<String> found = new HashSet<>();
+    try (ClusterAccess cluster = ClusterAccess.open(kubeconfig)) {
+      cluster.each(
+          "/api/v1/pods",
+          Map.of("labelSelector", "app.kubernetes.io/name=herald"),
+          pod -> found.add(Json.text(Json.child(pod, "metadata"), "namespace")));
+    } catch (AccessException e) {
+      if (!e.isForbidden() && !e.isNotFound()) {
+        throw e;
+      }
+    }
+    return found.size() == 1 ? found.stream().findAny() : Optional.empty();
   }
 
   private void configMap(String name) throws AccessException {

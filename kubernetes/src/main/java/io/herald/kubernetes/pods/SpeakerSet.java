@@ -123,13 +123,25 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
 
   /** Returns the DaemonSets that are not being deleted, or empty if access is denied. */
   private Optional<List<JsonObject>> daemonSets() throws IOException {
+    if (isNamespaceTerminating()) {
+      return Optional.of(List.of());
+    }
     ServiceAccount.Answer sets = list("/apis/apps/v1/namespaces/" + namespace + "/daemonsets");
     return REFUSED.contains(sets.status())
         ? Optional.empty()
-        : Optional.of(
-            items(sets).stream()
-                .filter(set -> !Json.child(set, "metadata").has("deletionTimestamp"))
-                .toList());
+        : Optional.of(items(sets).stream().filter(set -> !isTerminating(set)).toList());
+  }
+
+  /** Kubernetes deletes the pods of a namespace first, and its DaemonSets only after them. */
+  private boolean isNamespaceTerminating() throws IOException {
+    String name = URLEncoder.encode("metadata.name=" + namespace, StandardCharsets.UTF_8);
+    ServiceAccount.Answer answer = account.get("/api/v1/namespaces?fieldSelector=" + name);
+    return answer.status() == HttpURLConnection.HTTP_OK
+        && items(answer).stream().anyMatch(SpeakerSet::isTerminating);
+  }
+
+  private static boolean isTerminating(JsonObject object) {
+    return Json.child(object, "metadata").has("deletionTimestamp");
   }
 
   /**

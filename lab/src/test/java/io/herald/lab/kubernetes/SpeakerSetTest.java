@@ -214,4 +214,15 @@ class SpeakerSetTest {
     server.stop(0);
     assertThatIOException().isThrownBy(() -> speakers.hasLeft("n1"));
   }
+
+  @Test
+  void hasLeftEverywhere_namespaceIsTerminating_isTrue() throws IOException {
+    String own = "/api/v1/namespaces?fieldSelector=metadata.name=herald-system";
+    answers.put(SETS, set("{}", "{}"));
+    answers.put(own, set("{}", "{}"));
+    assertThat(speakers.hasLeftEverywhere()).isFalse();
+    answers.put(own, set("{`deletionTimestamp`: `2026-01-01T00:00:00Z`}", "{}"));
+    assertThat(speakers.hasLeftEverywhere()).isTrue();
+    assertThat(speakers.hasLeft("n1")).isTrue();
+  }
 }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Kubernetes' own load balancer tests, with and without the spread overlay. Each installation has a
- * cluster of its own, and both run at the same time.
+ * Kubernetes' own load balancer tests, with and without spreading. Each installation has a cluster
+ * of its own, and both run at the same time.
  *
  * <p>The system property {@code herald.focus} selects tests by a regular expression, such as {@code
  * ^spread:.*UDP}.
