@@ -59,7 +59,7 @@ spec:
       terminationGracePeriodSeconds: 180
       containers:
         - name: speaker
-          image: herald:0.3.0
+          image: herald:0.4.0
           imagePullPolicy: IfNotPresent
           args: [speaker]
           env:
