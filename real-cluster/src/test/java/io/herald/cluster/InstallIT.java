@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.assertj.core.api.AbstractStringAssert;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
@@ -412,6 +413,71 @@ class InstallIT {
         .contains("forbids the capability", "no-admin", "the node rules are off");
     assertThat(fail(1, INSTALL_IMAGE + "--node-rules")).contains("allow the capability");
     assertThat(succeed("bin/installed-overlay").strip()).isEqualTo("base");
+  }
+
+  @Test
+  @Order(10)
+  void install_afterAMigration_keepsTheNamespaceAndOptions_andNeverAddsASecondHerald() {
+    kubectl("delete validatingadmissionpolicybinding no-admin --ignore-not-found");
+    kubectl("delete daemonsets -A -l app.kubernetes.io/name=herald");
+    kubectl("apply -k manifests/overlays/metallb-system-bgp");
+
+    succeed(INSTALL_IMAGE + "--force --node-rules");
+    succeed(INSTALL_IMAGE);
+    assertThat(fail(1, INSTALL_IMAGE + "--force --namespace herald-system"))
+        .contains("a second one");
+
+    assertOnlyHerald("metallb-system").contains("NET_ADMIN", "herald-frr:4.5.6");
+    assertThat(fail(1, "bin/installed-overlay")).contains("use bin/install");
+
+    terminal.succeed(
+        "mkdir previous && git -C '%s' archive cf43331a manifests | tar -xC previous"
+            .formatted(Checkout.file(".")));
+    succeed("bin/install --from previous --image registry.invalid/herald:0.3.0");
+    assertOnlyHerald("metallb-system")
+        .contains("herald-frr:0.3.0")
+        .doesNotContain("HERALD_NODE_RULES_ENABLED");
+  }
+
+  @Test
+  @Order(11)
+  void install_inAnyNamespace_worksUnlessHelmOwnsIt_orItIsBeingDeleted() {
+    kubectl("delete daemonsets -A -l app.kubernetes.io/name=herald");
+    succeed(INSTALL_IMAGE + "--namespace edge --bgp");
+    succeed(INSTALL_IMAGE + "--no-bgp");
+    assertOnlyHerald("edge").doesNotContain("herald-frr");
+
+    kubectl("-n edge annotate daemonset speaker meta.helm.sh/release-name=lb");
+    kubectl(
+        "create -f-",
+        "{apiVersion: v1, kind: Secret, metadata: {name: lb, namespace: edge, labels: {owner: helm, name: lb}, finalizers: [example.com/stay]}}");
+    assertThat(fail(1, INSTALL_IMAGE + "--force")).contains("the Helm release lb");
+
+    kubectl("delete namespace edge --wait=false");
+    assertThat(fail(1, INSTALL_IMAGE + "--force --namespace edge")).contains("is being deleted");
+  }
+
+  @Test
+  @Order(12)
+  void install_overTheNodesOwnFrr_keepsIt() {
+    kubectl("delete daemonsets -A -l app.kubernetes.io/name=herald");
+    kubectl("apply -k manifests/overlays/bgp-frr-on-node");
+    assertOverlayAfter("--force --bgp --node-rules", "overlays/bgp-frr-on-node-node-rules");
+  }
+
+  /** Returns an assertion about the speakers' pod template. */
+  private static AbstractStringAssert<?> assertOnlyHerald(String namespace) {
+    assertThat(
+            kubectl(
+                "get daemonsets -A -l app.kubernetes.io/name=herald -o jsonpath={.items[*].metadata.namespace}"))
+        .isEqualTo(namespace);
+    assertThat(
+            kubectl(
+                    "get clusterrolebindings herald-speaker herald-dead-endpoints -o jsonpath={.items[*].subjects[*].namespace}")
+                .split(" "))
+        .containsOnly(namespace);
+    return assertThat(
+        kubectl("-n " + namespace + " get daemonset speaker -o jsonpath={.spec.template}"));
   }
 
   static Stream<String> overlays() throws IOException {
