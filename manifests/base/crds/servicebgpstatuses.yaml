@@ -1,5 +1,5 @@
-# One per Service and node: the BGP neighbors that the node announces the Service to. Herald announces
-# nothing over BGP so far, so it writes none, and removes those that another program left.
+# One per Service and node: the BGP neighbors that the node announces the Service to. Herald
+# also removes those that another program left.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -101,7 +101,7 @@ class ChartIT {
     // The speakers restart one after the other, while a client keeps sending requests.
     var probe = herald.cluster().client().start(ProbeSpec.tcp(address, 80).every(20).timeout(3000));
     helm(
-        new Manual("docs/upgrade.md").script("Upgrade a release with Helm"),
+        new Manual("docs/releases.md").script("Upgrade a release with Helm"),
         "--set speaker.logLevel=debug");
     var result = probe.stop();
     assertThat(result.answered()).isPositive();

@@ -54,6 +54,7 @@ class ManualIT {
           entry("bin/test", "runs this one"),
           entry("bin/cluster", "ToolsIT"),
           entry("bin/bench", "ToolsIT"),
+          entry("bin/release", "ChartIT"),
           entry("helm ", "ChartIT"),
           entry("curl -H", "SecurityIT, on the client"),
           entry("curl http://192.168.1.210", "this test asks for the page itself, on the client"),

@@ -280,7 +280,13 @@ class OperatorIT {
         "the reason \"" + reason + "\" for " + service,
         () -> {
           var explained = operator("explain " + service + " -n default");
-          var first = explained.output().lines().findFirst().orElse("");
+          var first =
+              explained
+                  .output()
+                  .lines()
+                  .filter(line -> !line.contains("are estimated"))
+                  .findFirst()
+                  .orElse("");
           return Optional.of(first).filter(line -> explained.exit() == 1 && line.contains(reason));
         });
   }

@@ -83,28 +83,36 @@ class UpgradePageIT {
       "helm install herald -n herald-system --create-namespace --take-ownership"
           + " --set speaker.frr.enabled=true,speaker.spread.enabled=true ";
 
-  /** How the earlier version was installed, and the page's sections for that way. */
+  /** How the earlier version was installed, and the commands to upgrade and go back. */
   enum Way {
     KUBECTL(
         "kubectl apply -k target/manifests/overlays/bgp-spread",
-        "Upgrade with kubectl",
-        "Go back with kubectl"),
+        PAGE.script("Upgrade with kubectl"),
+        "../previous/bin/load --ssh node1,node2\nkubectl apply -k ../previous/target/manifests/$(bin/installed-overlay)"),
     KUBECTL_FRR_ON_NODE(
         "kubectl apply -k target/manifests/overlays/bgp-frr-on-node-spread",
-        "Upgrade with kubectl",
-        "Go back with kubectl"),
-    SCRIPT("bin/install --bgp --spread", "Upgrade with bin/install", "Go back with bin/install"),
-    HELM(HELM_INSTALL + "$(bin/chart --built)", "Upgrade with Helm", "Go back with Helm"),
+        PAGE.script("Upgrade with kubectl"),
+        "../previous/bin/load --ssh node1,node2\nkubectl apply -k ../previous/target/manifests/$(bin/installed-overlay)"),
+    SCRIPT(
+        "bin/install --bgp --spread",
+        PAGE.script("Upgrade with bin/install"),
+        PAGE.script("Go back with bin/install")),
+    HELM(
+        HELM_INSTALL + "$(bin/chart --built)",
+        PAGE.script("Upgrade with Helm"),
+        "helm rollback herald -n herald-system"),
     RELEASE_SCRIPT(
         "bin/install --bgp --spread --image registry.example/team/herald:0.2.0",
-        "Upgrade a release with bin/install",
-        "Go back to a release with bin/install"),
+        "bin/install --image registry.example/team/herald:1.2.3",
+        "bin/install --from ../previous --image registry.example/team/herald:0.2.0"),
     RELEASE_KUBECTL(
         "kubectl apply -f herald-bgp-spread.yaml",
-        "Upgrade a release with kubectl",
-        "Go back to a release with kubectl"),
+        "kubectl apply -f $(sh installed-overlay --file) -f keep-pools.yaml -f withdraw-dead-endpoints.yaml",
+        "kubectl apply -f ../previous/$(sh installed-overlay --file) -f ../previous/keep-pools.yaml -f ../previous/withdraw-dead-endpoints.yaml"),
     RELEASE_HELM(
-        HELM_INSTALL + "herald-0.2.0.tgz", "Upgrade a release with Helm", "Go back with Helm");
+        HELM_INSTALL + "herald-0.2.0.tgz",
+        new Manual("docs/releases.md").script("Upgrade a release with Helm"),
+        "helm rollback herald -n herald-system");
 
     private final String install;
     private final String upgrade;
@@ -189,10 +197,10 @@ class UpgradePageIT {
       var before = images();
       assertThat(before).allMatch(image -> image.contains(":0.2.0"));
 
-      follow(way, way.upgrade);
+      follow(way, "upgrade", way.upgrade);
       assertThat(images()).hasSameSizeAs(before).doesNotContainAnyElementsOf(before);
 
-      follow(way, way.goBack);
+      follow(way, "go back", way.goBack);
       assertThat(images()).isEqualTo(before);
     }
   }
@@ -221,9 +229,9 @@ class UpgradePageIT {
     awaitRoutedAndSpread();
   }
 
-  private void follow(Way way, String section) {
+  private void follow(Way way, String step, String commands) {
     try (var connections = OpenConnections.open(cluster.clientHost(), TARGETS, 20)) {
-      type(way, PAGE.script(section));
+      type(way, commands);
       assertThat(terminal.succeed("bin/installed-overlay").strip())
           .isEqualTo("overlays/" + way.overlay());
       awaitRoutedAndSpread();
@@ -231,9 +239,9 @@ class UpgradePageIT {
       var outcomes = connections.end();
       var broken = outcomes.stream().filter(OpenConnections.Outcome::broken).toList();
       Figures.print(
-          section + ", " + way.overlay(),
+          step + ", " + way,
           "%d of %d connections broke".formatted(broken.size(), outcomes.size()));
-      assertThat(broken).as(section).isEmpty();
+      assertThat(broken).as(step).isEmpty();
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The rows of {@code docs/contract.md}. */
+/** The rows of {@code docs/contributors/contract.md}. */
 final class ContractTable {
   private static final Pattern SECTION = Pattern.compile("## (\\d\\.\\d+) .+");
 
@@ -22,7 +22,7 @@ final class ContractTable {
   record Row(String section, int line, String fact, String verdict, String how, String tests) {
     @Override
     public String toString() {
-      return "docs/contract.md:" + line + " \"" + fact + "\"";
+      return "docs/contributors/contract.md:" + line + " \"" + fact + "\"";
     }
   }
 
@@ -39,7 +39,7 @@ final class ContractTable {
         List<String> cells =
             Arrays.stream(line.split("\\|", -1)).map(String::strip).skip(1).toList();
         assertThat(cells)
-            .as("cells of docs/contract.md:%d, and one after the last |", i + 1)
+            .as("cells of docs/contributors/contract.md:%d, and one after the last |", i + 1)
             .hasSize(5);
         rows.add(new Row(section, i + 1, cells.get(0), cells.get(1), cells.get(2), cells.get(3)));
       }
@@ -49,7 +49,7 @@ final class ContractTable {
 
   private static List<String> lines() {
     try {
-      return Files.readAllLines(Checkout.file("docs/contract.md"));
+      return Files.readAllLines(Checkout.file("docs/contributors/contract.md"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

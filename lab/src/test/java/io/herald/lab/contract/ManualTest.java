@@ -28,7 +28,12 @@ class ManualTest {
   static Stream<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>();
     for (String folder :
-        List.of(".", "docs", "docs/examples", "manifests/overlays/metallb-system")) {
+        List.of(
+            ".",
+            "docs",
+            "docs/contributors",
+            "docs/examples",
+            "manifests/overlays/metallb-system")) {
       try (Stream<Path> files = Files.list(Checkout.file(folder))) {
         files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
       }

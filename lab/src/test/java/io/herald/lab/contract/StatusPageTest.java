@@ -28,20 +28,42 @@ class StatusPageTest {
         .contains(Stream.of(Cause.values()).map(Cause::toString).toArray(String[]::new));
   }
 
-  @Test
-  void reason_each_appearsInTheCode() throws IOException {
+  private static String code() throws IOException {
     var code = new StringBuilder();
     for (var module :
-        List.of("allocator", "health", "kubernetes", "cluster-bootstrap", "commands")) {
+        List.of(
+            "allocator",
+            "announcer",
+            "bgp",
+            "datapath",
+            "pools",
+            "health",
+            "kubernetes",
+            "cluster-bootstrap",
+            "commands")) {
       try (Stream<Path> files = Files.walk(Checkout.file(module).resolve("src/main/java"))) {
         for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
           code.append(Files.readString(file));
         }
       }
     }
+    return code.toString();
+  }
+
+  @Test
+  void reason_each_appearsInTheCode() throws IOException {
+    var code = code();
     assertThat(rows()).hasSizeGreaterThan(20);
     assertThat(rows())
         .extracting(row -> '"' + row.group(2) + '"')
         .allSatisfy(reason -> assertThat(code).contains(reason));
+  }
+
+  @Test
+  void problem_everyCode_isExplained() throws IOException {
+    var created = Pattern.compile("\\bProblem\\.(?:error|degraded|warning)\\(\\s*\"(\\w+)\"");
+    var codes = created.matcher(code()).results().map(found -> '`' + found.group(1) + '`').toList();
+    assertThat(codes).hasSizeGreaterThan(30);
+    assertThat(Files.readString(Checkout.file("docs/troubleshooting.md"))).contains(codes);
   }
 }

@@ -1,4 +1,4 @@
-/** Checks that {@code docs/contract.md} stays accurate. */
+/** Checks that {@code docs/contributors/contract.md} stays accurate. */
 @NullMarked
 package io.herald.lab.contract;
 
