@@ -8,6 +8,7 @@ import io.herald.lab.Checkout;
 import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.cluster.LightServices;
+import io.herald.lab.cli.ControlServer;
 import io.herald.lab.probe.RollCall;
 import io.herald.lab.router.BgpRouter;
 import java.io.IOException;
@@ -177,6 +178,42 @@ class MigrationIT {
     herald.cluster().load(TestCluster.FRR_IMAGE);
     migrateAndGoBack(
         steps().replace("overlays/metallb-system", "overlays/metallb-system-bgp"), true);
+  }
+
+  @Test
+  @LongRunning
+  void afterwards_theNodeRules_goingBack_andAnUpgrade_keepOneHeraldAndEveryAddress()
+      throws Exception {
+    terminal.succeed(
+        """
+        source bin/.images
+        mkdir -p previous/cluster-bootstrap/target && cd previous
+        git -C '%s' archive cf43331a bin commands/image manifests pom.xml | tar -x
+        name_archive '%s' cluster-bootstrap/target/herald-image.tar herald:0.3.0-dev
+        commands/image/manifests 0.3.0-dev
+        """
+            .formatted(Checkout.file("."), UpgradeIT.earlierImage("cf43331a")));
+    var upgrade = new Manual("docs/upgrade.md");
+    var onlySpeaker =
+        "[ $(kubectl get daemonsets -A -o name | wc -l) = 1 ]\nkubectl -n metallb-system get daemonset speaker -o jsonpath={.spec} | grep ";
+    var later =
+        String.join(
+            "\n",
+            "bin/install --force --node-rules",
+            onlySpeaker + "NET_ADMIN",
+            "bin/herald check",
+            upgrade.script("Before you upgrade").replace("herald-system", "metallb-system"),
+            upgrade.script("Go back with bin/install").replace("../previous", "previous"),
+            onlySpeaker + "herald:0.3.0",
+            upgrade.script("Upgrade with bin/install"),
+            onlySpeaker + "-v herald:0.3.0");
+    var cluster = herald.cluster();
+    // bin/load sends its images to this server.
+    try (var orders = ControlServer.start(cluster.folder(), new ClusterOrders(cluster))) {
+      migrateAndGoBack(
+          steps() + later.replaceAll("bin/load .*", "bin/load --built --cluster " + cluster.id()),
+          false);
+    }
   }
 
   /** Changes the steps as docs/releases.md describes, and runs them outside the checkout. */

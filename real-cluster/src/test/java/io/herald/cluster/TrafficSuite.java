@@ -16,6 +16,7 @@ import org.junit.platform.suite.api.Suite;
   TroubleIT.class,
   RecoveryIT.class,
   InterruptionsIT.class,
+  MistakesIT.class,
   OverlayIT.class,
   GatewayIT.class,
   // This class removes Herald.

@@ -75,6 +75,14 @@ class PageTest {
           {"address": "fd00:192:168:1::210", "services": ["default/web"], "candidates": []}]}
         """
             .formatted(HOSTILE));
+    // Speakers without a wire all report the same MAC address, which would be a third problem.
+    say(
+        first,
+        "speakers",
+        """
+        [{"node": "node-1", "lane": "%s:7946#1"}, {"node": "node-2", "lane": "%s:7946#1"}]
+        """
+            .formatted(Loopback.host(1), Loopback.host(2)));
     say(second, "failedNodes", "[]");
     say(second, "standsInFor", "[]");
     say(second, "downNodes", "[]");

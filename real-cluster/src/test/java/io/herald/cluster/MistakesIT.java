@@ -1,0 +1,230 @@
+package io.herald.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.herald.commands.HeraldCommand;
+import io.herald.lab.Checkout;
+import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.network.ProgramResult;
+import io.herald.lab.node.Node;
+import io.herald.lab.probe.HeldConnections;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests what clients notice of an operator's mistakes, and what Herald reports about them. */
+@OnCluster
+class MistakesIT {
+  private static final String WEB = "192.168.1.210";
+  private static final String POOL =
+      "{apiVersion: metallb.io/v1beta1, kind: IPAddressPool, metadata: {name: %s, namespace: herald-system}, spec: {addresses: [%s], autoAssign: false}}";
+
+  private final TestCluster herald;
+  private final List<Node> nodes;
+  private Process page;
+  private URI pageData;
+
+  MistakesIT(TestCluster herald) {
+    this.herald = herald;
+    nodes = herald.cluster().nodes();
+  }
+
+  @BeforeEach
+  void serve() throws IOException {
+    page =
+        new ProcessBuilder(
+                Checkout.file("bin/kubectl-herald").toString(), "ui", "--port=0", kubeconfig())
+            .start();
+    herald.pool(WEB + "-192.168.1.219");
+    herald.web("web", 3);
+    herald.awaitPage(WEB);
+    herald.awaitStandbys(WEB);
+    var line = String.valueOf(page.inputReader(StandardCharsets.UTF_8).readLine());
+    pageData = URI.create(line.split(" ")[0] + "/cluster");
+  }
+
+  @AfterEach
+  void repair() {
+    page.destroy();
+    for (var node : nodes) {
+      node.namespace().run("nft", "delete table inet test");
+      operator("drain --undo " + node);
+    }
+  }
+
+  @Test
+  void overlappingPools_aNewAllocator_aDrain_andAPowerCut_doNotStopAService() throws Exception {
+    cutPower("a valid configuration");
+    herald.apply(POOL.formatted("another", "192.168.1.208/30"));
+    assertReported("InvalidConfiguration", "another");
+    herald.kubectl(
+        "-n herald-system delete pods --field-selector=spec.nodeName=" + herald.allocator());
+    herald.awaitSpeakers();
+    herald.awaitStandbys(WEB);
+
+    var owner = herald.awaitAnnouncer(WEB);
+    CompletableFuture<ProgramResult> drain;
+    try (var held = HeldConnections.open(herald.cluster().clientHost(), WEB, 80)) {
+      drain =
+          CompletableFuture.supplyAsync(
+              () -> operator("drain --wait=20s " + owner), task -> new Thread(task).start());
+      await().until(() -> herald.awaitAnnouncer(WEB) != owner);
+      assertThat(held.cut()).as("connections cut").isZero();
+    }
+    assertThat(drain.get(2, TimeUnit.MINUTES).output()).contains("announces nothing");
+    operator("drain --undo " + owner).orThrow("undo");
+
+    cutPower("overlapping pools");
+    herald.service("later", "web");
+    assertThat(herald.awaitAddress("later"))
+        .as("the first that is not disputed")
+        .isEqualTo("192.168.1.212");
+  }
+
+  @Test
+  void mistakesInServices_areReported_andOnlyAPendingServiceChangesTheExitStatus() {
+    herald.apply(POOL.formatted("far", "10.50.0.10/32"));
+    herald.service("far", "web", "loadBalancerIP: 10.50.0.10");
+    herald.service("idle", "none");
+    herald.kubectl("annotate service web metallb.io/adress-pool=far");
+    assertReported("OutsideNodeNetworks", "default/far");
+    assertReported("NoEndpoints", "default/idle");
+    assertReported("UnknownAnnotation", "default/web");
+    await().untilAsserted(() -> assertThat(operator("status")).matches(ProgramResult::succeeded));
+
+    herald.service("wish", "web", "loadBalancerIP: 10.1.2.3");
+    assertReported("NoAddress", "default/wish");
+    assertThat(operator("status").exit()).isEqualTo(1);
+    herald.awaitEvents("web", "UnknownAnnotation");
+  }
+
+  @Test
+  void lossyLink_blockedPort_andLostPermissions_areReported() {
+    var node = nodes.get(1);
+    drop(node, "udp dport 7946 numgen inc mod 7 == 0");
+    assertReported("HeartbeatsLost", node.name());
+    drop(node, "udp dport 7946");
+    assertReported("PortBlocked", node.name());
+    node.namespace().run("nft", "delete table inet test").orThrow("nft");
+
+    herald.kubectl("delete clusterrolebinding herald-speaker");
+    try {
+      // Open watches keep working, so only a new request is refused.
+      herald.service("later", "web");
+      assertReported("PermissionMissing|WritesRefused", "");
+    } finally {
+      herald.applyManifests(TestCluster.BASE);
+    }
+    herald.awaitPage(herald.awaitAddress("later"));
+  }
+
+  @Test
+  void healthyCluster_hasNoProblem_andARolloutIsNoFailure() {
+    await().untilAsserted(() -> assertThat(problems("status")).isEmpty());
+    herald.kubectl("-n herald-system rollout restart daemonset/speaker");
+    var rollout =
+        CompletableFuture.runAsync(herald::awaitSpeakers, task -> new Thread(task).start());
+    var failures = new ArrayList<String>();
+    await()
+        .atMost(Duration.ofMinutes(4))
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () -> {
+              var status = operator("status");
+              if (status.exit() == 1) {
+                failures.add(status.output());
+              }
+              return rollout.isDone();
+            });
+    rollout.join();
+    assertThat(failures).isEmpty();
+  }
+
+  private void cutPower(String configuration) {
+    nodes.forEach(Node::powerOff);
+    long begun = System.nanoTime();
+    nodes.parallelStream().forEach(Node::powerOn);
+    await().atMost(Duration.ofMinutes(3)).until(() -> herald.answers("web"));
+    printTime("a Service answers after a power cut with " + configuration, begun);
+    herald.awaitStandbys(WEB);
+  }
+
+  /** Waits until both commands and the page give the same subject, cause and fix. */
+  private void assertReported(String code, String subject) {
+    long begun = System.nanoTime();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofSeconds(2))
+        .untilAsserted(
+            () -> {
+              var all = problems("status");
+              var status = rows(all, code, "about", "reason");
+              assertThat(status).as("%s in %s", code, all).anyMatch(row -> row.contains(subject));
+              assertThat(rows(problems("doctor"), code, "about", "reason")).isEqualTo(status);
+              try (var data = pageData.toURL().openStream()) {
+                var shown = Json.MAPPER.readTree(data).path("problems");
+                assertThat(rows(shown, code, "subject", "message")).isEqualTo(status);
+              }
+            });
+    printTime(code + " is reported", begun);
+  }
+
+  private static Set<String> rows(JsonNode problems, String code, String subject, String message) {
+    var rows = new TreeSet<String>();
+    for (var problem : problems) {
+      if (Json.text(problem, "code").matches(code)) {
+        rows.add(
+            String.join(
+                ": ",
+                Json.text(problem, subject),
+                Json.text(problem, message),
+                Json.text(problem, "fix")));
+      }
+    }
+    return rows;
+  }
+
+  private JsonNode problems(String command) {
+    return Json.read(operator(command + " -o json").output()).required("problems");
+  }
+
+  private ProgramResult operator(String command) {
+    var said = new StringWriter();
+    var line =
+        HeraldCommand.commandLine()
+            .setOut(new PrintWriter(said))
+            .setErr(new PrintWriter(Writer.nullWriter()));
+    return new ProgramResult(
+        line.execute((command + " " + kubeconfig()).split(" ")), said.toString());
+  }
+
+  private String kubeconfig() {
+    return "--kubeconfig=" + herald.cluster().controlPlane().kubeconfig();
+  }
+
+  private static void drop(Node node, String match) {
+    var table =
+        "table inet test { chain test { type filter hook input priority 0; %s drop; }; }\n"
+            .formatted(match);
+    node.namespace().runWithInput(table, "nft", "-f", "-").orThrow("nft");
+  }
+
+  private static void printTime(String what, long begun) {
+    Figures.print(what, Figures.seconds(Duration.ofNanos(System.nanoTime() - begun)));
+  }
+}
