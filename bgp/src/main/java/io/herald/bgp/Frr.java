@@ -153,7 +153,7 @@ final class Frr implements AutoCloseable {
         refusals.add(
             new Refusal(
                 change.part(),
-                "FRR %s %s, although it has accepted the change"
+                "FRR %s %s, even after several attempts"
                     .formatted(verb, quoted(change.part(), line))));
       }
     }
