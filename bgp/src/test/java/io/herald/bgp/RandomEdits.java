@@ -30,7 +30,7 @@ final class RandomEdits {
       route-map standby permit 10; set metric 50|route-map standby permit 10; set metric 60; set as-path prepend 64999|route-map standby permit 10; set community 65535:65281
       bfd; profile slow;  receive-interval 900;  detect-multiplier 30|bfd; profile slow;  detect-multiplier 40
       router bgp 64999 vrf red; bgp log-neighbor-changes
-      no such command
+      end;no such command
       """;
 
   private static final String SETTINGS =
