@@ -91,7 +91,7 @@ class CommandsIT {
     eventually(
         () -> {
           assertThat(herald(cluster, "status", 1))
-              .contains(victim.name() + " down", victim.name() + " " + down)
+              .contains(victim.name() + " down", victim.name() + ": " + down)
               .containsOnlyOnce(down)
               .doesNotContain("does not answer: the API", "is away", "no speaker allocates");
           assertThat(herald(cluster, "doctor", 1))
