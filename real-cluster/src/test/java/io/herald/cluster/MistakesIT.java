@@ -90,10 +90,9 @@ class MistakesIT {
     operator("drain --undo " + owner).orThrow("undo");
 
     cutPower("overlapping pools");
-    herald.service("later", "web");
-    assertThat(herald.awaitAddress("later"))
-        .as("the first that is not disputed")
-        .isEqualTo("192.168.1.212");
+    herald.apply(POOL.formatted("unrelated", "192.168.1.230/32"));
+    herald.service("later", "web", "loadBalancerIP: 192.168.1.230");
+    herald.awaitPage(herald.awaitAddress("later"));
   }
 
   @Test

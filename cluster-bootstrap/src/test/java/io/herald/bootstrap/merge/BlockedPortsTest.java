@@ -24,7 +24,7 @@ class BlockedPortsTest {
     "false, true, 25, TCP port 8558 is blocked",
     "true, false, 25, TCP port 7946 is blocked",
     "false, false, 120, TCP ports 7946 and 8558 do not answer",
-    "true, true, 120, TCP ports 7946 and 8558 of this node"
+    "true, true, 120, TCP ports 7946 and 8558 of the other nodes"
   })
   void persistentFinding_isReportedOnceWithThePort(
       boolean management, boolean mesh, int seconds, String text) {

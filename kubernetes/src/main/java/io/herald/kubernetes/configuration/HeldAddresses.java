@@ -49,11 +49,8 @@ final class HeldAddresses {
         .filter(pool -> invalid.contains(pool.name()) && !configuration.isAdvertised(pool))
         .forEach(pool -> held.silent.add(pool.name()));
     // The last pool gets the shared addresses, so those without an advertisement come first.
-    // Those that assign only on request come last, because their addresses may be reserved.
     pools.values().stream()
-        .sorted(
-            Comparator.comparing((AddressPool pool) -> !held.silent.contains(pool.name()))
-                .thenComparing(pool -> !pool.autoAssign()))
+        .sorted(Comparator.comparing(pool -> !held.silent.contains(pool.name())))
         .forEach(pool -> pool.ranges().forEach(range -> held.assign(range, pool.name())));
     services.stream()
         .filter(Service::loadBalancer)

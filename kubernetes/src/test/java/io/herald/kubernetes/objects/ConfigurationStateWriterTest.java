@@ -149,10 +149,11 @@ class ConfigurationStateWriterTest {
     writer.report(
         report(
             new ConfigurationProblem(
-                new ObjectRef("v1", "ConfigMap", "herald-system", "config", ""),
-                "",
-                "there is no configuration: neither an IPAddressPool nor this ConfigMap",
-                "create one")));
+                    new ObjectRef("v1", "ConfigMap", "herald-system", "config", ""),
+                    "",
+                    "there is no configuration: neither an IPAddressPool nor this ConfigMap",
+                    "create one")
+                .lacking("IPAddressPool")));
     await().until(() -> !result("controller").isEmpty() && !result("speaker-n1").isEmpty());
 
     assertThat(List.of(result("controller"), result("speaker-n1"))).containsOnly("Valid");
