@@ -189,6 +189,7 @@ class MigrationIT {
         source bin/.images
         mkdir -p previous/cluster-bootstrap/target && cd previous
         git -C '%s' archive cf43331a bin commands/image manifests pom.xml | tar -x
+        ln -s ../real-cluster .
         name_archive '%s' cluster-bootstrap/target/herald-image.tar herald:0.3.0-dev
         commands/image/manifests 0.3.0-dev
         """
