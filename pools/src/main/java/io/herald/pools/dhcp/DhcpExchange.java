@@ -22,7 +22,7 @@ final class DhcpExchange {
   private static final String SILENCE = "no DHCP server answers";
 
   /** After this many failed attempts, a server's silence about the current address is a refusal. */
-  private static final int PATIENCE = 3;
+  private static final int MAX_FAILURES = 3;
 
   /** The network, as seen by one exchange. */
   interface Port {
@@ -110,7 +110,7 @@ final class DhcpExchange {
             enter(ownServer().isPresent() ? Step.ASK_OWN_SERVER : Step.DISCOVER, now);
         case ASK_OWN_SERVER -> enter(Step.DISCOVER, now);
         case ASK_OFFERING_SERVER -> {
-          if (lease.attempt().failures() < PATIENCE) {
+          if (lease.attempt().failures() < MAX_FAILURES) {
             fail(problem);
           } else {
             enter(Step.PROBE, now);
