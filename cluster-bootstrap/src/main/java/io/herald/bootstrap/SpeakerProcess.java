@@ -14,6 +14,7 @@ import io.herald.bootstrap.forming.FormingSetup;
 import io.herald.bootstrap.forming.JoinQueue;
 import io.herald.bootstrap.forming.JoinWatch;
 import io.herald.bootstrap.forming.KnownSpeakers;
+import io.herald.bootstrap.forming.PodDiscovery;
 import io.herald.bootstrap.forming.QueuePlace;
 import io.herald.bootstrap.http.Health;
 import io.herald.bootstrap.http.ManagementPort;
@@ -117,6 +118,7 @@ public final class SpeakerProcess implements SpeakerControl {
   public void run() {
     PortCheck.check(context.settings());
     context.keys().open(this::isStopping);
+    PodDiscovery.listEarly(context.settings(), context.knownSpeakers());
     try (var parts = ProcessParts.open(context)) {
       boolean first = true;
       while (startNext(parts, first)) {

@@ -58,13 +58,16 @@ public final class FormingRule<A> {
    * @param silent the present speakers that have never responded
    * @param absent the other listed speakers
    * @param clusterMembers the reported members of existing clusters, excluding this speaker
+   * @param stableFor how long discovery has returned this list, which includes the time before the
+   *     first decision
    */
   public record View<A>(
       A self,
       SortedSet<A> present,
       Collection<A> silent,
       Collection<A> absent,
-      Collection<A> clusterMembers) {}
+      Collection<A> clusterMembers,
+      Duration stableFor) {}
 
   /** The speaker's next step. */
   public enum Decision {
@@ -104,6 +107,9 @@ public final class FormingRule<A> {
     if (ahead > 0 || !view.silent().isEmpty()) {
       return missingNodeGrace.multipliedBy(GRACES_PER_TURN * (ahead + 1L));
     }
-    return view.absent().isEmpty() ? stableMargin : missingNodeGrace;
+    if (!view.absent().isEmpty()) {
+      return missingNodeGrace;
+    }
+    return view.stableFor().compareTo(stableMargin) >= 0 ? Duration.ZERO : stableMargin;
   }
 }

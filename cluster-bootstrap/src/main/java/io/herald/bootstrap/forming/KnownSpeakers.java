@@ -1,5 +1,6 @@
 package io.herald.bootstrap.forming;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +14,26 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class KnownSpeakers {
   private final Set<String> hosts = ConcurrentHashMap.newKeySet();
+
+  private Set<String> listed = Set.of();
+  private Duration firstListed = Duration.ZERO;
+  private Duration lastListed = Duration.ZERO;
+
+  /** Records a list from the API server. {@code now} must come from a monotonic clock. */
+  synchronized void listed(Collection<String> pods, Duration now) {
+    add(pods);
+    var previous = listed;
+    listed = Set.copyOf(pods);
+    if (!listed.equals(previous)) {
+      firstListed = now;
+    }
+    lastListed = now;
+  }
+
+  /** Returns the time between the first and the last list that had exactly these speakers. */
+  synchronized Duration stableFor(Collection<String> pods) {
+    return listed.equals(Set.copyOf(pods)) ? lastListed.minus(firstListed) : Duration.ZERO;
+  }
 
   public void add(Collection<String> seen) {
     hosts.addAll(seen);

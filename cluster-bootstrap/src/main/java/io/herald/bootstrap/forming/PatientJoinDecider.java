@@ -150,7 +150,10 @@ public final class PatientJoinDecider implements JoinDecider {
         silent.add(speaker);
       }
     }
-    return new FormingRule.View<>(cluster.selfAddress(), present, silent, absent, members);
+    var hosts = information.getContactPoints().stream().map(ResolvedTarget::host).toList();
+    var stableFor = FormingSetup.of(system).knownSpeakers().stableFor(hosts);
+    return new FormingRule.View<>(
+        cluster.selfAddress(), present, silent, absent, members, stableFor);
   }
 
   /** Returns monotonic time. Cluster Bootstrap's timestamps use the wall clock, which may jump. */

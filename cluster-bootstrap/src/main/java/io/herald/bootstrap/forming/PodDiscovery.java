@@ -5,6 +5,7 @@ import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.bootstrap.settings.Settings.Discovery.Method;
 import io.herald.health.probe.TcpProbe;
 import io.herald.kubernetes.pods.ServiceAccount;
 import io.herald.kubernetes.pods.SpeakerPods;
@@ -74,14 +75,8 @@ public final class PodDiscovery extends ServiceDiscovery {
 
   private List<String> listPods() {
     try {
-      var pods =
-          new SpeakerPods(
-              ServiceAccount.ofPod(System.getenv()),
-              settings.node().namespace(),
-              settings.discovery().podLabelSelector());
-      var addresses = pods.addresses(this::answers);
+      var addresses = list(settings, knownSpeakers);
       warnIfEmpty(addresses.isEmpty());
-      knownSpeakers.add(addresses);
       lookupFailing.set(false);
       reuseUntil = System.nanoTime() + CACHE_TIME_PER_POD.multipliedBy(addresses.size()).toNanos();
       return addresses;
@@ -90,8 +85,38 @@ public final class PodDiscovery extends ServiceDiscovery {
     }
   }
 
-  private boolean answers(String address) {
-    int port = settings.network().managementPort();
+  /**
+   * Lists the pods in the background, so that the stable margin passes while the speaker starts.
+   */
+  public static void listEarly(Settings settings, KnownSpeakers knownSpeakers) {
+    if (settings.discovery().method() == Method.LIST) {
+      return;
+    }
+    Threads.start(
+        "herald-discovery",
+        () -> {
+          try {
+            list(settings, knownSpeakers);
+          } catch (IOException e) {
+            log.debug("cannot list the speakers yet", e);
+          }
+        });
+  }
+
+  private static List<String> list(Settings settings, KnownSpeakers knownSpeakers)
+      throws IOException {
+    var pods =
+        new SpeakerPods(
+            ServiceAccount.ofPod(System.getenv()),
+            settings.node().namespace(),
+            settings.discovery().podLabelSelector());
+    var addresses =
+        pods.addresses(address -> answers(address, settings.network().managementPort()));
+    knownSpeakers.listed(addresses, Duration.ofNanos(System.nanoTime()));
+    return addresses;
+  }
+
+  private static boolean answers(String address, int port) {
     return !TcpProbe.listening(List.of(address), host -> new InetSocketAddress(host, port))
         .isEmpty();
   }

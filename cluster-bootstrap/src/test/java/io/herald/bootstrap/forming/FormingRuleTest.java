@@ -66,13 +66,46 @@ class FormingRuleTest {
       Decision decision) {
     var present = new TreeSet<>(set(answer));
     present.addAll(set(silent));
-    var view = new View<>(self, present, set(silent), set(absent), set(members));
+    var view = new View<>(self, present, set(silent), set(absent), set(members), Duration.ZERO);
     FormingRule<String> rule = rule();
     rule.decide(view, Duration.ofSeconds(1000));
 
     assertThat(rule.decide(view, Duration.ofSeconds(1000 + stable)))
         .as(description)
         .isEqualTo(decision);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # case                        | self | first list | second list | after s | absent | decision
+          the margin has passed         | a    | a,b        | a,b         | 2       |        | FORM
+          the margin has not passed     | a    | a,b        | a,b         | 1       |        | WAIT
+          the list has changed          | a    | a          | a,b         | 9       |        | WAIT
+          the view has another list     | a    | a          | a           | 9       |        | WAIT
+          an absent one keeps its grace | a    | a,b,c      | a,b,c       | 9       | c      | WAIT
+          the first one keeps its turn  | b    | a,b        | a,b         | 99      |        | WAIT
+          """)
+  void decide_listsFromBeforeTheFirstDecision_countOnlyForTheStableMargin(
+      String description,
+      String self,
+      String first,
+      String second,
+      int seconds,
+      String absent,
+      Decision decision) {
+    var known = new KnownSpeakers();
+    known.listed(set(first), Duration.ofSeconds(100));
+    known.listed(set(second), Duration.ofSeconds(100 + seconds));
+    var present = new TreeSet<>(set("a,b"));
+    var all = new TreeSet<>(present);
+    all.addAll(set(absent));
+    var view = new View<>(self, present, Set.of(), set(absent), Set.of(), known.stableFor(all));
+    FormingRule<String> rule = rule();
+
+    assertThat(rule.decide(view, Duration.ofSeconds(1000))).as(description).isEqualTo(decision);
   }
 
   @Test
@@ -97,7 +130,8 @@ class FormingRuleTest {
   }
 
   private static View<String> answering(String self, String present, String absent) {
-    return new View<>(self, new TreeSet<>(set(present)), Set.of(), set(absent), Set.of());
+    return new View<>(
+        self, new TreeSet<>(set(present)), Set.of(), set(absent), Set.of(), Duration.ZERO);
   }
 
   /**
@@ -154,7 +188,7 @@ class FormingRuleTest {
         members.add(other);
       }
     }
-    return new View<>(self, present, silent, absent, members);
+    return new View<>(self, present, silent, absent, members, Duration.ZERO);
   }
 
   private static Set<String> set(String names) {

@@ -7,6 +7,7 @@ import akka.cluster.Member;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +78,12 @@ class WaitReasonTest {
     var ordered = new TreeSet<>(Member.addressOrdering());
     ordered.addAll(addresses(present));
     return new FormingRule.View<>(
-        addresses("b").get(0), ordered, addresses(silent), addresses(absent), List.of());
+        addresses("b").get(0),
+        ordered,
+        addresses(silent),
+        addresses(absent),
+        List.of(),
+        Duration.ZERO);
   }
 
   private static List<Address> addresses(@Nullable String hosts) {

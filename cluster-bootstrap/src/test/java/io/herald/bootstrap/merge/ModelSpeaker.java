@@ -165,7 +165,8 @@ final class ModelSpeaker {
     var silent = present.stream().filter(other -> !answered.contains(other)).toList();
     var decision =
         forming.decide(
-            new FormingRule.View<>(host, present, silent, absent, members), seconds(network.now));
+            new FormingRule.View<>(host, present, silent, absent, members, Duration.ZERO),
+            seconds(network.now));
     if (decision == FormingRule.Decision.FORM) {
       change(gossip.with(lane, Status.UP));
     } else if (decision == FormingRule.Decision.JOIN) {
