@@ -439,7 +439,8 @@ class FrrRouterIT {
             });
     System.out.println(
         "bgpd restarted, route back in " + (System.nanoTime() - begin) / 1_000_000 + " ms");
-    assertConfiguration(before);
+    // The first neighbor can have its route before the last one is enabled.
+    await().atMost(Duration.ofSeconds(10)).untilAsserted(() -> assertConfiguration(before));
     awaitSessions();
     assertThat(bird.route("192.0.2.30/32", "internal")).isNotEmpty();
   }
