@@ -68,6 +68,12 @@ final class AddressChooser {
     if (found.isPresent()) {
       return found.get();
     }
+    if (pools.isEmpty()) {
+      return new Choice.None(
+          Cause.NO_POOL,
+          "no available IPs: there is no configuration with a usable pool",
+          "create an IPAddressPool and an L2Advertisement in Herald's namespace");
+    }
     return new Choice.None(
         shortage(service, stack),
         "no available IPs",
@@ -76,9 +82,6 @@ final class AddressChooser {
   }
 
   private Cause shortage(Service service, Stack stack) {
-    if (pools.isEmpty()) {
-      return Cause.NO_POOL;
-    }
     if (pools.automaticFor(service).findAny().isEmpty()) {
       return Cause.POOL_NOT_FOR_SERVICE;
     }
