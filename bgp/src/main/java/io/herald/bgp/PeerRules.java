@@ -6,7 +6,6 @@ import io.herald.actors.routing.NodeRouting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Validates a BGPPeer as a node would, without needing FRR. */
 public final class PeerRules {
@@ -14,17 +13,15 @@ public final class PeerRules {
   private PeerRules() {}
 
   /**
-   * Returns why no node can have a session with this peer, as "field reason; fix". Its Secret and
-   * its BFD profile are assumed to exist.
+   * Returns why no node can have a session with this peer. Its Secret and its BFD profile are
+   * assumed to exist.
    */
-  public static Optional<String> refusal(BgpPeer peer) {
+  public static Optional<PeerRefusal> refusal(BgpPeer peer) {
     return refusals(List.of(peer)).values().stream().findFirst();
   }
 
-  /**
-   * Returns "reason; fix" by name for the valid peers that one node cannot have with the others.
-   */
-  public static Map<String, String> conflicts(List<BgpPeer> peers) {
+  /** Returns the valid peers that one node cannot have with the others, by name. */
+  public static Map<String, PeerRefusal> conflicts(List<BgpPeer> peers) {
     return refusals(peers.stream().filter(peer -> refusal(peer).isEmpty()).toList());
   }
 
@@ -36,14 +33,8 @@ public final class PeerRules {
         peers.stream().map(PeerRules::withoutSecret).toList(), profiles, List.of(), extras);
   }
 
-  private static Map<String, String> refusals(List<BgpPeer> peers) {
-    NodeRouting routing = assumedRouting(peers, "");
-    Map<String, String> byName = new TreeMap<>();
-    for (String refusal : new PeerSelection(routing, Map.of()).refusals) {
-      String[] parts = refusal.substring("BGPPeer ".length()).split(": ", 2);
-      byName.put(parts[0], parts[1]);
-    }
-    return byName;
+  private static Map<String, PeerRefusal> refusals(List<BgpPeer> peers) {
+    return new PeerSelection(assumedRouting(peers, ""), Map.of()).refused;
   }
 
   private static BgpPeer withoutSecret(BgpPeer peer) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -27,8 +28,8 @@ final class PeerSelection {
   /** Linux allows any 15 bytes except slash and space, but the name must be one word to FRR. */
   private static final Pattern INTERFACE = Pattern.compile("[!-~&&[^/\"?]]{1,15}");
 
-  private static final String CONFLICT_ADVICE =
-      ", and a node can have one; give both the same, or another spec.vrf";
+  private static final String ONLY_ONE = ", and a node can have one";
+  private static final String SAME_OR_VRF = "give both the same, or another spec.vrf";
 
   private final Set<String> profiles;
   private final Map<String, ForeignInstance> foreignInstances;
@@ -37,7 +38,7 @@ final class PeerSelection {
   private final Set<String> neighbors = new HashSet<>();
 
   final List<BgpPeer> chosen = new ArrayList<>();
-  final List<String> refusals = new ArrayList<>();
+  final Map<String, PeerRefusal> refused = new TreeMap<>();
 
   /** {@code foreignInstances} holds the BGP instances that Herald does not own, by VRF. */
   PeerSelection(NodeRouting routing, Map<String, ForeignInstance> foreignInstances) {
@@ -47,11 +48,21 @@ final class PeerSelection {
     routing.peers().stream().sorted(Comparator.comparing(BgpPeer::name)).forEach(this::consider);
   }
 
+  /** Returns a message for each refused peer. */
+  List<String> refusals() {
+    List<String> messages = new ArrayList<>();
+    refused.forEach(
+        (name, why) ->
+            messages.add(
+                "BGPPeer %s: %s; %s".formatted(printable(name), why.description(), why.fix())));
+    return messages;
+  }
+
   private void consider(BgpPeer peer) {
-    Optional<String> refusal =
+    Optional<PeerRefusal> refusal =
         badText(peer).or(() -> badCombination(peer)).or(() -> conflict(peer));
     if (refusal.isPresent()) {
-      refusals.add("BGPPeer " + printable(peer.name()) + ": " + refusal.get());
+      refused.put(peer.name(), refusal.get());
       return;
     }
     chosen.add(peer);
@@ -61,102 +72,113 @@ final class PeerSelection {
   }
 
   /** Rejects text that could inject a word or a line into FRR's configuration. */
-  private static Optional<String> badText(BgpPeer peer) {
+  private static Optional<PeerRefusal> badText(BgpPeer peer) {
     if (!NAME.matcher(peer.name()).matches()) {
-      return Optional.of("metadata.name is not a valid Kubernetes name; rename it");
+      return refuse("", "metadata.name is not a valid Kubernetes name", "rename it");
     }
     if (peer.neighbor() instanceof Neighbor.Through through
         && !INTERFACE.matcher(through.name()).matches()) {
-      return Optional.of("spec.interface is not an interface name; give one, such as eth0");
+      return refuse("interface", "is not an interface name", "give one, such as eth0");
     }
     if (peer.vrf().equals("default")) {
-      return Optional.of("spec.vrf is default; remove it, which means the same");
+      return refuse("vrf", "is default", "remove it, which means the same");
     }
     if (!peer.vrf().isEmpty() && !INTERFACE.matcher(peer.vrf()).matches()) {
-      return Optional.of("spec.vrf is not a VRF name; give one, such as red");
+      return refuse("vrf", "is not a VRF name", "give one, such as red");
     }
     return peer.authentication().flatMap(PeerSelection::badPassword);
   }
 
-  private static Optional<String> badPassword(Authentication authentication) {
+  private static Optional<PeerRefusal> badPassword(Authentication authentication) {
     if (authentication instanceof Authentication.Password password) {
       return password.isUsable()
           ? Optional.empty()
-          : Optional.of(
-              "the password "
-                  + Authentication.Password.UNUSABLE
-                  + "; change it here and at the neighbor");
+          : refuse(
+              "password", Authentication.Password.UNUSABLE, "change it here and at the neighbor");
     }
-    return Optional.of("spec.passwordSecret: the Secret has not been read");
+    return refuse("passwordSecret", "names a Secret that has not been read", "check that Secret");
   }
 
-  private Optional<String> badCombination(BgpPeer peer) {
+  private Optional<PeerRefusal> badCombination(BgpPeer peer) {
     if (peer.bfdProfile().isPresent() && !profiles.contains(peer.bfdProfile().get())) {
-      return Optional.of(
-          "spec.bfdProfile " + printable(peer.bfdProfile().get()) + " does not exist; create it");
+      return refuse(
+          "bfdProfile", printable(peer.bfdProfile().get()) + " does not exist", "create it");
     }
     if (peer.routerId().isPresent() && !peer.routerId().get().isIpv4()) {
-      return Optional.of("spec.routerID is not an IPv4 address; give one");
+      return refuse("routerID", "is not an IPv4 address", "give one");
     }
     boolean hasLocalAsn = peer.localAsn().filter(asn -> asn != peer.myAsn()).isPresent();
     if (hasLocalAsn && PeerRendering.isInternal(peer)) {
-      return Optional.of("spec.localASN is for neighbors of another AS; remove it");
+      return refuse("localASN", "is for neighbors of another AS", "remove it");
     }
     if (hasLocalAsn && peer.remoteAs().equals(new RemoteAs.Fixed(peer.localAsn().get()))) {
-      return Optional.of("spec.localASN is the neighbor's own AS; give another one, or none");
+      return refuse("localASN", "is the neighbor's own AS", "give another one, or none");
     }
     if (peer.neighbor() instanceof Neighbor.At at) {
       if (at.address().isLinkLocal()) {
-        return Optional.of("spec.peerAddress is link-local; give spec.interface in its place");
+        return refuse("peerAddress", "is link-local", "give spec.interface in its place");
       }
       if (peer.sourceAddress().filter(own -> own.family() != at.address().family()).isPresent()) {
-        return Optional.of(
-            "spec.sourceAddress is not of the family of spec.peerAddress; give an %s address"
-                .formatted(at.address().family()));
+        return refuse(
+            "sourceAddress",
+            "is not of the family of spec.peerAddress",
+            "give an %s address".formatted(at.address().family()));
       }
     } else if (peer.port() != BgpPeer.DEFAULT_PORT) {
-      return Optional.of("spec.peerPort cannot be used with spec.interface; remove it");
+      return refuse("peerPort", "cannot be used with spec.interface", "remove it");
     }
     return Optional.empty();
   }
 
   /** Rejects a peer that conflicts with a foreign instance or with a peer chosen earlier. */
-  private Optional<String> conflict(BgpPeer peer) {
+  private Optional<PeerRefusal> conflict(BgpPeer peer) {
     ForeignInstance other = foreignInstances.get(peer.vrf());
+    String neighbor = PeerRendering.neighbor(peer) + inVrf(peer);
     if (other != null && !other.isReadable()) {
-      return Optional.of(
+      return refuse(
+          "",
           "the FRR that runs on this node has \"%s\", which Herald cannot read: it leaves it alone,"
                   .formatted(printable(other.header()))
-              + " and has no session there; give that FRR an AS number in plain notation");
+              + " and has no session there",
+          "give that FRR an AS number in plain notation");
     }
     if (other != null && other.asn() != peer.myAsn()) {
-      return Optional.of(
-          "spec.myASN is %d, but the FRR that runs on this node has AS %d%s; give that one"
-              .formatted(peer.myAsn(), other.asn(), inVrf(peer)));
+      return refuse(
+          "myASN",
+          "is %d, but the FRR that runs on this node has AS %d%s"
+              .formatted(peer.myAsn(), other.asn(), inVrf(peer)),
+          "give that one");
     }
     if (other != null && other.neighbors().contains(PeerRendering.neighbor(peer))) {
-      return Optional.of(
-          "the FRR that runs on this node already has the neighbor %s%s; remove it there"
-              .formatted(PeerRendering.neighbor(peer), inVrf(peer)));
+      return refuse(
+          "",
+          "the FRR that runs on this node already has the neighbor " + neighbor,
+          "remove it there");
     }
     BgpPeer first = firstInVrf.get(peer.vrf());
     if (first != null && first.myAsn() != peer.myAsn()) {
-      return Optional.of(
-          "spec.myASN is %d, but BGPPeer %s has %d%s%s"
-              .formatted(peer.myAsn(), first.name(), first.myAsn(), inVrf(peer), CONFLICT_ADVICE));
+      return refuse(
+          "myASN",
+          "is %d, but BGPPeer %s has %d%s%s"
+              .formatted(peer.myAsn(), first.name(), first.myAsn(), inVrf(peer), ONLY_ONE),
+          SAME_OR_VRF);
     }
     IpAddress routerId = routerIds.get(peer.vrf());
     if (routerId != null && peer.routerId().filter(id -> !id.equals(routerId)).isPresent()) {
-      return Optional.of(
-          "spec.routerID is %s, but another BGPPeer has %s%s%s"
-              .formatted(peer.routerId().get(), routerId, inVrf(peer), CONFLICT_ADVICE));
+      return refuse(
+          "routerID",
+          "is %s, but another BGPPeer has %s%s%s"
+              .formatted(peer.routerId().get(), routerId, inVrf(peer), ONLY_ONE),
+          SAME_OR_VRF);
     }
     if (neighbors.contains(neighborKey(peer))) {
-      return Optional.of(
-          "another BGPPeer has the neighbor %s%s; remove one of them"
-              .formatted(PeerRendering.neighbor(peer), inVrf(peer)));
+      return refuse("", "another BGPPeer has the neighbor " + neighbor, "remove one of them");
     }
     return Optional.empty();
+  }
+
+  private static Optional<PeerRefusal> refuse(String field, String reason, String fix) {
+    return Optional.of(new PeerRefusal(field, reason, fix));
   }
 
   private static String neighborKey(BgpPeer peer) {

@@ -74,7 +74,7 @@ record Rendering(
       boolean exclusive) {
     PeerSelection selection = new PeerSelection(routing, others);
     List<BgpPeer> peers = selection.chosen;
-    List<String> problems = new ArrayList<>(selection.refusals);
+    List<String> problems = new ArrayList<>(selection.refusals());
     List<Part> parts = new ArrayList<>();
     routing.bfdProfiles().stream()
         .filter(profile -> peers.stream().anyMatch(peer -> uses(peer, profile)))

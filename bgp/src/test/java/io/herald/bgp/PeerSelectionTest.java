@@ -34,12 +34,12 @@ class PeerSelectionTest {
         refused("spec.vrf", peer -> peer.vrf = "red\nno router bgp"),
         refused("spec.vrf", peer -> peer.vrf = "default"),
         refused("spec.vrf", peer -> peer.vrf = "a-name-of-16-chr"),
-        refused("the password", password("a\nb")),
-        refused("the password", password("a  b")),
-        refused("the password", password("a\0")),
-        refused("the password", password("\u00fc")),
-        refused("the password", password("")),
-        refused("the password", password("x".repeat(81))),
+        refused("spec.password", password("a\nb")),
+        refused("spec.password", password("a  b")),
+        refused("spec.password", password("a\0")),
+        refused("spec.password", password("\u00fc")),
+        refused("spec.password", password("")),
+        refused("spec.password", password("x".repeat(81))),
         refused(
             "spec.passwordSecret",
             peer -> peer.authentication = Optional.of(new Authentication.Secret("tor"))),
@@ -85,7 +85,7 @@ class PeerSelectionTest {
   void peer_thatFrrCannotConfigure_isNamed_andTheOtherStays(String message, BgpPeer bad) {
     PeerSelection selection = select(Map.of(), bad, GOOD);
     assertThat(selection.chosen).containsExactly(GOOD);
-    assertThat(selection.refusals)
+    assertThat(selection.refusals())
         .singleElement()
         .asString()
         .startsWith("BGPPeer b")
@@ -99,7 +99,10 @@ class PeerSelectionTest {
     BgpPeer other = Peers.at("c", "10.0.0.3").with(id("10.0.0.9")).peer();
     PeerSelection selection = select(Map.of(), other, one, GOOD);
     assertThat(selection.chosen).containsExactly(GOOD, one);
-    assertThat(selection.refusals).singleElement().asString().contains("BGPPeer c: spec.routerID");
+    assertThat(selection.refusals())
+        .singleElement()
+        .asString()
+        .contains("BGPPeer c: spec.routerID");
   }
 
   private static Consumer<Peers> id(String address) {
@@ -122,7 +125,7 @@ class PeerSelectionTest {
         Map.of("", new ForeignInstance("router bgp 64999", 64999, "", Set.of(), false));
     PeerSelection selection = select(others, GOOD);
     assertThat(selection.chosen).isEmpty();
-    assertThat(selection.refusals).singleElement().asString().contains("has AS 64999; give that");
+    assertThat(selection.refusals()).singleElement().asString().contains("has AS 64999; give that");
   }
 
   @Test
@@ -131,7 +134,7 @@ class PeerSelectionTest {
         new ForeignInstance("router bgp 64512 in-a-new-way", 0, "", Set.of(), true);
     PeerSelection selection = select(Map.of("", strange), GOOD);
     assertThat(selection.chosen).isEmpty();
-    assertThat(selection.refusals)
+    assertThat(selection.refusals())
         .singleElement()
         .asString()
         .startsWith("BGPPeer a: ")

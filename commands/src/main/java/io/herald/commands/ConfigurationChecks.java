@@ -29,16 +29,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Finds the problems of a cluster that was read from documents. */
 final class ConfigurationChecks {
-
-  /** Matches the field, reason and fix in the message of an event. */
-  private static final Pattern UNMET = Pattern.compile("(?:(metadata\\.\\S+) )?(.*?); (.*)");
-
-  private static final Pattern LINE_OF_TEXT = Pattern.compile("line ([0-9]{1,9}): (.*)");
 
   private static final String VARIABLE_FIX =
       "substitute the variable first, for example with envsubst";
@@ -122,7 +115,8 @@ final class ConfigurationChecks {
       } else if (ConfigurationReader.isMissingReference(problem)) {
         downgraded.add(
             ConfigurationProblem.warning(
-                problem.object(), problem.field(), problem.message(), problem.fix()));
+                    problem.object(), problem.field(), problem.reason(), problem.fix())
+                .atLine(problem.line()));
       } else {
         downgraded.add(problem);
       }
@@ -158,11 +152,12 @@ final class ConfigurationChecks {
       return problem;
     }
     return new ConfigurationProblem(
-        problem.object(),
-        problem.field(),
-        problem.message(),
-        "if it is in another file, add that with -f; otherwise " + problem.fix(),
-        problem.severity());
+            problem.object(),
+            problem.field(),
+            problem.reason(),
+            "if it is in another file, add that with -f; otherwise " + problem.fix(),
+            problem.severity())
+        .atLine(problem.line());
   }
 
   /** Finds configuration that the speakers accept, but that will not work as intended. */
@@ -251,34 +246,21 @@ final class ConfigurationChecks {
                 ConfigurationProblem.warning(
                     service, why.cause().field(), why.message(), why.cause().fix()))
         .ifPresent(problems::add);
-    decisions.unmet(key).stream()
-        .map(UNMET::matcher)
-        .filter(Matcher::matches)
-        .map(
-            parts ->
-                ConfigurationProblem.warning(
-                    service,
-                    Objects.requireNonNullElse(parts.group(1), ""),
-                    parts.group(2),
-                    parts.group(3)))
-        .forEach(problems::add);
+    problems.addAll(decisions.unmet(key));
     return problems;
   }
 
   /** Builds an output row, with the position of the problem in its file. */
   static Map<String, Object> row(ConfigurationProblem problem, Documents documents) {
-    String reason = problem.message();
     Optional<Document> document = documents.find(problem.object());
-    // A problem in a ConfigMap has a line number relative to the embedded text.
-    Matcher inText = LINE_OF_TEXT.matcher(reason);
     String field = problem.object().kind().equals("ConfigMap") ? "data.config" : problem.field();
-    String source = document.map(one -> one.position(field)).orElse("");
-    if (inText.matches()) {
-      int line = Integer.parseInt(inText.group(1));
-      Optional<String> exact = document.flatMap(one -> one.positionInText(line));
-      source = exact.orElse(source);
-      reason = exact.isPresent() ? inText.group(2) : reason;
-    }
+    // A problem in a ConfigMap has a line number relative to the embedded text.
+    Optional<String> exact =
+        document
+            .filter(one -> problem.line() > 0)
+            .flatMap(one -> one.positionInText(problem.line()));
+    String source = exact.or(() -> document.map(one -> one.position(field))).orElse("");
+    String reason = exact.isPresent() ? problem.reason() : problem.message();
     return Output.row(
         "severity",
         problem.isError() ? "error" : "warning",

@@ -5,6 +5,7 @@ import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.ObjectRef;
+import io.herald.bgp.PeerRefusal;
 import io.herald.bgp.PeerRules;
 import io.herald.kubernetes.configuration.ConfigMapReader;
 import io.herald.kubernetes.configuration.ConfigMapSource;
@@ -15,14 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Finds peers that the API server accepts, but with which no node can have a session. */
 final class PeerChecks {
-
-  /** Matches the field, reason and fix in a message. */
-  private static final Pattern REFUSAL = Pattern.compile("(?:spec\\.|the )(\\w+) (.*?); (.*)");
 
   private PeerChecks() {}
 
@@ -31,7 +27,7 @@ final class PeerChecks {
     for (ResourceSource source : documents.resources("BGPPeer")) {
       CustomResourceReader.peer(source)
           .flatMap(PeerChecks::refusal)
-          .ifPresent(why -> problems.add(problem(source.ref(), "spec." + why.group(1), why)));
+          .ifPresent(why -> problems.add(problem(source.ref(), "spec." + why.field(), why)));
     }
     return problems;
   }
@@ -51,7 +47,7 @@ final class PeerChecks {
           .ifPresent(
               why ->
                   problems.add(
-                      problem(configMap.ref(), "peers[" + index + "]." + key(why.group(1)), why)));
+                      problem(configMap.ref(), "peers[" + index + "]." + key(why.field()), why)));
     }
     return problems;
   }
@@ -61,12 +57,13 @@ final class PeerChecks {
     return field.replaceAll("([a-z])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
   }
 
-  private static Optional<Matcher> refusal(BgpPeer peer) {
-    return PeerRules.refusal(peer).map(REFUSAL::matcher).filter(Matcher::matches);
+  /** An invalid name is reported with the other mistakes in the metadata. */
+  private static Optional<PeerRefusal> refusal(BgpPeer peer) {
+    return PeerRules.refusal(peer).filter(why -> !why.field().isEmpty());
   }
 
-  private static ConfigurationProblem problem(ObjectRef object, String field, Matcher why) {
+  private static ConfigurationProblem problem(ObjectRef object, String field, PeerRefusal why) {
     return ConfigurationProblem.refused(
-        object, field, why.group(2) + ", so there will be no session", why.group(3));
+        object, field, why.reason() + ", so there will be no session", why.fix());
   }
 }

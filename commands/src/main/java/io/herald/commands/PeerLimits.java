@@ -5,6 +5,7 @@ import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.Node;
+import io.herald.bgp.PeerRefusal;
 import io.herald.bgp.PeerRules;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,20 +20,19 @@ final class PeerLimits {
   private PeerLimits() {}
 
   static List<ConfigurationProblem> of(Map<BgpPeer, ObjectRef> peers, Collection<Node> nodes) {
-    Map<String, String> conflicts = new TreeMap<>();
+    Map<String, PeerRefusal> conflicts = new TreeMap<>();
     groups(peers.keySet(), nodes).forEach(group -> conflicts.putAll(PeerRules.conflicts(group)));
     List<ConfigurationProblem> problems = new ArrayList<>();
     peers.forEach(
         (peer, object) -> {
-          String conflict = conflicts.get(peer.name());
+          PeerRefusal conflict = conflicts.get(peer.name());
           if (conflict != null) {
-            String[] parts = conflict.split("; ", 2);
             problems.add(
                 ConfigurationProblem.warning(
                     object,
                     "",
-                    "gets no session on a node that has both peers: " + parts[0],
-                    parts[1]));
+                    "gets no session on a node that has both peers: " + conflict.description(),
+                    conflict.fix()));
           }
           if (peer.gracefulRestart() && peer.bfdProfile().isPresent()) {
             problems.add(

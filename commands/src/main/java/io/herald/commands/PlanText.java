@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Lays out the result of {@code plan} for a terminal of 80 columns. Pure. */
@@ -15,13 +14,6 @@ final class PlanText {
 
   private static final int WIDTH = 80;
   private static final String LABEL = "  %-9s";
-
-  /** Matches the parts of the allocator's events that only repeat the Service or its addresses. */
-  private static final Pattern REPETITION =
-      Pattern.compile(
-          "current IP for \\S+ not allowed by config, will attempt for new IP assignment: "
-              + "|Failed to allocate IP for \\S+ "
-              + "|(; )?Assigned (additional )?IP [^;]*");
 
   private PlanText() {}
 
@@ -32,9 +24,7 @@ final class PlanText {
     if (!change.nodeBefore().equals(change.nodeAfter())) {
       lines.addAll(field("node", transition(node(change.nodeBefore()), node(change.nodeAfter()))));
     }
-    lines.addAll(
-        field(
-            "reason", REPETITION.matcher(change.reason()).replaceAll("").replaceFirst("^; ", "")));
+    lines.addAll(field("reason", change.shortReason()));
     return lines;
   }
 

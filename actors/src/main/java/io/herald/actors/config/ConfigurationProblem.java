@@ -7,18 +7,20 @@ import java.util.List;
  * A problem with the configuration, in words for the operator.
  *
  * @param field its path, such as {@code spec.addresses[1]}; may be empty
- * @param message what is wrong; names the other object if two disagree
+ * @param reason what is wrong; names the other object if two disagree
  * @param conflicting the other objects that it disagrees with
  * @param missingKind the kind of an object that should exist, or an empty string
+ * @param line the line in a ConfigMap's text, or 0
  */
 public record ConfigurationProblem(
     ObjectRef object,
     String field,
-    String message,
+    String reason,
     String fix,
     Severity severity,
     List<ObjectRef> conflicting,
-    String missingKind) {
+    String missingKind,
+    int line) {
 
   public enum Severity {
     /** The object is invalid, and its last valid version stays in force. */
@@ -37,21 +39,31 @@ public record ConfigurationProblem(
 
   public ConfigurationProblem(
       ObjectRef object, String field, String message, String fix, Severity severity) {
-    this(object, field, message, fix, severity, List.of(), "");
+    this(object, field, message, fix, severity, List.of(), "", 0);
   }
 
   public ConfigurationProblem conflictingWith(ObjectRef... others) {
     return new ConfigurationProblem(
-        object, field, message, fix, severity, List.of(others), missingKind);
+        object, field, reason, fix, severity, List.of(others), missingKind, line);
   }
 
   public ConfigurationProblem lacking(String kind) {
-    return new ConfigurationProblem(object, field, message, fix, severity, conflicting, kind);
+    return new ConfigurationProblem(object, field, reason, fix, severity, conflicting, kind, line);
+  }
+
+  public ConfigurationProblem atLine(int number) {
+    return new ConfigurationProblem(
+        object, field, reason, fix, severity, conflicting, missingKind, number);
+  }
+
+  /** Returns the reason, with its line if it has one. */
+  public String message() {
+    return line == 0 ? reason : "line " + line + ": " + reason;
   }
 
   /** Returns the field and what is wrong with it. */
   public String description() {
-    return (field.isEmpty() ? "" : field + ": ") + message;
+    return (field.isEmpty() ? "" : field + ": ") + message();
   }
 
   /** Reports a field that is ignored while the rest of its object is applied. */

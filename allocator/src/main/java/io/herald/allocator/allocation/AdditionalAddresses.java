@@ -1,6 +1,5 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.api.Event;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
 import io.herald.actors.snapshot.Service;
@@ -24,6 +23,8 @@ final class AdditionalAddresses {
 
   /** Each address is meant for a different node, so more would not be useful. */
   static final int MAX_ADDRESSES = 16;
+
+  private static final String FIELD = "metadata.annotations." + Annotations.ADDRESSES;
 
   private static final String UPDATE_ADVICE =
       "update the speakers of an earlier release, then it gets the others";
@@ -127,23 +128,25 @@ final class AdditionalAddresses {
     Service service = subject.service();
     for (IpAddress address : missingAddresses(subject, held)) {
       if (gate != MultiAddressGate.ALLOW) {
-        warn(service, "Herald does not assign %s yet; %s".formatted(address, UPDATE_ADVICE));
+        warn(service, "", "Herald does not assign %s yet".formatted(address), UPDATE_ADVICE);
         continue;
       }
       Choice choice =
           chooser.choose(service, subject.request().only(address), Stack.of(address.family()));
       if (choice instanceof Choice.None none) {
+        Unassigned why = Unassigned.of(service, none);
         warn(
-            service,
-            "Herald cannot assign %s: %s".formatted(address, Unassigned.of(service, none)));
+            service, "", "Herald cannot assign %s: %s".formatted(address, why.reason()), why.fix());
       } else if (choice instanceof Choice.Found found) {
         if (found.pool().equals(pool)) {
           take.accept(address);
         } else {
           warn(
               service,
-              "Herald cannot assign %s: it is not in pool %s; name addresses of one pool"
-                  .formatted(address, Texts.quoted(pool)));
+              "",
+              "Herald cannot assign %s: it is not in pool %s"
+                  .formatted(address, Texts.quoted(pool)),
+              "name addresses of one pool");
         }
       } else {
         events.unchanged(service);
@@ -191,27 +194,24 @@ final class AdditionalAddresses {
   private void warnOfInvalidCount(Service service, String text) {
     warn(
         service,
-        "metadata.annotations.%s is %s; write how many addresses the Service is to have, 1 to %d"
-            .formatted(Annotations.ADDRESSES, Texts.quoted(text), MAX_ADDRESSES));
+        FIELD,
+        "is " + Texts.quoted(text),
+        "write how many addresses the Service is to have, 1 to " + MAX_ADDRESSES);
   }
 
   private void warnOfShortage(
       Service service, IpFamily family, long present, int count, String pool) {
     warn(
         service,
-        "metadata.annotations.%s asks for %d addresses, and the Service has %d of %s; %s"
-            .formatted(
-                Annotations.ADDRESSES,
-                count,
-                present,
-                family,
-                gate == MultiAddressGate.ALLOW
-                    ? "add addresses to pool " + Texts.quoted(pool) + ", or ask for fewer"
-                    : UPDATE_ADVICE));
+        FIELD,
+        "asks for %d addresses, and the Service has %d of %s".formatted(count, present, family),
+        gate == MultiAddressGate.ALLOW
+            ? "add addresses to pool " + Texts.quoted(pool) + ", or ask for fewer"
+            : UPDATE_ADVICE);
   }
 
-  private void warn(Service service, String message) {
-    events.persistent(service, Event.Type.WARNING, "AdditionalAssignFailed", message);
+  private void warn(Service service, String field, String what, String fix) {
+    events.unmet(service, "AdditionalAssignFailed", field, what, fix);
   }
 
   private Optional<String> pool(Service service, IpAddress address) {

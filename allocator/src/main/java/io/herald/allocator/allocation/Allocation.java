@@ -72,7 +72,16 @@ public final class Allocation {
       }
     }
     return new AllocationResult(
-        ledger, List.of(), List.of(), held, Set.of(), Map.of(), Map.of(), Map.of(), Map.of());
+        ledger,
+        List.of(),
+        List.of(),
+        held,
+        Set.of(),
+        Map.of(),
+        Map.of(),
+        Map.of(),
+        Map.of(),
+        Remarks.NONE);
   }
 
   /** Returns the specific addresses that a Service asks for, or none if its request is invalid. */

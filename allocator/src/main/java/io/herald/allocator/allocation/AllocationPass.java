@@ -84,7 +84,8 @@ final class AllocationPass {
         unassigned,
         foreignAddresses.announced(),
         foreignAddresses.refusalReasons(),
-        chooser.waitingForLeases());
+        chooser.waitingForLeases(),
+        events.remarks());
   }
 
   /** Earlier steps have the first claim on an address, so their order is the specification. */
@@ -177,12 +178,7 @@ final class AllocationPass {
   }
 
   private void reportLoss(Subject subject, Choice.None none) {
-    events.oneTime(
-        subject.service(),
-        "ClearAssignment",
-        "current IP for %s not allowed by config, will attempt for new IP assignment: %s"
-            .formatted(
-                Texts.quoted(subject.key()), Unassigned.of(subject.service(), none).reason()));
+    events.lost(subject.service(), Unassigned.of(subject.service(), none).reason());
   }
 
   private void addAdditional(Subject subject, AdditionalAddresses.Search search) {
@@ -424,11 +420,13 @@ final class AllocationPass {
       hold(subject, new Choice.Found(all, found.pool()));
       events.oneTime(service, "IPAllocated", "Assigned additional IP " + Texts.quoted(added));
     } else if (required && choice instanceof Choice.None none) {
-      events.persistent(
-          service,
-          none.waits() ? Event.Type.NORMAL : Event.Type.WARNING,
-          "AdditionalAssignFailed",
-          "the Service has no IPv4 address: " + Unassigned.of(service, none));
+      Unassigned why = Unassigned.of(service, none);
+      String lack = "the Service has no IPv4 address: ";
+      if (none.waits()) {
+        events.persistent(service, Event.Type.NORMAL, "AdditionalAssignFailed", lack + why);
+      } else {
+        events.unmet(service, "AdditionalAssignFailed", "", lack + why.reason(), why.fix());
+      }
     } else if (choice instanceof Choice.None none) {
       events.persistent(
           service,

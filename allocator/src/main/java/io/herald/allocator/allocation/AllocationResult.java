@@ -33,7 +33,8 @@ public record AllocationResult(
     Map<ServiceKey, Unassigned> unassigned,
     Map<ServiceKey, List<IpAddress>> foreignAddresses,
     Map<ServiceKey, String> foreignRefused,
-    Map<String, Set<ServiceKey>> waitingForLeases) {
+    Map<String, Set<ServiceKey>> waitingForLeases,
+    Remarks remarks) {
 
   /** Returns the addresses to announce: the held and the foreign ones. */
   public Map<ServiceKey, List<IpAddress>> announced() {

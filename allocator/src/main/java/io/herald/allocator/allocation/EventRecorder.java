@@ -1,6 +1,7 @@
 package io.herald.allocator.allocation;
 
 import io.herald.actors.api.Event;
+import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.Service;
 import io.herald.allocator.allocation.Ledger.PublishedEvent;
@@ -21,6 +22,7 @@ final class EventRecorder {
   private final String node;
   private final Map<ObjectRef, Set<PublishedEvent>> current = new HashMap<>();
   private final List<Event> events = new ArrayList<>();
+  private final Remarks remarks = new Remarks(new HashMap<>(), new HashMap<>());
 
   EventRecorder(Map<ObjectRef, Set<PublishedEvent>> previousEvents, String node) {
     this.previousEvents = previousEvents;
@@ -37,6 +39,30 @@ final class EventRecorder {
       publish(service, type, reason, message);
     }
     current.computeIfAbsent(service.ref(), unused -> new HashSet<>()).add(published);
+  }
+
+  /** Reports a part of the Service's request that is not met, and returns the message. */
+  String unmet(Service service, String reason, String field, String what, String fix) {
+    String message = (field.isEmpty() ? "" : field + " ") + what + "; " + fix;
+    persistent(service, Event.Type.WARNING, reason, message);
+    remarks
+        .unmet()
+        .computeIfAbsent(service.key(), unused -> new ArrayList<>())
+        .add(ConfigurationProblem.warning(service.ref(), field, what, fix));
+    return message;
+  }
+
+  void lost(Service service, String why) {
+    oneTime(
+        service,
+        "ClearAssignment",
+        "current IP for %s not allowed by config, will attempt for new IP assignment: %s"
+            .formatted(Texts.quoted(service.key()), why));
+    remarks.lost().merge(service.key(), why, (one, other) -> one + "; " + other);
+  }
+
+  Remarks remarks() {
+    return remarks;
   }
 
   void waiting(Service service, Unassigned why) {

@@ -1,6 +1,5 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.api.Event;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
@@ -83,8 +82,9 @@ final class ForeignAddresses {
       if (!value.isEmpty() && !value.equalsIgnoreCase("false")) {
         refuse(
             service,
-            "metadata.annotations.%s is %s; write \"true\", or remove it"
-                .formatted(Annotations.ANNOUNCE_FOREIGN, Texts.quoted(value)));
+            "metadata.annotations." + Annotations.ANNOUNCE_FOREIGN,
+            "is " + Texts.quoted(value),
+            "write \"true\", or remove it");
       }
       return Set.of();
     }
@@ -96,8 +96,10 @@ final class ForeignAddresses {
     if (service.externalIps().size() > Service.MAX_EXTERNAL_IPS) {
       refuse(
           service,
-          "spec.externalIPs has more than %d addresses, and only these are announced; use fewer"
-              .formatted(Service.MAX_EXTERNAL_IPS));
+          "spec.externalIPs",
+          "has more than %d addresses, and only these are announced"
+              .formatted(Service.MAX_EXTERNAL_IPS),
+          "use fewer");
     }
     return addresses;
   }
@@ -112,7 +114,9 @@ final class ForeignAddresses {
       Unassigned why = Unassigned.of(service, none);
       refuse(
           service,
-          "Herald does not announce %s: %s; %s".formatted(address, why.reason(), fix(why)));
+          "",
+          "Herald does not announce %s: %s".formatted(address, why.reason()),
+          fix(why));
       return false;
     }
     table.reserve(address, service.key(), SharingKey.of(service), service.ports());
@@ -133,8 +137,8 @@ final class ForeignAddresses {
     };
   }
 
-  private void refuse(Service service, String why) {
-    events.persistent(service, Event.Type.WARNING, "ForeignAddressRefused", why);
+  private void refuse(Service service, String field, String what, String fix) {
+    String why = events.unmet(service, "ForeignAddressRefused", field, what, fix);
     refusalReasons.merge(service.key(), why, (one, other) -> one + "; " + other);
   }
 

@@ -21,6 +21,7 @@ import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.Ledger;
+import io.herald.allocator.allocation.Remarks;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
 import java.util.ArrayList;
@@ -242,7 +243,8 @@ class ServiceConditionsTest {
             Map.of(),
             Map.of(),
             Map.of(),
-            Map.of());
+            Map.of(),
+            Remarks.NONE);
     complete(Optional.empty());
 
     assertThat(due(ALL_WELL, 0)).hasSize(ConditionBackfill.COMPLETION_BATCH);
@@ -344,7 +346,8 @@ class ServiceConditionsTest {
             Map.of(),
             Map.of(),
             Map.of(),
-            Map.of());
+            Map.of(),
+            Remarks.NONE);
     assertThat(due(ALL_WELL, 0)).isEmpty();
     Set<ServiceKey> written = new HashSet<>();
     long interval = ConditionBackfill.ADOPTION_INTERVAL.toNanos();

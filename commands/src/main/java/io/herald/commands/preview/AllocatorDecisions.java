@@ -1,6 +1,7 @@
 package io.herald.commands.preview;
 
 import io.herald.actors.api.Event;
+import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.Link;
 import io.herald.actors.plan.Assignment;
@@ -47,8 +48,6 @@ import java.util.stream.Stream;
 public final class AllocatorDecisions {
 
   private static final String NODE = "herald";
-  private static final Set<String> UNMET =
-      Set.of("AdditionalAssignFailed", "ForeignAddressRefused");
 
   private final Facts facts;
   private final AllocationSettings allocationSettings;
@@ -171,13 +170,29 @@ public final class AllocatorDecisions {
     return events(service).map(Event::message).toList();
   }
 
-  /** Returns warnings about requests of the Service that are only partly met. */
-  public List<String> unmet(ServiceKey service) {
+  /**
+   * Returns what those events say, without the parts that repeat the Service or its new addresses.
+   */
+  List<String> causes(ServiceKey service) {
     return events(service)
-        .filter(event -> event.type() == Event.Type.WARNING)
-        .filter(event -> UNMET.contains(event.reason()))
-        .map(Event::message)
+        .map(
+            event ->
+                switch (event.reason()) {
+                  case "IPAllocated" -> "";
+                  case "ClearAssignment" ->
+                      allocation.remarks().lost().getOrDefault(service, event.message());
+                  case "AllocationFailed" ->
+                      unassigned(service).map(Object::toString).orElse(event.message());
+                  default -> event.message();
+                })
+        .filter(cause -> !cause.isEmpty())
+        .distinct()
         .toList();
+  }
+
+  /** Returns warnings about requests of the Service that are only partly met. */
+  public List<ConfigurationProblem> unmet(ServiceKey service) {
+    return allocation.remarks().unmet().getOrDefault(service, List.of());
   }
 
   private Stream<Event> events(ServiceKey service) {

@@ -137,7 +137,13 @@ public final class Preview {
       }
     }
     return new ServiceChange(
-        key, before, after, nodeBefore, nodeAfter, reason(key, before, after, future));
+        key,
+        before,
+        after,
+        nodeBefore,
+        nodeAfter,
+        reason(key, before, after, future, future.eventMessages(key)),
+        reason(key, before, after, future, future.causes(key)));
   }
 
   private String announcer(ServiceKey key, List<IpAddress> addresses, AllocatorDecisions present) {
@@ -165,14 +171,17 @@ public final class Preview {
   }
 
   private static String reason(
-      ServiceKey key, List<IpAddress> before, List<IpAddress> after, AllocatorDecisions future) {
+      ServiceKey key,
+      List<IpAddress> before,
+      List<IpAddress> after,
+      AllocatorDecisions future,
+      List<String> eventMessages) {
     if (before.equals(after)) {
       return after.stream()
           .flatMap(address -> explanation(address, future).stream())
           .distinct()
           .collect(Collectors.joining("; "));
     }
-    List<String> eventMessages = future.eventMessages(key);
     return eventMessages.isEmpty()
         ? future.unassigned(key).map(Object::toString).orElse("")
         : String.join("; ", eventMessages);

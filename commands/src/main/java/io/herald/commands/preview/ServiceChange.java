@@ -9,6 +9,7 @@ import java.util.List;
  *
  * @param nodeBefore a node name, {@link #NO_NODE}, {@link #NODES_WITH_BGP} or {@link #UNKNOWN_NODE}
  * @param reason the explanation that the events would give
+ * @param shortReason the same without the Service's name and its new addresses
  */
 public record ServiceChange(
     ServiceKey service,
@@ -16,7 +17,8 @@ public record ServiceChange(
     List<IpAddress> after,
     String nodeBefore,
     String nodeAfter,
-    String reason) {
+    String reason,
+    String shortReason) {
 
   /** No node announces the Service. */
   public static final String NO_NODE = "-";

@@ -50,8 +50,10 @@ final class Fields {
     }
     if (!(value instanceof Value.Null)) {
       problems.add(
+          Severity.ERROR,
           path,
-          at(value.line()) + Value.describe(value) + " is not a map",
+          value.line(),
+          Value.describe(value) + " is not a map",
           "give keys, or {} for none");
     }
     return new Fields(path, value.line(), Map.of(), problems, typed);
@@ -76,7 +78,7 @@ final class Fields {
 
   private void problem(Severity severity, String field, String message, String fix) {
     Value value = entries.get(field);
-    problems.add(severity, path(field), at(value == null ? line : value.line()) + message, fix);
+    problems.add(severity, path(field), value == null ? line : value.line(), message, fix);
   }
 
   void itemProblem(String field, int index, String message, String fix) {
@@ -86,14 +88,7 @@ final class Fields {
   void itemProblem(Severity severity, String field, int index, String message, String fix) {
     Value item = entries.get(field) instanceof Value.Sequence list ? list.items().get(index) : null;
     problems.add(
-        severity,
-        path(field) + "[" + index + "]",
-        at(item == null ? line : item.line()) + message,
-        fix);
-  }
-
-  private static String at(int line) {
-    return line == 0 ? "" : "line " + line + ": ";
+        severity, path(field) + "[" + index + "]", item == null ? line : item.line(), message, fix);
   }
 
   private @Nullable Value get(String field) {

@@ -23,9 +23,14 @@ final class Problems {
     add(Severity.ERROR, field, message, fix);
   }
 
-  /** Errors and warnings are counted separately, so that warnings never hide an error. */
   void add(Severity severity, String field, String message, String fix) {
-    ConfigurationProblem problem = new ConfigurationProblem(object, field, message, fix, severity);
+    add(severity, field, 0, message, fix);
+  }
+
+  /** Errors and warnings are counted separately, so that warnings never hide an error. */
+  void add(Severity severity, String field, int line, String message, String fix) {
+    ConfigurationProblem problem =
+        new ConfigurationProblem(object, field, message, fix, severity).atLine(line);
     boolean isError = problem.isError();
     if (found.stream().filter(other -> other.isError() == isError).count() < MAX_PROBLEMS) {
       found.add(problem);

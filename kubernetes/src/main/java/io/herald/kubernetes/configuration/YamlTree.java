@@ -65,21 +65,19 @@ final class YamlTree {
 
   /** Warns about further documents, except empty ones such as after a trailing {@code ---}. */
   private static void warnOfRest(Iterator<Node> rest, Problems problems) {
-    String ignored = "";
+    String fix = "put everything into the first one";
     try {
-      while (ignored.isEmpty() && rest.hasNext()) {
+      while (rest.hasNext()) {
         Node next = rest.next();
         if (!next.getTag().equals(Tag.NULL)) {
-          ignored = "line %d: the second document".formatted(next.getStartMark().getLine() + 1);
+          int line = next.getStartMark().getLine() + 1;
+          problems.add(Severity.WARNING, "", line, "the second document is ignored", fix);
+          return;
         }
       }
     } catch (RuntimeException e) {
       // Invalid YAML after the first document is ignored too.
-      ignored = "what follows the first document";
-    }
-    if (!ignored.isEmpty()) {
-      problems.add(
-          Severity.WARNING, "", ignored + " is ignored", "put everything into the first one");
+      problems.add(Severity.WARNING, "", "what follows the first document is ignored", fix);
     }
   }
 
@@ -144,8 +142,10 @@ final class YamlTree {
       if (first != null) {
         int line = tuple.getKeyNode().getStartMark().getLine() + 1;
         problems.add(
+            Severity.ERROR,
             field,
-            "line " + line + ": key \"" + key + "\" appears twice in the same map",
+            line,
+            "key \"" + key + "\" appears twice in the same map",
             "remove one of the two");
       } else {
         own.put(key, value);
@@ -161,7 +161,7 @@ final class YamlTree {
     }
     int line = node.getStartMark().getLine() + 1;
     problems.add(
-        path, "line " + line + ": a key that is a list or a map", "use a string as the key");
+        Severity.ERROR, path, line, "a key that is a list or a map", "use a string as the key");
     return null;
   }
 
@@ -171,7 +171,8 @@ final class YamlTree {
       if (source instanceof Value.Mapping mapping) {
         mapping.entries().forEach(into::putIfAbsent);
       } else {
-        problems.add(field, "line " + value.line() + ": can only merge maps", "write the keys out");
+        problems.add(
+            Severity.ERROR, field, value.line(), "can only merge maps", "write the keys out");
       }
     }
   }
