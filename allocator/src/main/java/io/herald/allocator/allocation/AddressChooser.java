@@ -71,7 +71,8 @@ final class AddressChooser {
     if (pools.isEmpty()) {
       return new Choice.None(
           Cause.NO_POOL,
-          "no available IPs: there is no configuration with a usable pool",
+          "no available IPs",
+          "there is no configuration with a usable pool",
           "create an IPAddressPool and an L2Advertisement in Herald's namespace");
     }
     return new Choice.None(
