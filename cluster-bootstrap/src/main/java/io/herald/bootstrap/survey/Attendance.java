@@ -101,6 +101,11 @@ public final class Attendance {
     return speakers.all().stream().filter(view -> status(view) == Status.UNKNOWN).toList();
   }
 
+  /** Returns whether a node's speaker has answered, or another speaker receives its heartbeats. */
+  public boolean isHeard(String node) {
+    return heard.contains(node);
+  }
+
   public boolean isUnknown(String node) {
     return speakers.on(node).map(this::status).equals(Optional.of(Status.UNKNOWN));
   }
@@ -143,10 +148,8 @@ public final class Attendance {
 
   /** A slow speaker and a firewall that drops packets both cause a timeout. */
   public static String advice(SpeakerView view) {
-    String open = "let the API server reach TCP %d on the nodes".formatted(view.pod().port());
-    // The API server's proxy reports its own timeouts only in the text of its response.
-    return view.error().matches("(?is).*(no answer|timeout|timed out).*")
-        ? "try again, and check whether the speaker is short of CPU time; otherwise " + open
-        : open;
+    return ("let the API server and the other speakers reach TCP %d on the nodes; if that port is"
+            + " open, check whether the speaker is short of CPU time")
+        .formatted(view.pod().port());
   }
 }

@@ -1,6 +1,7 @@
 package io.herald.commands.operator;
 
 import io.herald.actors.watchdog.Threads;
+import io.herald.bootstrap.survey.Attendance;
 import io.herald.bootstrap.survey.SpeakerPod;
 import io.herald.bootstrap.survey.SpeakerView;
 import io.herald.bootstrap.survey.Speakers;
@@ -211,7 +212,21 @@ public final class HeraldClient implements AutoCloseable {
     if (pods.stream().anyMatch(pod -> pod.notRunningReason().isEmpty())) {
       client.loadToken(namespace);
     }
-    Map<SpeakerPod, SpeakerView> views = scatterGather.ask(pods, this::view, SpeakerView::answers);
+    return asSpeakers(pods, scatterGather.ask(pods, this::view, views -> expectsMore(pods, views)));
+  }
+
+  /**
+   * A speaker that the others hear is slow rather than dead. This is typical of the allocator,
+   * whose state grows with the number of Services.
+   */
+  static boolean expectsMore(List<SpeakerPod> pods, Map<SpeakerPod, SpeakerView> views) {
+    Speakers known = asSpeakers(pods, views);
+    Attendance attendance = known.attendance();
+    return known.answering().isEmpty()
+        || pods.stream().anyMatch(pod -> !views.containsKey(pod) && attendance.isHeard(pod.node()));
+  }
+
+  private static Speakers asSpeakers(List<SpeakerPod> pods, Map<SpeakerPod, SpeakerView> views) {
     return new Speakers(
         pods.stream()
             .map(pod -> views.getOrDefault(pod, new SpeakerView(pod, Tree.EMPTY, TIMED_OUT)))
@@ -272,7 +287,8 @@ public final class HeraldClient implements AutoCloseable {
                 return Optional.<T>empty();
               }
             },
-            Optional::isPresent)
+            // All of these speakers have just responded.
+            unused -> true)
         .forEach((pod, answer) -> answer.ifPresent(one -> byNode.put(pod.node(), one)));
     return byNode;
   }

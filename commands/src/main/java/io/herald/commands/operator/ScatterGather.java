@@ -16,9 +16,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Runs requests in parallel. After each response, the others get only a short time to follow. So a
- * slow network causes no timeouts, and a dead node causes little delay. Waits {@code timeout} for
- * the first response and {@code linger} for each further one.
+ * Runs requests in parallel, so that a slow speaker causes no timeout and a dead node causes little
+ * delay. It waits {@code timeout} for a response that is expected, and {@code linger} for others.
  */
 record ScatterGather(ExecutorService threads, Duration timeout, Duration linger) {
 
@@ -28,9 +27,10 @@ record ScatterGather(ExecutorService threads, Duration timeout, Duration linger)
   /**
    * Sends all requests, and returns the results that arrived in time.
    *
-   * @param isAnswer false for errors, which arrive at once and must not shorten the wait
+   * @param expectsMore tells from the results so far whether another response is expected
    */
-  <A, B> Map<A, B> ask(Collection<A> targets, Function<A, B> request, Predicate<B> isAnswer)
+  <A, B> Map<A, B> ask(
+      Collection<A> targets, Function<A, B> request, Predicate<Map<A, B>> expectsMore)
       throws IOException {
     var running = new ExecutorCompletionService<Map.Entry<A, B>>(threads);
     List<Future<Map.Entry<A, B>>> all =
@@ -41,15 +41,12 @@ record ScatterGather(ExecutorService threads, Duration timeout, Duration linger)
     long deadline = System.nanoTime() + timeout.toNanos();
     try {
       while (results.size() < all.size()) {
-        var next = running.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        long remaining = expectsMore.test(results) ? deadline - System.nanoTime() : 0;
+        var next = running.poll(Math.max(remaining, linger.toNanos()), TimeUnit.NANOSECONDS);
         if (next == null) {
           break;
         }
-        B result = next.get().getValue();
-        results.put(next.get().getKey(), result);
-        if (isAnswer.test(result)) {
-          deadline = System.nanoTime() + linger.toNanos();
-        }
+        results.put(next.get().getKey(), next.get().getValue());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -57,16 +57,4 @@ class AttendanceTest {
 
     assertThat(speakers.attendance().status(n1)).isEqualTo(expected);
   }
-
-  @ParameterizedTest
-  @CsvSource({
-    "no answer in time, try again",
-    "timeout, try again",
-    "connection refused, let the API"
-  })
-  void advice_suspectsASlowSpeaker_onlyAfterATimeout(String error, String start) {
-    assertThat(Attendance.advice(new SpeakerView(Scene.pod("n1", ""), Tree.EMPTY, error)))
-        .startsWith(start)
-        .contains("TCP 8558");
-  }
 }

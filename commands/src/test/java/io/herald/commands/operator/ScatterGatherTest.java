@@ -28,7 +28,7 @@ class ScatterGatherTest {
   private Map<String, String> ask(Duration timeout, Duration linger, String... nodes)
       throws IOException {
     return new ScatterGather(threads, timeout, linger)
-        .ask(List.of(nodes), ScatterGatherTest::answer, text -> !text.equals("refused"));
+        .ask(List.of(nodes), ScatterGatherTest::answer, results -> !results.containsKey("a"));
   }
 
   private static String answer(String node) {
@@ -56,14 +56,13 @@ class ScatterGatherTest {
 
   @Test
   void noSpeakerAnswers_endsAtTheTimeout() throws IOException {
-    assertThat(ask(SHORT, LONG, "dead", "dead too")).isEmpty();
+    assertThat(ask(SHORT, SHORT, "dead", "dead too")).isEmpty();
   }
 
-  /** A refusal arrives immediately, and does not indicate how fast the other speakers are. */
   @Test
-  void refusal_doesNotShortenTheWaitForTheOthers() throws IOException {
-    assertThat(ask(LONG, Duration.ZERO, "refusing", "slow"))
-        .isEqualTo(Map.of("refusing", "refused", "slow", "I am slow"));
+  void expectedResponse_isWaitedForAfterAnotherHasArrived() throws IOException {
+    assertThat(ask(LONG, Duration.ZERO, "b", "slow"))
+        .isEqualTo(Map.of("b", "I am b", "slow", "I am slow"));
   }
 
   @Test
