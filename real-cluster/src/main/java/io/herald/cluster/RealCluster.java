@@ -28,7 +28,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 
 /**
  * A running Kubernetes of several nodes, and a client on their LAN. Thread-safe.
@@ -50,7 +51,7 @@ public final class RealCluster implements Rig, AutoCloseable {
   private final Lan lan;
   private final List<Node> nodes;
   private final List<Machine> machines = new ArrayList<>();
-  private final List<Path> images = new CopyOnWriteArrayList<>();
+  private final Set<Path> images = new CopyOnWriteArraySet<>();
   private final Credentials credentials = new Credentials();
   private final ControlPlane controlPlane;
   private final Kubectl kubectl;

@@ -192,6 +192,8 @@ class FailuresIT {
    */
   @Test
   void nodePowersOffAndIsDeleted_anotherAnswers_andItsSuccessorIsAStandbyAgain() {
+    // The reinstalled node gets all images, including those that were loaded twice.
+    herald.cluster().load(TestCluster.IMAGE);
     var owner = serve();
     var client = herald.cluster().client();
     long begun = System.nanoTime();
