@@ -9,6 +9,7 @@ import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.cluster.LightServices;
 import io.herald.lab.cli.ControlServer;
+import io.herald.lab.network.ProgramResult;
 import io.herald.lab.probe.RollCall;
 import io.herald.lab.router.BgpRouter;
 import java.io.IOException;
@@ -71,7 +72,6 @@ class MigrationIT {
    */
   private void leaveMetalLb() throws IOException {
     removeMetalLb();
-    herald.kubectl("delete --ignore-not-found -k manifests/keep-pools");
     herald.kubectl("delete --ignore-not-found -k manifests/base");
     herald.kubectl("create namespace metallb-system");
     // Helm also uses "create" for the CRDs. A later "apply" keeps the fields that it did not write.
@@ -306,10 +306,17 @@ class MigrationIT {
    * Removes what an earlier test has left. No class runs after this one, so it need not clean up.
    */
   private void removeMetalLb() throws IOException {
-    herald
-        .cluster()
-        .kubectlWithInput(left("program.yaml"), "delete", "--ignore-not-found", "-f", "-")
-        .orThrow("delete MetalLB");
+    // This policy forbids deleting a namespace that has pools.
+    herald.kubectl("delete --ignore-not-found -k manifests/keep-pools");
+    var program = left("program.yaml");
+    var cluster = herald.cluster();
+    // The API server enforces a deleted policy for another second.
+    TestCluster.poll(
+        "MetalLB to be deleted",
+        () ->
+            Optional.of(
+                    cluster.kubectlWithInput(program, "delete", "--ignore-not-found", "-f", "-"))
+                .filter(ProgramResult::succeeded));
     herald.kubectl("delete namespace metallb-system many --ignore-not-found --timeout=600s");
   }
 
