@@ -100,6 +100,14 @@ public final class Lan {
     return host;
   }
 
+  /** Deletes a host, so that its name can be used again. */
+  public void remove(Host host) {
+    // The kernel deletes a namespace's links asynchronously. A port may also be gone already.
+    host.ports().forEach(port -> lan.run("ip", "link", "del", "dev", port));
+    namespaces.delete(host.namespace());
+    hosts.remove(host.name());
+  }
+
   /**
    * Adds a second switch, with no route to or from the LAN, and plugs hosts into it.
    *

@@ -56,7 +56,7 @@ public final class SecondNetwork implements AutoCloseable {
   private final Host firewall;
   private final Host outside;
 
-  /** Builds the networks. A cluster can have them only once. */
+  /** Builds the networks, which last until {@link #close}. */
   public SecondNetwork(Workload workload) {
     this.workload = workload;
     cluster = workload.cluster();
@@ -229,6 +229,7 @@ public final class SecondNetwork implements AutoCloseable {
         node.powerOn();
       }
     }
-    firewall.powerOff();
+    cluster.lan().remove(firewall);
+    cluster.lan().remove(outside);
   }
 }
