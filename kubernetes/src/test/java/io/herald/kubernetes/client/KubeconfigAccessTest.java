@@ -80,7 +80,8 @@ class KubeconfigAccessTest {
             users: [{name: u, user: {%s}}]
             """
                 .formatted(cluster, user));
-    return ApiConnection.open(Kubeconfig.at(file));
+    // A speaker abandons a connection after 100 ms, and the SOCKS proxy here accepts only one.
+    return ApiConnection.openForCli(Kubeconfig.at(file));
   }
 
   private static void ask(ApiConnection connection) throws ApiException {
