@@ -158,6 +158,7 @@ final class Findings {
     Optional<String> reference =
         regression
             ? references(route.path().ownLink(), route.address(), history.silentSince(), now)
+                .map(ProbeRoute::node)
                 .findFirst()
             : Optional.empty();
     return Optional.of(
@@ -192,10 +193,21 @@ final class Findings {
    * The nodes through which a target has answered steadily during a silence elsewhere. They are
    * probed from the same interface, so they also prove that this end works.
    */
-  Stream<String> references(String ownLink, IpAddress address, long silentSince, long now) {
+  private Stream<ProbeRoute> references(
+      String ownLink, IpAddress address, long silentSince, long now) {
     return sameTarget(ownLink, address)
         .filter(route -> topology.isUp(route.node()))
-        .filter(route -> isReference(histories.get(route), silentSince, now))
+        .filter(route -> isReference(histories.get(route), silentSince, now));
+  }
+
+  /**
+   * The references for a silence that another speaker reports. The two speakers probe a tenant's
+   * Service at different times, so this one may have missed an outage on all nodes. Its answers
+   * then count only after the other speaker has had time to probe the Service again.
+   */
+  Stream<String> referencesForReport(String ownLink, IpAddress address, long since, long now) {
+    return references(ownLink, address, since, now)
+        .filter(route -> route.apiServer() || !histories.get(route).hasJustResumed(now))
         .map(ProbeRoute::node);
   }
 

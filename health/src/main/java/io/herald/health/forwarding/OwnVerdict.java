@@ -107,7 +107,8 @@ final class OwnVerdict {
   private Optional<String> onlyProberAsReference(Subject subject, long since, long now) {
     List<String> probers = probers(subject);
     return ownProbes
-        .references(subject.link(), subject.address(), since - Prober.TIMEOUT.toNanos(), now)
+        .referencesForReport(
+            subject.link(), subject.address(), since - Prober.TIMEOUT.toNanos(), now)
         .filter(node -> probers.equals(List.of(node)))
         .findFirst();
   }

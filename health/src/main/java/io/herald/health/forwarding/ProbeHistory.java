@@ -19,6 +19,12 @@ final class ProbeHistory {
   /** An outage is one run of misses. This many separate runs show continuous loss. */
   private static final int MANY_GAPS = 3;
 
+  /**
+   * An answer after a longer time says nothing about that time. The Services take turns, and each
+   * normally gets a probe more often.
+   */
+  private static final Duration MAX_GAP = Duration.ofSeconds(10);
+
   private final ReachHistory pods = new ReachHistory();
 
   /** One bit for each probe, the latest one lowest. A set bit is a miss. */
@@ -29,6 +35,10 @@ final class ProbeHistory {
   private boolean erratic;
   private long silentSince;
   private long missedAt;
+
+  /** The first answer after the last gap. */
+  private long answeringSince;
+
   private Optional<Long> answeredAt = Optional.empty();
   private Optional<Long> forwardedAt = Optional.empty();
   private Optional<Long> firstAnsweredAt = Optional.empty();
@@ -50,6 +60,9 @@ final class ProbeHistory {
             || (gaps >= MANY_GAPS && count >= WINDOW && 2 * Integer.bitCount(outcomes) >= count);
     if (hasStoppedAnswering()) {
       recoveredAt = Optional.of(at);
+    }
+    if (!wasAnsweredAfter(at - MAX_GAP.toNanos())) {
+      answeringSince = at;
     }
     missesInARow = 0;
     answeredAt = Optional.of(at);
@@ -122,6 +135,11 @@ final class ProbeHistory {
 
   boolean wasAnsweredAfter(long time) {
     return answeredAt.filter(at -> at - time > 0).isPresent();
+  }
+
+  /** Whether the answers have only just resumed after a gap, with or without probes in it. */
+  boolean hasJustResumed(long now) {
+    return now - answeringSince < MAX_GAP.toNanos();
   }
 
   boolean wasForwardedAfter(long time) {

@@ -215,6 +215,46 @@ class ForwardingCheckTest {
       assertThat(lan.run(3).servedElsewhere()).isEmpty();
     }
 
+    /** Each speaker's probes stay with the Service that the other node announces. */
+    private SimulatedLan twoNodesWithAServiceEach(long seed) {
+      SimulatedLan lan =
+          new SimulatedLan(2, seed)
+              .services(
+                  new ProbeTarget(IPV4, 80, Set.of()),
+                  new ProbeTarget(IPV4.next(), 80, Set.of("n2")),
+                  new ProbeTarget(IPV4.next().next(), 80, Set.of()));
+      return lan.run(40 + seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16, 17, 18, 19, 20, 21, 35})
+    void policyThatDeniesAllIsDeleted_andTheOwnerFollowsASecondLater_nothingMoves(int seconds) {
+      for (int seed = 0; seed < 3; seed++) {
+        SimulatedLan lan = twoNodesWithAServiceEach(seed);
+        lan.network = drops((via, address) -> !address.equals(API));
+        lan.run(seconds).network =
+            drops((via, address) -> via.equals("n1") && !address.equals(API));
+        lan.run(1).network = HEALTHY;
+
+        assertThat(lan.run(20).everMoved).as("seed %d", seed).isEmpty();
+      }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 22", "true, 32"})
+    void serviceFailsOnItsOwner_itsAddressMoves_laterIfAnotherServiceTakesTheProbes(
+        boolean anotherFails, int seconds) {
+      SimulatedLan lan = twoNodesWithAServiceEach(1);
+      lan.network =
+          drops(
+              (via, address) ->
+                  address.equals(IPV4)
+                      ? via.equals("n1")
+                      : anotherFails && address.equals(IPV4.next()));
+
+      assertThat(lan.run(seconds).servedElsewhere()).isEqualTo(Map.of(IPV4, "n2"));
+    }
+
     @Test
     void podStallsForTenSeconds_nothingMoves() {
       SimulatedLan lan =

@@ -121,6 +121,7 @@ final class SimulatedLan {
       SpeakerReport report = bareReport(name).withChecks(check.failure(), check.report(now));
       if (!report.equals(reported)) {
         reported = report;
+        everMoved.addAll(report.checks().servedElsewhere().keySet());
         publish(report);
       }
     }
@@ -140,6 +141,7 @@ final class SimulatedLan {
   final Random random;
   final List<String> names = new ArrayList<>();
   final Set<String> everFailed = new TreeSet<>();
+  final Set<IpAddress> everMoved = new HashSet<>();
   final Set<String> kubeletsDown = new HashSet<>();
   final Set<IpAddress> answeredByKernel = new HashSet<>();
   final Set<IpAddress> refusedWithReset = new HashSet<>();
