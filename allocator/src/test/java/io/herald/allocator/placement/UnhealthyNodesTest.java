@@ -195,6 +195,27 @@ class UnhealthyNodesTest {
     assertThat(site.owner("192.168.1.211")).isEqualTo(ownerOfNew);
   }
 
+  @Test
+  void addressGoesToAnotherService_aNodeWithoutKubeProxyHasNoRulesForIt() {
+    site.speakers.replaceAll(
+        (node, report) -> {
+          KubeProxy state = node.equals("a") ? KubeProxy.DOWN : KubeProxy.HEALTHY;
+          return report.withChecks(
+              Optional.empty(),
+              new CheckReport(CheckReport.Result.WORKS, state, Map.of(), List.of()));
+        });
+    site.service(ServiceBuilder.service("old").ingress(VIP), VIP);
+    place();
+    assertThat(site.nodes.get("a").frozenRules()).contains(Set.of(IpAddress.parse(VIP)));
+
+    site.services.clear();
+    site.held.clear();
+    site.service(ServiceBuilder.service("new").ingress(VIP), VIP);
+    place();
+
+    assertThat(site.nodes.get("a").frozenRules()).contains(Set.of());
+  }
+
   @ParameterizedTest
   @CsvSource({"abc, false, c", "ab, false, a", "abc, true, a"})
   void unservedAddress_movesToTheServingNode_unlessThatIsNotEligibleOrItIsShared(
