@@ -46,7 +46,7 @@ public record CheckReport(
     /** It is unhealthy or does not answer, which is normal in a cluster without kube-proxy. */
     DOWN,
 
-    /** It does not run, and the node has an eBPF data plane that can replace it. */
+    /** It does not run, and Cilium replaces it. Earlier releases also report this for Calico. */
     ABSENT;
 
     /** Why the features that need kube-proxy are off where it is replaced. */

@@ -35,6 +35,7 @@ public final class ForwardingCheck {
 
   private KubeProxy kubeProxy = KubeProxy.UNKNOWN;
   private boolean kubeProxyMissed;
+  private boolean calicoEbpf;
   private Optional<Long> kubeProxyRanAt = Optional.empty();
 
   /**
@@ -58,8 +59,8 @@ public final class ForwardingCheck {
    * burst of changes costs no more than one.
    */
   public void update(Topology next, long now) {
-    topology = next;
-    verdict.update(next, now);
+    topology = next.withCalicoEbpf(calicoEbpf);
+    verdict.update(topology, now);
     verdict.conclude(now);
   }
 
@@ -70,7 +71,11 @@ public final class ForwardingCheck {
 
   /** Records a health check of this node's kube-proxy. One failure may be a restart. */
   public void kubeProxyChecked(ProxyAnswer answer, long now) {
-    boolean healthy = answer == ProxyAnswer.HEALTHY;
+    calicoEbpf = answer == ProxyAnswer.CALICO_HEALTHY || answer == ProxyAnswer.CALICO_NOT_HEALTHY;
+    if (calicoEbpf != topology.calicoEbpf()) {
+      update(topology, now);
+    }
+    boolean healthy = answer == ProxyAnswer.HEALTHY || answer == ProxyAnswer.CALICO_HEALTHY;
     if (healthy || answer == ProxyAnswer.RUNS) {
       kubeProxyRanAt = Optional.of(now);
     }

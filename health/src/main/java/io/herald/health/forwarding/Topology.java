@@ -23,12 +23,26 @@ import java.util.stream.Stream;
  * Which speaker probes which node, and through which interface. All speakers compute the same.
  *
  * @param self this node's name
+ * @param calicoEbpf whether this node has Calico's eBPF data plane
  */
 public record Topology(
-    String self, SortedMap<String, SpeakerReport> reports, NodeView nodes, Plan plan) {
+    String self,
+    SortedMap<String, SpeakerReport> reports,
+    NodeView nodes,
+    Plan plan,
+    boolean calicoEbpf) {
 
   /** Each node is probed by this many others, so the cost does not grow with the cluster. */
   private static final int PROBERS = 2;
+
+  public Topology(
+      String self, SortedMap<String, SpeakerReport> reports, NodeView nodes, Plan plan) {
+    this(self, reports, nodes, plan, false);
+  }
+
+  Topology withCalicoEbpf(boolean present) {
+    return new Topology(self, reports, nodes, plan, present);
+  }
 
   boolean isUp(String node) {
     return node.equals(self) || nodes.status(node) == NodeStatus.UP;
@@ -42,9 +56,12 @@ public record Topology(
     return plan.assignment(address).filter(planned -> planned.isOwnedBy(node)).isPresent();
   }
 
-  /** An eBPF data plane drops packets of other hosts for a cluster IP, and reports each drop. */
+  /**
+   * An eBPF data plane does not forward packets of other hosts to a cluster IP. Cilium drops and
+   * reports each one, and Calico routes them in a loop until their TTL ends.
+   */
   private List<ProbeTarget> targets() {
-    return CheckReport.KubeProxy.isReplaced(self, reports)
+    return calicoEbpf || CheckReport.KubeProxy.isReplaced(self, reports)
         ? plan.probeTargets().stream().filter(target -> !target.apiServer()).toList()
         : plan.probeTargets();
   }

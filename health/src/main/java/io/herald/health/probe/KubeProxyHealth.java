@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Asks this node's kube-proxy for its health. */
@@ -20,23 +20,25 @@ public final class KubeProxyHealth {
   private static final int METRICS_PORT = 10249;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** Cilium and Calico's eBPF data plane create these interfaces. */
-  private static final List<String> EBPF_INTERFACES = List.of("cilium_host", "bpfin.cali");
+  private static final String CILIUM_INTERFACE = "cilium_host";
+
+  /** Calico creates this interface only for its eBPF data plane. */
+  private static final String CALICO_INTERFACE = "bpfin.cali";
 
   private final List<InetSocketAddress> endpoints;
   private final List<InetSocketAddress> metricsEndpoints;
-  private final BooleanSupplier hasEbpfDataPlane;
+  private final Predicate<String> hasInterface;
   private final Duration timeout;
 
   KubeProxyHealth(
       List<InetSocketAddress> endpoints,
       List<InetSocketAddress> metricsEndpoints,
-      BooleanSupplier hasEbpfDataPlane,
+      Predicate<String> hasInterface,
       Duration timeout) {
     this.timeout = timeout;
     this.endpoints = endpoints;
     this.metricsEndpoints = metricsEndpoints;
-    this.hasEbpfDataPlane = hasEbpfDataPlane;
+    this.hasInterface = hasInterface;
   }
 
   /** Distributions bind the ports to all addresses, to a loopback address or to the node's. */
@@ -44,9 +46,7 @@ public final class KubeProxyHealth {
     return new KubeProxyHealth(
         endpoints(node, PORT),
         endpoints(node, METRICS_PORT),
-        () ->
-            EBPF_INTERFACES.stream()
-                .anyMatch(name -> Files.exists(Path.of("/sys/class/net", name))),
+        name -> Files.exists(Path.of("/sys/class/net", name)),
         TIMEOUT);
   }
 
@@ -64,11 +64,13 @@ public final class KubeProxyHealth {
   }
 
   private ProxyAnswer ask() {
+    boolean calico = hasInterface.test(CALICO_INTERFACE);
     if (endpoints.stream().anyMatch(endpoint -> KubeProxyClient.answersOk(endpoint, timeout))) {
-      return ProxyAnswer.HEALTHY;
+      return calico ? ProxyAnswer.CALICO_HEALTHY : ProxyAnswer.HEALTHY;
     }
-    if (!hasEbpfDataPlane.getAsBoolean()) {
-      return ProxyAnswer.NONE;
+    if (!hasInterface.test(CILIUM_INTERFACE)) {
+      // The node rules work with Calico's eBPF data plane, so it never counts as a replacement.
+      return calico ? ProxyAnswer.CALICO_NOT_HEALTHY : ProxyAnswer.NONE;
     }
     // The metrics port reveals a kube-proxy whose health port was moved or turned off.
     var ports = Stream.concat(endpoints.stream(), metricsEndpoints.stream()).toList();

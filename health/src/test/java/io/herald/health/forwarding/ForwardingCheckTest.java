@@ -524,6 +524,8 @@ class ForwardingCheckTest {
     "ONLY_EBPF, RUNS, n2",
     "ONLY_EBPF, HEALTHY, n1 n2",
     "RUNS, RUNS, n1 n2",
+    "CALICO_HEALTHY, CALICO_HEALTHY, ''",
+    "CALICO_NOT_HEALTHY, CALICO_NOT_HEALTHY, ''",
     "NONE, NONE, n1 n2"
   })
   void clusterIp_isNotProbedWhereKubeProxyIsReplaced(
@@ -541,5 +543,15 @@ class ForwardingCheckTest {
     lan.run(20);
     assertThat(String.join(" ", probers)).isEqualTo(expected);
     assertThat(lan.result("n1")).isEqualTo(probers.contains("n1") ? Result.WORKS : Result.UNKNOWN);
+  }
+
+  /** The data path turns the node rules off where kube-proxy counts as replaced. */
+  @ParameterizedTest
+  @CsvSource({"CALICO_HEALTHY, false", "CALICO_NOT_HEALTHY, false", "ONLY_EBPF, true"})
+  void nodeRules_stayOnWithCalicosEbpfDataPlane_butNotWithCilium(ProxyAnswer answer, boolean off) {
+    SimulatedLan lan = new SimulatedLan(2, 1);
+    lan.kubeProxyAnswers("n1", answer).kubeProxyAnswers("n2", answer).run(2);
+
+    assertThat(KubeProxy.isReplaced("n1", lan.reports())).isEqualTo(off);
   }
 }

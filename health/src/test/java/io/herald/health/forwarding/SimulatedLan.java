@@ -270,6 +270,10 @@ final class SimulatedLan {
     return all;
   }
 
+  Map<String, SpeakerReport> reports() {
+    return reports;
+  }
+
   CheckReport.Result result(String node) {
     return reports.get(node).checks().result();
   }

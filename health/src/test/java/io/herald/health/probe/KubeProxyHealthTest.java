@@ -22,8 +22,14 @@ class KubeProxyHealthTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   @ParameterizedTest
-  @CsvSource({"200, true, HEALTHY", "503, false, NONE", "503, true, RUNS"})
-  void onlyTheSecondAddressListens_itsStatusCounts(int status, boolean ebpf, ProxyAnswer answer)
+  @CsvSource({
+    "200, cilium_host, HEALTHY",
+    "503, eth0, NONE",
+    "503, cilium_host, RUNS",
+    "200, bpfin.cali, CALICO_HEALTHY",
+    "503, bpfin.cali, CALICO_NOT_HEALTHY"
+  })
+  void onlyTheSecondAddressListens_itsStatusCounts(int status, String link, ProxyAnswer answer)
       throws IOException {
     HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
     server.createContext("/healthz", exchange -> exchange.sendResponseHeaders(status, -1));
@@ -31,7 +37,8 @@ class KubeProxyHealthTest {
     try {
       var closed = new InetSocketAddress("127.0.0.2", server.getAddress().getPort());
       var health =
-          new KubeProxyHealth(List.of(closed, server.getAddress()), List.of(), () -> ebpf, TIMEOUT);
+          new KubeProxyHealth(
+              List.of(closed, server.getAddress()), List.of(), link::equals, TIMEOUT);
 
       assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(answer);
     } finally {
@@ -44,22 +51,27 @@ class KubeProxyHealthTest {
     try (ServerSocket silent = new ServerSocket(0, 1, LOOPBACK)) {
       var address = new InetSocketAddress(LOOPBACK, silent.getLocalPort());
       var health =
-          new KubeProxyHealth(List.of(address), List.of(), () -> false, Duration.ofMillis(100));
+          new KubeProxyHealth(List.of(address), List.of(), link -> false, Duration.ofMillis(100));
 
       assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(ProxyAnswer.NONE);
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"true, true, RUNS", "false, true, ONLY_EBPF", "false, false, NONE"})
+  @CsvSource({
+    "true, cilium_host, RUNS",
+    "false, cilium_host, ONLY_EBPF",
+    "false, eth0, NONE",
+    "false, bpfin.cali, CALICO_NOT_HEALTHY"
+  })
   void healthPortIsClosed_theMetricsPortShowsThatItRuns(
-      boolean metrics, boolean ebpf, ProxyAnswer answer) throws IOException {
+      boolean metrics, String link, ProxyAnswer answer) throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
       var open = new InetSocketAddress(LOOPBACK, server.getLocalPort());
       var closed = new InetSocketAddress("127.0.0.2", server.getLocalPort());
       var health =
           new KubeProxyHealth(
-              List.of(closed), List.of(metrics ? open : closed), () -> ebpf, TIMEOUT);
+              List.of(closed), List.of(metrics ? open : closed), link::equals, TIMEOUT);
       assertThat(health.check()).succeedsWithin(TIMEOUT).isEqualTo(answer);
     }
   }
