@@ -186,7 +186,7 @@ public final class Host {
   void joinClusterNetwork(HostAddresses own) {
     clusterAddresses = own;
     lan.namespace().ip(portCommands(clusterPort(), Lan.CLUSTER_BRIDGE, Lan.CLUSTER_INTERFACE, own));
-    configure(Lan.CLUSTER_INTERFACE, own, List.of());
+    configure(clusterPort(), Lan.CLUSTER_INTERFACE, own, List.of());
   }
 
   /** The names of the host's ports on the switches. */
@@ -207,6 +207,7 @@ public final class Host {
 
   void configure() {
     configure(
+        port(),
         Lan.INTERFACE,
         addresses,
         List.of(
@@ -214,7 +215,8 @@ public final class Host {
             "route add default via " + lan.router().ipv6()));
   }
 
-  private void configure(String device, HostAddresses own, List<String> further) {
+  private void configure(String port, String device, HostAddresses own, List<String> further) {
+    mergeSegments(port, device);
     // Addresses on virtual devices, such as those of pods, are usable at once.
     namespace.sysctl(
         "ipv6/conf/all/accept_dad",
@@ -231,6 +233,18 @@ public final class Host {
     commands.add("addr add " + own.ipv6() + "/" + own.prefix6() + " dev " + device);
     commands.addAll(further);
     namespace.ip(commands);
+  }
+
+  /**
+   * The switch's port delivers single frames with complete checksums, and the host's interface
+   * merges TCP segments again (GRO), as a network card does. Otherwise a veth pair would pass on
+   * the sender's packets of up to 64 kB, and would never merge any.
+   */
+  private void mergeSegments(String port, String device) {
+    lan.namespace()
+        .run("ethtool", "-K", port, "tso", "off", "gso", "off", "tx", "off")
+        .orThrow("turning off the offloads of port " + port);
+    namespace.run("ethtool", "-K", device, "gro", "on").orThrow("turning on GRO on " + name);
   }
 
   private void portState(String state) {

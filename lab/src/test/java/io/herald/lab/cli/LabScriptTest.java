@@ -32,6 +32,7 @@ class LabScriptTest {
           "ip",
           "nft",
           "conntrack",
+          "ethtool",
           "perl",
           "ps",
           "curl",

@@ -17,8 +17,10 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +118,35 @@ class LanIT {
     assertThat(carrier(second)).isEqualTo("0");
     second.host().plugIn();
     assertThat(reachable(plan.node(2).ipv4())).isTrue();
+  }
+
+  @Test
+  void upload_arrivesInSingleFrames_whichTheNodeMerges() throws IOException {
+    var counter =
+        """
+        table ip merged {
+          chain prerouting {
+            type filter hook prerouting priority 0;
+            meta length > 1500 counter
+          }
+        }
+        """;
+    first.namespace().runWithInput(counter, "nft", "-f", "-").orThrow("counting");
+    var data = new byte[1 << 20];
+    try (var server = first.namespace().call(() -> new ServerSocket(4711));
+        var client =
+            lan.host("client").namespace().call(() -> new Socket(plan.node(1).ipv4(), 4711));
+        var accepted = server.accept()) {
+      var received = new FutureTask<>(() -> accepted.getInputStream().readNBytes(data.length));
+      new Thread(received).start();
+      client.getOutputStream().write(data);
+      assertThat(received).succeedsWithin(Duration.ofSeconds(20)).isEqualTo(data);
+    }
+
+    var frames = first.namespace().run("cat", "/sys/class/net/eth0/statistics/rx_packets");
+    assertThat(Integer.parseInt(frames.output().strip())).isGreaterThan(data.length / 1500);
+    assertThat(first.namespace().run("nft", "list", "table", "ip", "merged").output())
+        .containsPattern("counter packets [1-9]");
   }
 
   @Test
