@@ -28,10 +28,12 @@ import org.jspecify.annotations.Nullable;
 public final class ControlPlane implements AutoCloseable {
   private static final int PORT = 6443;
   private static final int CONNECT_MILLIS = 1000;
+  private static final String COMMANDS_KUBECONFIG = "kubeconfig-lan";
 
   private final ApiServer api;
   private final Path socket;
   private final Path folder;
+  private final ApiRelays commandRelays = new ApiRelays();
   private volatile @Nullable Host host;
   private @Nullable Relay relay;
   private boolean down;
@@ -109,9 +111,16 @@ public final class ControlPlane implements AutoCloseable {
     return api.kubeconfig();
   }
 
-  /** A kubeconfig that works on the lab's LAN. */
-  public Path kubeconfigOnTheLan() {
-    return folder.resolve("kubeconfig-lan");
+  /** A kubeconfig for commands on this host. See {@link ApiRelays}. */
+  public Path kubeconfigOn(Host from) {
+    var server = Objects.requireNonNull(host).clusterAddresses().ipv4();
+    commandRelays.serve(from, new InetSocketAddress(server, PORT));
+    return folder.resolve(COMMANDS_KUBECONFIG);
+  }
+
+  /** The speakers' own kubeconfig. A relay would hide lost packets and refused connections. */
+  Path speakersKubeconfig() {
+    return folder.resolve("speakers.conf");
   }
 
   /** The folder with the token and the certificate that a pod has mounted. */
@@ -162,7 +171,9 @@ public final class ControlPlane implements AutoCloseable {
             .call(() -> Relay.start(new InetSocketAddress(address, PORT), target, new Gate()));
     try {
       Credentials.writeKubeconfig(
-          kubeconfigOnTheLan(), "https://" + address + ":" + PORT, api.authorityPem());
+          speakersKubeconfig(), "https://" + address + ":" + PORT, api.authorityPem());
+      Credentials.writeKubeconfig(
+          folder.resolve(COMMANDS_KUBECONFIG), ApiRelays.URL, api.authorityPem());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -182,6 +193,7 @@ public final class ControlPlane implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    commandRelays.close();
     hangUp();
     try {
       api.close();

@@ -67,7 +67,7 @@ final class Speakers {
     var speakers = new LinkedHashMap<String, Daemon>();
     for (var node : nodes) {
       var environment = environment(node.host(), contacts);
-      environment.put("HERALD_KUBERNETES_KUBECONFIG", controlPlane.kubeconfigOnTheLan().toString());
+      environment.put("HERALD_KUBERNETES_KUBECONFIG", controlPlane.speakersKubeconfig().toString());
       environment.put("HERALD_CLUSTER_STATE_FOLDER", node.memory().toString());
       environment.put("HERALD_ENCRYPTION_FOLDER", keys.toString());
       routers

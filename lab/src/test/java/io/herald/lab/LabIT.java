@@ -45,6 +45,36 @@ class LabIT {
     }
   }
 
+  /** The other host stands for a machine on a real network that has the same addresses. */
+  @Test
+  void kubeconfigOfAHost_worksThere_andSendsNothingElsewhere() {
+    try (var lab = Lab.start(QUIET)) {
+      var node = lab.node("k8s-node");
+      var kubeconfig = "--kubeconfig=" + lab.controlPlane().kubeconfigOn(node.host());
+      var getNodes = new String[] {"kubectl", kubeconfig, "get", "--raw=/api/v1/nodes"};
+      assertThat(node.namespace().run(getNodes).output()).contains("k8s-master");
+
+      var elsewhere = lab.lan().plug("elsewhere", lab.addresses().otherHost()).namespace();
+      var counter =
+          """
+          table inet sent {
+            chain output {
+              type filter hook output priority 0;
+              oif != lo meta l4proto { tcp, udp } counter
+            }
+          }
+          """;
+      elsewhere.runWithInput(counter, "nft", "-f", "-").orThrow("counting");
+      assertThat(elsewhere.run(getNodes).output()).contains("refused");
+      assertThat(elsewhere.run("nft", "list", "ruleset").output()).contains("counter packets 0 ");
+
+      lab.powerOff(node);
+      lab.powerOn(node);
+      lab.controlPlane().kubeconfigOn(node.host());
+      assertThat(node.namespace().run(getNodes).output()).contains("k8s-master");
+    }
+  }
+
   /**
    * A kubelet that is running and can reach the API server reverts status changes by other clients
    * within 10 s.

@@ -106,6 +106,6 @@ record ClusterOrders(RealCluster cluster) implements Orders {
         name.equals(HostNames.CLIENT) || name.equals(HostNames.API)
             ? host(name).namespace().inside(List.of())
             : cluster.machine(cluster.node(name)).inside(List.of());
-    return Orders.commandLine(prefix, cluster.controlPlane().kubeconfigOnTheLan());
+    return Orders.commandLine(prefix, cluster.controlPlane().kubeconfigOn(host(name)));
   }
 }

@@ -5,6 +5,7 @@ import static io.herald.cluster.ControlPlaneConfig.CONTROLLERS;
 import static io.herald.cluster.ControlPlaneConfig.PORT;
 import static io.herald.cluster.ControlPlaneConfig.SCHEDULER;
 
+import io.herald.lab.ApiRelays;
 import io.herald.lab.Opened;
 import io.herald.lab.apiserver.faults.Gate;
 import io.herald.lab.apiserver.net.Relay;
@@ -39,6 +40,7 @@ public final class ControlPlane implements AutoCloseable {
   private static final int LEADERLESS_SECONDS = 16;
 
   private static final String ADMIN = "CN=admin,O=system:masters";
+  private static final String COMMANDS_KUBECONFIG = "kubeconfig-lan";
 
   /** The programs on one host, and the functions that start and kill a program by name. */
   private record Member(
@@ -49,6 +51,7 @@ public final class ControlPlane implements AutoCloseable {
   private final Credentials credentials;
   private final List<Member> members;
   private final Opened opened = new Opened();
+  private final ApiRelays commandRelays = opened.add(new ApiRelays());
 
   private ControlPlane(Host host, Path folder, Credentials credentials, List<Member> members) {
     this.host = host;
@@ -57,7 +60,8 @@ public final class ControlPlane implements AutoCloseable {
     this.members = members;
     members.forEach(member -> member.config.writeKeys(credentials, host.clusterAddresses().ipv4()));
     writeAccountKeys();
-    Templates.write(kubeconfigOnTheLan(), credentials.kubeconfig(ADMIN, url()));
+    Templates.write(
+        folder.resolve(COMMANDS_KUBECONFIG), credentials.kubeconfig(ADMIN, ApiRelays.URL));
     listenOnLoopback();
   }
 
@@ -134,9 +138,17 @@ public final class ControlPlane implements AutoCloseable {
     return folder.resolve("kubeconfig");
   }
 
-  /** Returns an admin kubeconfig for the hosts on the LAN. */
-  public Path kubeconfigOnTheLan() {
-    return folder.resolve("kubeconfig-lan");
+  /** Returns an admin kubeconfig for commands on this host. See {@link ApiRelays}. */
+  public Path kubeconfigOn(Host from) {
+    commandRelays.serve(from, apiAddress(host));
+    return folder.resolve(COMMANDS_KUBECONFIG);
+  }
+
+  /**
+   * Returns the text of a kubeconfig for the kube-proxy of a node that is not a {@link Machine}.
+   */
+  public String proxyKubeconfig() {
+    return credentials.kubeconfig("CN=system:kube-proxy", url());
   }
 
   /** Returns the URL at which a node's kubelet and kube-proxy reach the API server. */

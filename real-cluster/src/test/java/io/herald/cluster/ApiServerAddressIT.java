@@ -78,7 +78,8 @@ class ApiServerAddressIT {
                         .namespace()
                         .run(
                             Programs.folder().resolve("kubectl").toString(),
-                            "--kubeconfig=" + cluster.controlPlane().kubeconfigOnTheLan(),
+                            "--kubeconfig="
+                                + cluster.controlPlane().kubeconfigOn(cluster.clientHost()),
                             "--server=https://" + ADDRESS + ":6443",
                             "--tls-server-name=kubernetes.default.svc",
                             "--request-timeout=3s",

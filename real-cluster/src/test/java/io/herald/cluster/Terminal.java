@@ -87,7 +87,7 @@ final class Terminal {
     var kubeconfig = cluster.controlPlane().kubeconfig();
     if (onClient) {
       command = cluster.clientHost().namespace().inside(command);
-      kubeconfig = cluster.controlPlane().kubeconfigOnTheLan();
+      kubeconfig = cluster.controlPlane().kubeconfigOn(cluster.clientHost());
     }
     var shell = new ProcessBuilder(command).directory(folder.toFile());
     shell.redirectErrorStream(true);

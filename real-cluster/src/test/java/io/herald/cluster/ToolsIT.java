@@ -40,7 +40,9 @@ class ToolsIT {
   @Test
   void bench_onTheClient_measuresTheInstalledLoadBalancer() throws Exception {
     herald.pool("192.168.1.210-192.168.1.219");
-    var kubeconfig = "--kubeconfig=" + herald.cluster().controlPlane().kubeconfigOnTheLan();
+    var kubeconfig =
+        "--kubeconfig="
+            + herald.cluster().controlPlane().kubeconfigOn(herald.cluster().clientHost());
     var line =
         java(
             BenchCommand.class,

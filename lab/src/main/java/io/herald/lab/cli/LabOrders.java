@@ -48,7 +48,7 @@ record LabOrders(Lab lab) implements Orders {
       case "inside" ->
           Orders.commandLine(
               lab.host(subject).namespace().inside(List.of()),
-              lab.controlPlane().kubeconfigOnTheLan());
+              lab.controlPlane().kubeconfigOn(lab.host(subject)));
       default -> throw new LabException("no such order: " + words);
     };
   }

@@ -152,7 +152,7 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
         Stream.concat(
             Stream.of(
                 "env",
-                "KUBECONFIG=" + controlPlane.kubeconfigOnTheLan(),
+                "KUBECONFIG=" + controlPlane.kubeconfigOn(workload.cluster().clientHost()),
                 Checkout.file("bin/herald").toString()),
             Stream.of(arguments));
     workload

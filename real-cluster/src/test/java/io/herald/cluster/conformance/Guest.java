@@ -83,7 +83,7 @@ final class Guest {
     writeSpeaker(image, account);
     var proxy = Map.of("NODE", name(), "PROXY", ProxyMode.ipvs.name());
     write("kube-proxy.yaml", Templates.read("kube-proxy.yaml", proxy));
-    Files.copy(cluster.controlPlane().kubeconfigOnTheLan(), disk.resolve("kube-proxy.conf"));
+    write("kube-proxy.conf", cluster.controlPlane().proxyKubeconfig());
     // The kernel's command line could not name a checkout with a space in its path.
     Files.copy(Checkout.file("real-cluster/ipvs/init"), disk.resolve("init"));
     kernel.start();

@@ -74,7 +74,7 @@ record UpstreamProgram(Path folder) {
             program(),
             "--provider=skeleton",
             "--num-nodes=" + cluster.nodes().size(),
-            "--kubeconfig=" + cluster.controlPlane().kubeconfigOnTheLan(),
+            "--kubeconfig=" + cluster.controlPlane().kubeconfigOn(cluster.clientHost()),
             "--kubectl-path=" + Programs.installed().orElseThrow().resolve("kubectl"),
             "--ginkgo.focus=" + Pattern.quote(spec.text()) + "$",
             "--ginkgo.timeout=" + spec.limit().toSeconds() + "s",
