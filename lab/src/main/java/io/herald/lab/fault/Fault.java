@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * A condition of a node that lasts until it is undone. With any of the first five, the node cannot
- * serve its addresses. The others only look like a failure to a probe.
+ * serve its addresses. With the others, it still can, although a probe may fail.
  */
 public enum Fault {
   STOPPED("Kubernetes is stopped: all processes killed, kube-proxy's rules removed"),
@@ -23,6 +23,7 @@ public enum Fault {
   FIREWALL("a firewall drops the other nodes' probes of Service addresses"),
   STRICT_FIREWALL("a firewall drops the probes of Service addresses, kubelet and kube-proxy"),
   DEAF_PODS("the pods stay ready, but new connections through a Service get no answer"),
+  OUTPUT_FILTER("a firewall drops the TCP packets that the node sends to a Service's port"),
   SATURATED("bulk traffic saturates the LAN link"),
   SPEAKER_PAUSES("the speaker is paused for 200 ms in every 350");
 
@@ -71,6 +72,7 @@ public enum Fault {
       case FIREWALL -> Firewall.dropServiceProbes(node, rig.nodes());
       case STRICT_FIREWALL -> Firewall.dropAllProbes(node, rig.nodes());
       case DEAF_PODS -> Firewall.dropConnectionsToPods(node);
+      case OUTPUT_FILTER -> Firewall.dropOutputToServices(node);
       case SATURATED -> Saturation.start(rig.lan(), node);
       case SPEAKER_PAUSES -> SpeakerPauses.start(rig, node);
     };

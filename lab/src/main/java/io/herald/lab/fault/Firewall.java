@@ -13,10 +13,11 @@ import java.util.stream.Stream;
  * filter.
  */
 final class Firewall {
-  /** A priority before destination NAT, so that a rule sees the Service's address. */
-  private static final int BEFORE_NAT = -300;
+  /** A hook before destination NAT, so that a rule sees the Service's address. */
+  private static final String BEFORE_NAT = "prerouting priority -300";
 
-  private static final int AFTER_NAT = 0;
+  private static final String AFTER_NAT = "prerouting priority 0";
+  private static final String OUTPUT_AFTER_NAT = "output priority 0";
 
   /**
    * Matches Herald's source ports. Masqueraded clients also get these ports, but their packets go
@@ -41,7 +42,21 @@ final class Firewall {
       iif != lo ip6 daddr $pods6 tcp flags syn / syn,ack drop
       """;
 
+  /**
+   * Matches the packets that a node passes to another, for the ports that the samples and tests
+   * use. The probes of the kubelet and the speaker go to pods, so they pass.
+   */
+  private static final String SERVICE_PORTS =
+      """
+      ip daddr != $pods4 tcp dport { 7, 80, 8080 } drop
+      ip6 daddr != $pods6 tcp dport { 7, 80, 8080 } drop
+      """;
+
   private Firewall() {}
+
+  static Runnable dropOutputToServices(Node node) {
+    return load(node, List.of(node), "output-filter", OUTPUT_AFTER_NAT, SERVICE_PORTS);
+  }
 
   static Runnable dropServiceProbes(Node node, List<Node> all) {
     return load(node, all, "firewall", BEFORE_NAT, SERVICE_PROBES);
@@ -57,8 +72,7 @@ final class Firewall {
     return load(node, List.of(node), "deaf-pods", AFTER_NAT, rules);
   }
 
-  private static Runnable load(
-      Node node, List<Node> all, String table, int priority, String rules) {
+  private static Runnable load(Node node, List<Node> all, String table, String hook, String rules) {
     var text =
         """
         define nodes4 = { %s }
@@ -66,8 +80,8 @@ final class Firewall {
         define pods4 = 10.244.0.0/16
         define pods6 = fd00:10:244::/48
         table inet %s {
-          chain prerouting {
-            type filter hook prerouting priority %d; policy accept;
+          chain rules {
+            type filter hook %s; policy accept;
             %s
           }
         }
@@ -76,7 +90,7 @@ final class Firewall {
                 addresses(all, HostAddresses::ipv4),
                 addresses(all, HostAddresses::ipv6) + ", fe80::/10",
                 table,
-                priority,
+                hook,
                 rules);
     node.namespace().runWithInput(text, "nft", "-f", "-").orThrow("a firewall on " + node);
     // After a power cycle, the table no longer exists.

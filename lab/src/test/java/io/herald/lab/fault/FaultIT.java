@@ -98,6 +98,26 @@ class FaultIT {
   }
 
   @Test
+  void outputFilter_dropsWhatGoesToAServicesPort_butNotToAPod() {
+    var healthy = new Answers(true, true, true, true);
+    var other = "http://" + lab.node("k8s-master").host().addresses().ipv4();
+    var undo = Fault.OUTPUT_FILTER.inject(lab, node);
+    try {
+      await(healthy);
+      assertThat(curl(other)).contains("(28)");
+      assertThat(curl("http://" + node.host().addresses().ipv4() + ":" + NODE_PORT))
+          .contains("nginx");
+    } finally {
+      undo.run();
+    }
+    assertThat(curl(other)).as("the connection is refused").contains("(7)");
+  }
+
+  private static String curl(String url) {
+    return node.namespace().run("curl", "-sS", "-m2", "--noproxy", "*", url).output();
+  }
+
+  @Test
   void aSaturatedLink_dropsPacketsInBothDirections() {
     var undo = Fault.SATURATED.inject(lab, node);
     try {

@@ -103,8 +103,8 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
   }
 
   /**
-   * A rollback may end spreading, and docs/spreading.md states the limit for blocked heartbeats and
-   * partitions.
+   * A rollback may end spreading, an output filter may cause resets, and docs/spreading.md states
+   * the limit for blocked heartbeats and partitions.
    */
   boolean mayBreakAnySpreadConnection() {
     return hits.stream()
@@ -112,6 +112,7 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
         .anyMatch(
             trouble ->
                 trouble == Trouble.EARLIER
+                    || trouble == Trouble.OUTPUT_FILTER
                     || ((trouble == Trouble.SPEAKERS_SPLIT || trouble == Trouble.SPLIT)
                         && length.compareTo(TOLERATED) >= 0));
   }
@@ -119,11 +120,22 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
   /** Whether the step only moves addresses, and interrupts at most one node for a short time. */
   boolean keepsEveryConnection() {
     var harmless =
-        Set.of(Trouble.API, Trouble.EXCLUDED, Trouble.KILL, Trouble.ROLLOUT, Trouble.SPEAKERS);
+        Set.of(
+            Trouble.API,
+            Trouble.CORDON,
+            Trouble.EXCLUDED,
+            Trouble.KILL,
+            Trouble.ROLLOUT,
+            Trouble.SPEAKERS);
     var others =
         hits.stream().filter(hit -> hit.reset() || !harmless.contains(hit.trouble())).toList();
     return others.size() <= 1
         && others.stream().allMatch(hit -> hit.trouble().isShortInterruption());
+  }
+
+  /** Whether every connection must survive or be reset. A second fault could make one hang. */
+  boolean leavesNoConnectionHanging() {
+    return hits.size() == 1 && hits.get(0).trouble() == Trouble.OUTPUT_FILTER;
   }
 
   /** Returns a description of the step. */

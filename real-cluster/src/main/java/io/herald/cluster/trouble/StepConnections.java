@@ -2,11 +2,13 @@ package io.herald.cluster.trouble;
 
 import io.herald.lab.Lab;
 import io.herald.lab.network.LabException;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +30,8 @@ import java.util.stream.Collectors;
 /**
  * Connections that stay open during a step. One to the spread Service may break only if its own
  * node or its own pod has failed. If the step {@link Step#keepsEveryConnection}, all Services get
- * some, and none may break. Each sends a header line every second, so it is never idle.
+ * some, and none may break. They also get some if it {@link Step#leavesNoConnectionHanging}. Each
+ * sends a header line every second, so it is never idle.
  */
 final class StepConnections implements AutoCloseable {
   private static final int PER_SPREAD_ADDRESS = 15;
@@ -36,6 +40,11 @@ final class StepConnections implements AutoCloseable {
 
   /** TCP may need this long to retransmit after a long outage. */
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
+
+  /** A planned move has finished after this time. */
+  private static final Duration MOVE = Duration.ofSeconds(3);
+
+  private static final Duration RESET_TIMEOUT = Duration.ofSeconds(8);
 
   private static final Pattern CLIENT_PORT =
       Pattern.compile("(?m)^tcp .*? src=\\S+ dst=\\S+ sport=(\\d+)");
@@ -57,7 +66,9 @@ final class StepConnections implements AutoCloseable {
         held.connect(address, PER_SPREAD_ADDRESS);
       }
       for (String address :
-          step.keepsEveryConnection() ? look.keptAddresses() : List.<String>of()) {
+          step.keepsEveryConnection() || step.leavesNoConnectionHanging()
+              ? look.keptAddresses()
+              : List.<String>of()) {
         held.connect(address, PER_ADDRESS);
       }
       held.pods = look.podsByNode();
@@ -118,6 +129,40 @@ final class StepConnections implements AutoCloseable {
     }
   }
 
+  /** Completes the requests after a move, and describes those that get neither answer nor reset. */
+  List<String> hanging(Step step) {
+    Sleep.during(MOVE);
+    sender.shutdown();
+    System.err.printf("step %d: checking %d open connections%n", step.number(), nodes.size());
+    nodes.keySet().forEach(socket -> send(socket, "\r\n"));
+    long deadline = System.nanoTime() + RESET_TIMEOUT.toNanos();
+    List<String> addresses =
+        nodes.keySet().stream()
+            .filter(socket -> hangs(socket, deadline))
+            .map(socket -> socket.getInetAddress().getHostAddress())
+            .toList();
+    return addresses.isEmpty()
+        ? List.of()
+        : List.of(
+            "%d connections got neither an answer nor a reset within %d s: %s"
+                .formatted(addresses.size(), RESET_TIMEOUT.toSeconds(), new TreeSet<>(addresses)));
+  }
+
+  private static boolean hangs(Socket socket, long deadline) {
+    try {
+      readStatus(socket, deadline);
+      return false;
+    } catch (IOException e) {
+      return e instanceof SocketTimeoutException;
+    }
+  }
+
+  private static String readStatus(Socket socket, long deadline) throws IOException {
+    socket.setSoTimeout(
+        (int) Math.max(100, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
+    return new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+  }
+
   /** Completes the requests, and describes those that broke without a cause. */
   List<String> broken(Step step) {
     sender.shutdown();
@@ -171,9 +216,7 @@ final class StepConnections implements AutoCloseable {
 
   private static Optional<String> error(Socket socket, long deadline) {
     try {
-      socket.setSoTimeout(
-          (int) Math.max(100, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
-      String status = new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+      String status = readStatus(socket, deadline);
       return status.endsWith(" 200")
           ? Optional.empty()
           : Optional.of("the answer was \"" + status + "\"");

@@ -72,10 +72,16 @@ final class Trial implements AutoCloseable {
     var impossible = new ArrayList<String>();
     var check = failoverCheck(step, impossible);
     try (var held = StepConnections.open(look, step)) {
-      impossible.addAll(troublemaker.carryOut(step, check));
-      held.broken(step).forEach(what -> ledger.complain("during the step,", what));
+      Runnable meanwhile =
+          step.leavesNoConnectionHanging() ? () -> complain(held.hanging(step)) : check;
+      impossible.addAll(troublemaker.carryOut(step, meanwhile));
+      complain(held.broken(step));
     }
     return recover(bound.after(step, System.nanoTime()), step.calm(), impossible);
+  }
+
+  private void complain(List<String> violations) {
+    violations.forEach(violation -> ledger.complain("during the step,", violation));
   }
 
   /** Returns the check to run while the step's fault lasts. */

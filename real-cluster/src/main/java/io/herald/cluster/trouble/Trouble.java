@@ -36,6 +36,10 @@ enum Trouble {
   PROBLEM("a Service asks for an address that no pool has", Kind.LASTING_ORDER),
   POLICY("a Service has the other traffic policy", Kind.LASTING_ORDER),
   EXCLUDED("%s is excluded from load balancers", Kind.LASTING_ORDER),
+  CORDON("%s is cordoned", Kind.LASTING_ORDER),
+  OUTPUT_FILTER(
+      "every node drops its output to the Services' port, and %s's addresses move",
+      Kind.LASTING_ORDER),
   PODS("the web servers' pods are deleted", Kind.ORDER),
   /** The remaining faults need a real Kubernetes cluster. */
   KUBELET("%s's kubelet is killed", Kind.MOMENTARY),

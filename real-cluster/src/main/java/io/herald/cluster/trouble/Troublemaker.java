@@ -212,8 +212,14 @@ final class Troublemaker {
         return owners.changePolicy(new Random(step.number()));
       }
       case EXCLUDED -> {
-        owners.kubectl("label", "--overwrite", "node", node.name(), EXCLUDE + "=");
-        return () -> owners.kubectl("label", "node", node.name(), EXCLUDE + "-");
+        return exclude(node);
+      }
+      case CORDON -> {
+        owners.kubectl("cordon", node.name());
+        return () -> owners.kubectl("uncordon", node.name());
+      }
+      case OUTPUT_FILTER -> {
+        return excludeWithOutputFilter(node);
       }
       case PODS -> owners.deletePods();
       case KUBELET -> cluster.rig().software(node).restart("kubelet");
@@ -258,6 +264,26 @@ final class Troublemaker {
       }
     }
     return nothing;
+  }
+
+  private Runnable exclude(Node node) {
+    owners.kubectl("label", "--overwrite", "node", node.name(), EXCLUDE + "=");
+    return () -> owners.kubectl("label", "node", node.name(), EXCLUDE + "-");
+  }
+
+  /** The filter alone would do nothing, because nodes pass packets on only after a move. */
+  private Runnable excludeWithOutputFilter(Node node) {
+    var removeFilter = Fault.OUTPUT_FILTER.inject(cluster.rig(), cluster.nodes());
+    try {
+      var include = exclude(node);
+      return () -> {
+        removeFilter.run();
+        include.run();
+      };
+    } catch (LabException e) {
+      removeFilter.run();
+      throw e;
+    }
   }
 
   private static void interrupt(Runnable begin, Runnable end, Step step) {

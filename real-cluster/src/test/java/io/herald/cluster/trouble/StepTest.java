@@ -88,6 +88,19 @@ class StepTest {
     assertThat(step(8, api).failedNode()).isEmpty();
   }
 
+  @Test
+  void cordon_keepsEveryConnection_andAnOutputFilterMayOnlyResetThem() {
+    var cordon = new Step.Hit(Trouble.CORDON, 0);
+    var filter = new Step.Hit(Trouble.OUTPUT_FILTER, 0);
+    var power = new Step.Hit(Trouble.POWER, 1);
+
+    assertThat(step(8, cordon).keepsEveryConnection()).isTrue();
+    assertThat(step(8, cordon, filter).keepsEveryConnection()).isFalse();
+    assertThat(step(8, filter).mayBreakAnySpreadConnection()).isTrue();
+    assertThat(step(8, filter).leavesNoConnectionHanging()).isTrue();
+    assertThat(step(8, filter, power).leavesNoConnectionHanging()).isFalse();
+  }
+
   private static Step step(int seconds, Step.Hit... hits) {
     return new Step(1, List.of(hits), Duration.ofSeconds(seconds), Duration.ZERO);
   }
