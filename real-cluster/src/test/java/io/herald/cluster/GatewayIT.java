@@ -7,6 +7,7 @@ import io.herald.cluster.spread.OpenConnections;
 import io.herald.cluster.spread.SecondNetwork;
 import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Workload;
+import io.herald.lab.HostNames;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.node.Node;
 import java.nio.file.Path;
@@ -133,8 +134,13 @@ class GatewayIT {
     assertAllAnswered("after the gateway's MAC address has changed");
   }
 
-  /** Without segmentation, a virtual link would carry frames of any size. */
+  /**
+   * Without segmentation, a virtual link would carry frames of any size. The API server's host gets
+   * the same MTU, because the nodes would drop its full frames.
+   */
   private void aSmallerMtuDoesNotStopDownloads() {
+    var api = herald.cluster().lan().host(HostNames.API).namespace();
+    api.ip("link set eth0 mtu 1400");
     network.firewall().ip("link set eth0 mtu 1400");
     nodes.forEach(node -> node.namespace().ip("link set eth0 mtu 1400 gso_max_segs 1"));
     try {
@@ -151,6 +157,7 @@ class GatewayIT {
     } finally {
       nodes.forEach(node -> node.namespace().ip("link set eth0 mtu 1500 gso_max_segs 65535"));
       network.firewall().ip("link set eth0 mtu 1500");
+      api.ip("link set eth0 mtu 1500");
     }
   }
 
