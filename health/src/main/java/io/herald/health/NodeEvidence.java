@@ -1,6 +1,7 @@
 package io.herald.health;
 
 import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.SpeakerlessNode;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.liveness.Forwarding;
@@ -29,6 +30,14 @@ public sealed interface NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
       nodes.speakerless(states);
+    }
+  }
+
+  /** The allocator has published the cluster's Nodes. */
+  record Listed(NodeList list) implements NodeEvidence {
+    @Override
+    public void addTo(NodeStates nodes) {
+      nodes.listed(list);
     }
   }
 

@@ -49,6 +49,11 @@ public record NodeList(long term, Map<String, Entry> nodes) {
   /** Whether a Node is known to be deleted or down. */
   public boolean isGone(String name) {
     Entry entry = nodes.get(name);
-    return entry == null ? !nodes.isEmpty() : entry.down();
+    return entry == null ? isDeleted(name) : entry.down();
+  }
+
+  /** Whether a Node is known to be deleted. */
+  public boolean isDeleted(String name) {
+    return !nodes.isEmpty() && !nodes.containsKey(name);
   }
 }

@@ -65,6 +65,14 @@ public record SpeakerView(
     return state.has("problems") ? document.problems() : EarlierProblems.of(this);
   }
 
+  /** Returns whether this speaker receives a node's heartbeats. */
+  boolean hears(String other) {
+    return document.peers().stream()
+        .anyMatch(
+            peer ->
+                peer.node().equals(other) && Set.of("alive", "leaving").contains(peer.status()));
+  }
+
   /** Returns whether this speaker expects heartbeats from a node, and gets none. */
   boolean misses(String other) {
     return document.peers().stream()

@@ -113,14 +113,25 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
     return allocator().map(view -> view.state().at("allocator")).orElse(Tree.EMPTY);
   }
 
-  /** Returns a message for each dead node about what was done with its pods. */
+  /**
+   * Returns a message for each dead node about what was done with its pods. A speaker can miss a
+   * node's return, so its entry does not count if it or most other speakers hear the node.
+   */
   public SortedMap<String, String> deadNodes() {
     SortedMap<String, String> dead = new TreeMap<>();
     for (SpeakerView view : answering()) {
-      view.document().deadNodes().forEach(one -> dead.put(one.node(), one.message()));
+      view.document().deadNodes().stream()
+          .filter(entry -> !entry.node().equals(view.node()) && !view.hears(entry.node()))
+          .forEach(entry -> dead.put(entry.node(), entry.message()));
     }
-    dead.keySet().removeIf(node -> !exists(node));
+    dead.keySet().removeIf(node -> !exists(node) || isHeardByMost(node));
     return dead;
+  }
+
+  private boolean isHeardByMost(String node) {
+    List<SpeakerView> others =
+        answering().stream().filter(view -> !view.node().equals(node)).toList();
+    return 2 * others.stream().filter(view -> view.hears(node)).count() > others.size();
   }
 
   /** Returns the nodes that any speaker reports as failing, since their own may not respond. */

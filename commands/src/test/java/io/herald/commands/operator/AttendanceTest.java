@@ -50,11 +50,31 @@ class AttendanceTest {
     SpeakerView n2 =
         says.equals("unreachable")
             ? new SpeakerView(Scene.pod("n2", ""), Tree.EMPTY, "no answer")
-            : Scene.view(
-                "n2",
-                Stream.of(says.split(" ")).map(SECTIONS::get).collect(Collectors.joining(",")));
+            : view("n2", says);
     Speakers speakers = new Speakers(List.of(n1, n2), Map.of("n1", ready, "n2", "True"));
 
     assertThat(speakers.attendance().status(n1)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // Columns: what n1, n2, n3 and n4 report, and whether n1 is listed as dead.
+    "withdrew, nothing,        nothing, nothing, false",
+    "nothing,  hears withdrew, nothing, nothing, false",
+    "nothing,  withdrew,       hears,   hears,   false",
+    "nothing,  withdrew,       hears,   misses,  true",
+    "nothing,  withdrew,       nothing, nothing, true",
+  })
+  void deadNodes_leavesOutOutdatedEntries(
+      String n1, String n2, String n3, String n4, boolean dead) {
+    Speakers speakers =
+        new Speakers(List.of(view("n1", n1), view("n2", n2), view("n3", n3), view("n4", n4)));
+
+    assertThat(speakers.deadNodes().containsKey("n1")).isEqualTo(dead);
+  }
+
+  private static SpeakerView view(String node, String says) {
+    return Scene.view(
+        node, Stream.of(says.split(" ")).map(SECTIONS::get).collect(Collectors.joining(",")));
   }
 }

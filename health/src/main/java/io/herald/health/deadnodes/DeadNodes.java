@@ -74,7 +74,7 @@ public final class DeadNodes {
    * @param self the name of this speaker's node
    * @param onCondemned receives the nodes that any speaker has condemned, at the start and after
    *     each change. It must not block
-   * @param health receives the state of the nodes without a speaker
+   * @param health receives the list of Nodes, and the state of the nodes without a speaker
    */
   public record Setup(
       String self,
@@ -216,6 +216,8 @@ public final class DeadNodes {
 
   private void onNodesListed(NodesListed listed) {
     list = listed.list();
+    setup.withdrawnPods().update(facts());
+    setup.health().accept(new NodeEvidence.Listed(list));
     if (setup.role() == Verdicts.Role.INITIATOR && !timers.isTimerActive(new RoundDue())) {
       startRound();
     }
@@ -237,8 +239,8 @@ public final class DeadNodes {
   }
 
   private void onWithdrawn(Withdrawn result) {
-    setup.withdrawnPods().withdrawn(result);
     apply(new HandledElsewhere(result.node()));
+    setup.withdrawnPods().withdrawn(result);
   }
 
   private void onCompletion(PodMarker.Completion completion) {
@@ -256,9 +258,11 @@ public final class DeadNodes {
 
   private void apply(VerdictEvent event) {
     Set<String> before = verdicts.condemned();
-    verdicts.handle(event, facts(), System.nanoTime()).forEach(this::perform);
+    Facts facts = facts();
+    setup.withdrawnPods().update(facts);
+    verdicts.handle(event, facts, System.nanoTime()).forEach(this::perform);
     if (!verdicts.condemned().equals(before)) {
-      exchange.send(facts());
+      exchange.send(facts);
     }
     publishCondemned();
   }

@@ -1,6 +1,7 @@
 package io.herald.health.liveness;
 
 import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.NodeStatus;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.nodes.SpeakerlessNode;
@@ -56,6 +57,7 @@ public final class NodeStates {
   private Map<String, SpeakerReport> reports = Map.of();
   private Set<String> watched = Set.of();
   private Map<String, SpeakerlessNode> speakerless = Map.of();
+  private NodeList list = NodeList.NONE;
   private NodeView view = NodeView.EMPTY;
 
   /**
@@ -91,6 +93,11 @@ public final class NodeStates {
   /** Sets the state of the nodes that run no speaker. */
   public void speakerless(Map<String, SpeakerlessNode> next) {
     speakerless = next;
+  }
+
+  /** Sets the cluster's Nodes. */
+  public void listed(NodeList next) {
+    list = next;
   }
 
   /** Sets the nodes whose hello is watched. */
@@ -271,6 +278,7 @@ public final class NodeStates {
   /** The current view. Call it regularly, since some states end with time. */
   public NodeView view() {
     long now = nanoTime.getAsLong();
+    nodes.keySet().removeIf(this::isOutdated);
     Map<String, NodeView.Entry> entries = new HashMap<>();
     Map<String, NodeFailure> failures = new HashMap<>();
     nodes.forEach((name, node) -> entries.put(name, entry(name, node, now)));
@@ -284,6 +292,15 @@ public final class NodeStates {
     awaited.removeIf(name -> !isAwaited(entries.get(name), now));
     view = new NodeView(entries, watched, failures, speakerless, awaited);
     return view;
+  }
+
+  /**
+   * No evidence arrives about a speaker whose report has been removed. Its last state therefore
+   * ends when its Node is deleted, or answers without a speaker.
+   */
+  private boolean isOutdated(String name) {
+    SpeakerlessNode node = speakerless.get(name);
+    return !reports.containsKey(name) && (list.isDeleted(name) || (node != null && node.answers()));
   }
 
   private boolean isAwaited(NodeView.Entry entry, long now) {

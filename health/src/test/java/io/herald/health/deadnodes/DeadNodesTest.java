@@ -32,7 +32,6 @@ import io.herald.actors.state.ClusterState;
 import io.herald.health.NodeEvidence;
 import io.herald.health.deadnodes.verdict.SilentNode;
 import io.herald.health.deadnodes.verdict.Verdicts;
-import io.herald.health.liveness.NodeStates;
 import io.herald.health.neighbor.LanProbes;
 import io.herald.health.neighbor.LanProbes.Result;
 import io.herald.health.probe.PendingProbe;
@@ -184,10 +183,10 @@ class DeadNodesTest {
 
   /** This method and the next one replace the health monitor. */
   private synchronized void record(NodeEvidence evidence) {
-    NodeFeed feed = NodeFeed.of(kit.system());
-    NodeStates states = new NodeStates("self", true, System::nanoTime);
-    evidence.addTo(states);
-    feed.publish(feed.current().withSpeakerless(states.view().speakerless()));
+    if (evidence instanceof NodeEvidence.Speakerless found) {
+      NodeFeed feed = NodeFeed.of(kit.system());
+      feed.publish(feed.current().withSpeakerless(found.states()));
+    }
   }
 
   private synchronized void publish(NodeView view) {
@@ -530,6 +529,38 @@ class DeadNodesTest {
     assertThat(withdrawnPods.dead()).hasSize(1);
     hello(HelloStatus.HEARD);
     await().until(() -> withdrawnPods.dead().isEmpty());
+  }
+
+  /** Returns the nodes that are listed as dead once the actor has handled all earlier messages. */
+  private List<String> listedAsDead(ActorRef<DeadNodeCommand> deadNodes) {
+    int before = kubernetes.takenBack;
+    deadNodes.tell(DeadNodeCommand.TakeBack.MARKS);
+    await().until(() -> kubernetes.takenBack > before);
+    return withdrawnPods.dead().stream().map(Withdrawn::node).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"self", "dead"})
+  void withdrawalArrivesAfterTheNodeIsBack_theNodeIsNotListed(String node) {
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
+    listedAsDead(deadNodes);
+    hello(HelloStatus.HEARD);
+
+    deadNodes.tell(new Examined(node, "third", true));
+    deadNodes.tell(new Withdrawn(node, Instant.now(), "third", 1, 0, ""));
+
+    assertThat(listedAsDead(deadNodes)).isEmpty();
+  }
+
+  @Test
+  void deadNodeIsDeleted_isNoLongerListed() {
+    ActorRef<DeadNodeCommand> deadNodes = start("self", "dead");
+    hello(HelloStatus.SILENT);
+    awaitWithdrawal();
+
+    deadNodes.tell(listed("self"));
+
+    assertThat(listedAsDead(deadNodes)).isEmpty();
   }
 
   @Test

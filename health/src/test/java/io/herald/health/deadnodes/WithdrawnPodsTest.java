@@ -2,14 +2,25 @@ package io.herald.health.deadnodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.nodes.NodeList;
+import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.nodes.NodeView;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
+import io.herald.health.deadnodes.verdict.Facts;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WithdrawnPodsTest {
   private static final Withdrawn NOTHING_LEFT = withdrawn("second", 0, "");
 
-  private final WithdrawnPods withdrawnPods = new WithdrawnPods();
+  private long now;
+  private final WithdrawnPods withdrawnPods = new WithdrawnPods(() -> now);
 
   private static Withdrawn withdrawn(String by, int pods, String problem) {
     return new Withdrawn("dead", Instant.EPOCH, by, pods, 0, problem);
@@ -28,5 +39,24 @@ class WithdrawnPodsTest {
     withdrawnPods.withdrawn(withdrawn("first", 0, "the API server does not answer"));
     withdrawnPods.withdrawn(NOTHING_LEFT);
     assertThat(withdrawnPods.dead()).containsExactly(NOTHING_LEFT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7, 1", "60, 0"})
+  void withdrawn_whileTheNodeIsHeard_isListedOnlyIfItsHeartbeatsEndSoon(int seconds, int listed) {
+    withdrawnPods.update(facts(HelloStatus.HEARD));
+    withdrawnPods.withdrawn(NOTHING_LEFT);
+    assertThat(withdrawnPods.dead()).isEmpty();
+
+    now += Duration.ofSeconds(seconds).toNanos();
+    withdrawnPods.update(facts(HelloStatus.UNKNOWN));
+
+    assertThat(withdrawnPods.dead()).hasSize(listed);
+  }
+
+  private static Facts facts(HelloStatus hello) {
+    var entry = new NodeView.Entry(NodeStatus.UNKNOWN, 0, hello, false, false, "");
+    return new Facts(
+        "self", Map.of(), NodeList.NONE, new NodeView(Map.of("dead", entry), Set.of(), Map.of()));
   }
 }

@@ -2,8 +2,11 @@ package io.herald.health.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.HelloStatus;
+import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.NodeStatus;
+import io.herald.actors.nodes.SpeakerlessNode;
 import io.herald.actors.plan.CheckReport;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
@@ -193,5 +196,26 @@ class NodeChecksTableTest {
 
     nodes.unreachable(Set.of());
     assertThat(nodes.view().status("new")).isEqualTo(NodeStatus.UNKNOWN);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // Columns: whether its report and its Node exist, how it responds, and whether it is down.
+    "false, false, NEVER_REACHED, false",
+    "false, true,  ANSWERS,       false",
+    "false, true,  NEVER_REACHED, true",
+    "true,  false, NEVER_REACHED, true",
+  })
+  void deadNodesReportIsRemoved_itIsDownUntilItIsDeletedOrAnswers(
+      boolean reported, boolean exists, SpeakerlessNode.Status status, boolean down) {
+    nodes.hello("a", HelloStatus.SILENT, 0);
+    assertThat(nodes.view().down()).containsExactly("a");
+
+    nodes.reports(reported ? reports : Map.of());
+    nodes.listed(new NodeList(1, Map.of(exists ? "a" : "c", new NodeList.Entry(List.of(), false))));
+    nodes.speakerless(
+        Map.of("a", new SpeakerlessNode(IpAddress.parse("10.0.0.1"), status, now, true)));
+
+    assertThat(nodes.view().down().contains("a")).isEqualTo(down);
   }
 }

@@ -30,6 +30,18 @@ public record Facts(String self, Map<String, SpeakerReport> reports, NodeList li
     return view.watched().contains(node) && view.entry(node).hello().isHeard();
   }
 
+  /** Returns whether the node is this one, or currently shows this speaker that it works. */
+  public boolean isAlive(String node) {
+    return node.equals(self)
+        || view.entry(node).hello().isHeard()
+        || (speakerless(node).filter(found -> found.watched() && found.answers()).isPresent()
+            && !failsKubeletCheck(node));
+  }
+
+  public boolean isDeleted(String node) {
+    return list.isDeleted(node);
+  }
+
   Optional<SpeakerlessNode> speakerless(String node) {
     return Optional.ofNullable(view.speakerless().get(node)).filter(SpeakerlessNode::wasReached);
   }

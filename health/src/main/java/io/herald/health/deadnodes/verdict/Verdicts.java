@@ -80,6 +80,12 @@ public final class Verdicts {
         acquit(node, suspect -> suspect.rebootBeforeHello(facts), step);
       }
     }
+    for (String node : new TreeSet<>(before.nodes().keySet())) {
+      if (!facts.view().nodes().containsKey(node) && !facts.isSpeakerless(node)) {
+        // The node was deleted.
+        acquit(node, suspect -> Reboot.POSSIBLE, step);
+      }
+    }
   }
 
   private void followSpeakerless(NodeView before, Transition step) {

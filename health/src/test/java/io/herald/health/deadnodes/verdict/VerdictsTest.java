@@ -62,6 +62,16 @@ class VerdictsTest {
     assertThat(verdicts.condemned()).containsExactly("b");
   }
 
+  @Test
+  void nodeLeavesTheView_theVerdictEnds() {
+    vote("a", "c", "d", "e");
+
+    Facts without = new Facts("a", Map.of(), NodeList.NONE, NodeView.EMPTY);
+    verdicts.handle(new NodesChanged(facts.view()), without, 0);
+
+    assertThat(verdicts.condemned()).isEmpty();
+  }
+
   private void vote(String... silentTo) {
     for (String witness : silentTo) {
       handle(new VoteCast("b", witness, false));
