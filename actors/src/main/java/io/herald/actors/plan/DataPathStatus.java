@@ -5,6 +5,7 @@ import io.herald.actors.net.IpFamily;
 import io.herald.actors.snapshot.ServicePort;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +23,7 @@ import java.util.TreeSet;
  * @param legacy whether the speaker is of release 0.1.0, which returns no path probes and searches
  *     all nodes for a connection
  * @param pods which pods answer this node's probes, for the few addresses that have a result
+ * @param rings whose connections survive a move to this node; speakers before 0.5.0 report none
  */
 public record DataPathStatus(
     String problem,
@@ -31,7 +33,8 @@ public record DataPathStatus(
     Map<Path, PathResult> paths,
     boolean legacy,
     VirtualMacStatus virtualMacs,
-    Map<IpAddress, PodReach> pods) {
+    Map<IpAddress, PodReach> pods,
+    List<RingReport> rings) {
   /** Beyond this many paths, a node probes only those that resemble no other. */
   public static final int MAX_PATHS = 64;
 
@@ -59,9 +62,10 @@ public record DataPathStatus(
     held = Set.copyOf(held);
     paths = Map.copyOf(paths);
     pods = Map.copyOf(pods);
+    rings = List.copyOf(rings);
   }
 
-  /** A status without virtual MAC addresses and results for pods. */
+  /** Creates a status without virtual MAC addresses, results for pods, and rings. */
   public DataPathStatus(
       String problem,
       boolean settled,
@@ -69,7 +73,16 @@ public record DataPathStatus(
       Set<IpAddress> held,
       Map<Path, PathResult> paths,
       boolean legacy) {
-    this(problem, settled, installed, held, paths, legacy, VirtualMacStatus.NONE, Map.of());
+    this(
+        problem,
+        settled,
+        installed,
+        held,
+        paths,
+        legacy,
+        VirtualMacStatus.NONE,
+        Map.of(),
+        List.of());
   }
 
   /**
@@ -104,10 +117,11 @@ public record DataPathStatus(
           paths,
           legacy,
           virtualMacs,
-          pods);
+          pods,
+          rings);
     }
     return new DataPathStatus(
-        problem, settled, lowest(installed, space), held, paths, legacy, virtualMacs, pods);
+        problem, settled, lowest(installed, space), held, paths, legacy, virtualMacs, pods, rings);
   }
 
   private static Set<IpAddress> lowest(Set<IpAddress> addresses, int bytes) {
@@ -132,10 +146,16 @@ public record DataPathStatus(
   }
 
   public DataPathStatus with(VirtualMacStatus next) {
-    return new DataPathStatus(problem, settled, installed, held, paths, legacy, next, pods);
+    return new DataPathStatus(problem, settled, installed, held, paths, legacy, next, pods, rings);
   }
 
   public DataPathStatus withPods(Map<IpAddress, PodReach> next) {
-    return new DataPathStatus(problem, settled, installed, held, paths, legacy, virtualMacs, next);
+    return new DataPathStatus(
+        problem, settled, installed, held, paths, legacy, virtualMacs, next, rings);
+  }
+
+  public DataPathStatus withRings(List<RingReport> next) {
+    return new DataPathStatus(
+        problem, settled, installed, held, paths, legacy, virtualMacs, pods, next);
   }
 }

@@ -72,4 +72,9 @@ public record SpeakerReport(
   public boolean followsServedAddresses() {
     return dataPath.filter(status -> !status.legacy()).isPresent();
   }
+
+  /** Returns the rings that the speaker has verified. There are none without the node rules. */
+  public List<RingReport> rings() {
+    return dataPath.map(DataPathStatus::rings).orElse(List.of());
+  }
 }

@@ -6,6 +6,7 @@ import io.herald.actors.net.IpFamily;
 import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.PathResult;
 import io.herald.actors.plan.PodReach;
+import io.herald.actors.plan.RingReport;
 import io.herald.actors.serialization.proto.DataPath;
 import io.herald.actors.serialization.proto.NodeList;
 import io.herald.actors.serialization.proto.ProbedPath;
@@ -14,6 +15,7 @@ import io.herald.actors.serialization.proto.SpreadBackend;
 import io.herald.actors.serialization.proto.SpreadEntry;
 import io.herald.actors.serialization.proto.SpreadHead;
 import io.herald.actors.serialization.proto.SpreadPart;
+import io.herald.actors.serialization.proto.VerifiedRing;
 import io.herald.actors.snapshot.ServicePort;
 import io.herald.actors.spread.Backend;
 import io.herald.actors.spread.Backend.Proof;
@@ -140,7 +142,12 @@ final class SpreadMapping {
   }
 
   static DataPath toProto(DataPathStatus status) {
+    Map<String, Integer> ringNodes = new LinkedHashMap<>();
+    List<VerifiedRing> rings =
+        status.rings().stream().map(ring -> toProto(ring, ringNodes)).toList();
     return DataPath.newBuilder()
+        .addAllRingNodes(ringNodes.keySet())
+        .addAllRings(rings)
         .setProblem(status.problem())
         .setSettled(status.settled())
         .addAllInstalled(status.installed().stream().sorted().map(ProtoMapping::toProto).toList())
@@ -163,6 +170,21 @@ final class SpreadMapping {
                             .build())
                 .toList())
         .build();
+  }
+
+  private static VerifiedRing toProto(RingReport ring, Map<String, Integer> nodes) {
+    return VerifiedRing.newBuilder()
+        .setLink(ring.link())
+        .setIpv6(ring.family() == IpFamily.IPV6)
+        .addAllNodes(indexes(ring.nodes(), nodes))
+        .build();
+  }
+
+  private static RingReport fromProto(VerifiedRing ring, List<String> nodes) {
+    return new RingReport(
+        ring.getLink(),
+        ring.getIpv6() ? IpFamily.IPV6 : IpFamily.IPV4,
+        ring.getNodesList().stream().map(nodes::get).toList());
   }
 
   private static ProbedPath toProto(DataPathStatus.Path path, PathResult result) {
@@ -196,7 +218,10 @@ final class SpreadMapping {
         paths,
         !status.getReturnsProbes(),
         ServedMapping.fromProto(status.getVirtualMacs()),
-        pods(status));
+        pods(status),
+        status.getRingsList().stream()
+            .map(ring -> fromProto(ring, status.getRingNodesList()))
+            .toList());
   }
 
   /** Skips results that only a later release knows. */

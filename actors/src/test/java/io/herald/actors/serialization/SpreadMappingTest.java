@@ -9,6 +9,7 @@ import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.PathResult;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.PodReach;
+import io.herald.actors.plan.RingReport;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ServicePort;
 import io.herald.actors.spread.Backend;
@@ -74,6 +75,11 @@ class SpreadMappingTest {
         List.of(
             Optional.<DataPathStatus>empty(),
             Optional.of(DataPathStatus.STARTING),
+            Optional.of(
+                DataPathStatus.STARTING.withRings(
+                    List.of(
+                        new RingReport("eth0", IpFamily.IPV4, List.of("b", "c")),
+                        new RingReport("eth0", IpFamily.IPV6, List.of("c"))))),
             Optional.of(
                 DataPathStatus.STARTING.withPods(
                     Map.of(ADDRESS, PodReach.SILENT, ADDRESS.next(), PodReach.REMOTE))),

@@ -20,6 +20,7 @@ import io.herald.actors.plan.PathResult;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.ProbeTarget;
+import io.herald.actors.plan.RingReport;
 import io.herald.actors.plan.SilentPath;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.replication.MessageSizes;
@@ -161,12 +162,19 @@ class LargestMessagesTest {
     }
     var status =
         new DataPathStatus(
-            "",
-            true,
-            Set.copyOf(ADDRESSES.subList(0, installed)),
-            Set.copyOf(ADDRESSES.subList(0, held)),
-            paths,
-            false);
+                "",
+                true,
+                Set.copyOf(ADDRESSES.subList(0, installed)),
+                Set.copyOf(ADDRESSES.subList(0, held)),
+                paths,
+                false)
+            .withRings(
+                Collections.nCopies(
+                    200,
+                    new RingReport(
+                        "enp1s0f0.1000",
+                        IpFamily.IPV6,
+                        Stream.generate(this::name).limit(23).toList())));
     var subnets =
         Stream.of("10.0.0.1/24", "2001:db8::1/64", "fe80::1/64").map(Cidr::parse).toList();
     var link =
