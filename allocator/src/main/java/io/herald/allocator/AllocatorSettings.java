@@ -11,6 +11,8 @@ import java.util.Optional;
  * @param node the Node that it runs on, for events
  * @param loadBalancerClass the class of the Services that Herald manages; empty for no class
  * @param honourExcludeLabelStrictly whether excluded nodes announce nothing even when no other can
+ * @param moveOnCordon whether a cordoned node hands its addresses over if that keeps their
+ *     connections
  * @param quarantine how long an address is not allocated after another host was seen using it
  */
 public record AllocatorSettings(
@@ -18,6 +20,7 @@ public record AllocatorSettings(
     Optional<String> loadBalancerClass,
     boolean ignoreExcludeLabel,
     boolean honourExcludeLabelStrictly,
+    boolean moveOnCordon,
     Duration quarantine,
     SpreadSettings spread) {
 

@@ -18,6 +18,7 @@ import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
+import io.herald.allocator.observation.Cordons;
 import io.herald.allocator.observation.Quarantine;
 import io.herald.allocator.plan.PlacementStart;
 import io.herald.allocator.plan.Planner;
@@ -61,6 +62,7 @@ final class TermPlanning {
   private final ReportedClaims claims;
   private final Decisions decisions;
   private final PoolTracker networkPools = new PoolTracker();
+  private final Cordons cordons = new Cordons();
   private final PlacementStart start = new PlacementStart();
   private Optional<Planner> planner = Optional.empty();
   private Decisions.Outcome outcome = Decisions.Outcome.NOTHING;
@@ -175,7 +177,9 @@ final class TermPlanning {
     Planner plans = planner.orElseThrow();
     Collection<SpeakerReport> speakers = inputs.speakers().values();
     networkPools.update(observed, poolFacts(observed), mayAllocate);
-    ClusterSnapshot now = networkPools.resolve(observed);
+    ClusterSnapshot now =
+        networkPools.resolve(
+            settings.moveOnCordon() ? cordons.addTo(observed, plans.plan(), speakers) : observed);
     quarantine.update(now, speakers);
     outcome =
         decisions.decide(

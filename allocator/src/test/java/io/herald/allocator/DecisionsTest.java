@@ -55,6 +55,7 @@ class DecisionsTest {
               Optional.empty(),
               false,
               false,
+              true,
               Duration.ZERO,
               new SpreadSettings(true, Set.of(), Set.of(), Duration.ofSeconds(5))),
           update -> {},

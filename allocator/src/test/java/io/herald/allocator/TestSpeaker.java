@@ -67,6 +67,7 @@ public final class TestSpeaker {
           Optional.empty(),
           false,
           false,
+          true,
           Duration.ofMinutes(10),
           new SpreadSettings(true, Set.of(), Set.of(), Duration.ofSeconds(5)));
 

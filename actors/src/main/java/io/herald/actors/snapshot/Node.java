@@ -16,9 +16,11 @@ import java.util.Set;
  * @param addresses the addresses at which other nodes reach it
  * @param readyUnknown whether its condition {@code Ready} is {@code Unknown}: its kubelet has
  *     stopped reporting
+ * @param unschedulable whether it is cordoned
  * @param failure the check that it fails; from the speakers, not from the API
  * @param links the interfaces that its speaker last reported, even if that speaker is gone
  * @param frozenRules present while its kube-proxy is down: the addresses that it has rules for
+ * @param cordon present while it is cordoned and its connections can survive a move
  */
 public record Node(
     String name,
@@ -27,9 +29,11 @@ public record Node(
     boolean leaving,
     Set<IpAddress> addresses,
     boolean readyUnknown,
+    boolean unschedulable,
     Optional<NodeFailure> failure,
     List<Link> links,
-    Optional<Set<IpAddress>> frozenRules) {
+    Optional<Set<IpAddress>> frozenRules,
+    Optional<Cordon> cordon) {
 
   public static final String EXCLUDE_LABEL =
       "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -57,14 +61,56 @@ public record Node(
         leaving,
         addresses,
         false,
+        false,
         Optional.empty(),
         List.of(),
+        Optional.empty(),
         Optional.empty());
   }
 
   public Node withReadyUnknown(boolean unknown) {
     return new Node(
-        name, labels, networkUnavailable, leaving, addresses, unknown, failure, links, frozenRules);
+        name,
+        labels,
+        networkUnavailable,
+        leaving,
+        addresses,
+        unknown,
+        unschedulable,
+        failure,
+        links,
+        frozenRules,
+        cordon);
+  }
+
+  public Node withUnschedulable(boolean cordoned) {
+    return new Node(
+        name,
+        labels,
+        networkUnavailable,
+        leaving,
+        addresses,
+        readyUnknown,
+        cordoned,
+        failure,
+        links,
+        frozenRules,
+        cordon);
+  }
+
+  public Node withCordon(Cordon next) {
+    return new Node(
+        name,
+        labels,
+        networkUnavailable,
+        leaving,
+        addresses,
+        readyUnknown,
+        unschedulable,
+        failure,
+        links,
+        frozenRules,
+        Optional.of(next));
   }
 
   public Node withLabel(String label) {
@@ -77,14 +123,26 @@ public record Node(
         leaving,
         addresses,
         readyUnknown,
+        unschedulable,
         failure,
         links,
-        frozenRules);
+        frozenRules,
+        cordon);
   }
 
   public Node withNetworkAvailable() {
     return new Node(
-        name, labels, false, leaving, addresses, readyUnknown, failure, links, frozenRules);
+        name,
+        labels,
+        false,
+        leaving,
+        addresses,
+        readyUnknown,
+        unschedulable,
+        failure,
+        links,
+        frozenRules,
+        cordon);
   }
 
   /** Returns a copy with the data from the speakers. */
@@ -99,9 +157,11 @@ public record Node(
         leaving,
         addresses,
         readyUnknown,
+        unschedulable,
         newFailure,
         newLinks,
-        newFrozenRules);
+        newFrozenRules,
+        cordon);
   }
 
   public boolean isExcluded() {

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The part of a Service that allocation and placement use. For a type other than {@code
@@ -145,5 +146,16 @@ public record Service(
     return annotations.getOrDefault(
         "metallb.io/allow-shared-ip",
         annotations.getOrDefault("metallb.universe.tf/allow-shared-ip", ""));
+  }
+
+  /**
+   * Returns whether the node rules can keep all flows of this Service on their pods when its
+   * address moves. They keep TCP connections, and UDP flows only if the Service is spread. The
+   * answer is false for a Service with so many ports that some may be unknown.
+   */
+  public boolean keepsFlowsInAMove() {
+    Set<String> kept = isSpread() ? Set.of("TCP", "UDP") : Set.of("TCP");
+    return exposure.ports().size() < Exposure.MAX_PORTS
+        && exposure.ports().values().stream().map(ServicePort::protocol).allMatch(kept::contains);
   }
 }

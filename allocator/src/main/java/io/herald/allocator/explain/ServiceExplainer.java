@@ -218,6 +218,11 @@ public final class ServiceExplainer {
         && !ready.isEmpty()
         && !ready.contains(node.name())) {
       return Optional.of("trafficDistribution is PreferSameNode, and no pod is ready there");
+    } else if (node.cordon().isPresent()) {
+      return Optional.of(
+          service.keepsFlowsInAMove()
+              ? "it is cordoned"
+              : "it is cordoned, but keeps an address that it has, because a move could take UDP or SCTP flows to another pod");
     }
     return Optional.empty();
   }

@@ -2,6 +2,7 @@ package io.herald.allocator.placement;
 
 import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.LinkSelection;
+import io.herald.actors.snapshot.Cordon;
 import io.herald.actors.snapshot.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  *     io.herald.actors.plan.Fitness})
  * @param failsCheck whether it fails a check; then every other contender does as well
  * @param notReady see {@link NodeHealth#isNotReady}
+ * @param cordoned whether it has a {@link Cordon}. That only breaks ties between nodes of equal
+ *     rank, so that no address returns when the cordon ends
  * @param frozenRules whether its kube-proxy is down and the address would be new to it
  * @param servableServices how many of the Services that share the address it can serve
  * @param terminatingServices for how many of those Services it has only terminating pods
@@ -25,6 +28,7 @@ record Contender(
     boolean failsCheck,
     boolean notReady,
     Availability availability,
+    boolean cordoned,
     boolean frozenRules,
     int servableServices,
     int terminatingServices,
@@ -88,6 +92,7 @@ record Contender(
         failsCheck,
         notReady,
         availability,
+        cordoned,
         frozenRules,
         servableServices,
         terminatingServices,

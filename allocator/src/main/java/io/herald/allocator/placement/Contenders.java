@@ -47,6 +47,12 @@ final class Contenders {
     return best;
   }
 
+  /** Returns those of the nodes that are not cordoned, or all of them if each one is. */
+  static List<Contender> avoidingCordons(List<Contender> nodes) {
+    List<Contender> schedulable = nodes.stream().filter(node -> !node.cordoned()).toList();
+    return schedulable.isEmpty() ? nodes : schedulable;
+  }
+
   /** Returns the node if it has the highest rank. */
   Optional<Contender> best(String node) {
     return Optional.ofNullable(bestByNode.get(node));

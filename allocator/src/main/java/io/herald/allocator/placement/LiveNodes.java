@@ -178,6 +178,7 @@ final class LiveNodes {
         health.fails(speaker.node(), address.family()),
         health.isNotReady(speaker.node()),
         speaker.availability(),
+        speaker.cordoned(),
         frozenFor(address).contains(speaker.node()),
         served(speaker, requirements),
         (int) requirements.stream().filter(each -> each.areEndingOn(speaker.node())).count(),

@@ -94,7 +94,7 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
             addresses,
             services,
             withUnreachableOwners.nodesWithLocalPods(),
-            withUnreachableOwners.warnings()),
+            withUnreachableOwners.events()),
         like(placed.plan(), observedPlan));
   }
 

@@ -33,6 +33,8 @@ final class Ownership {
   private final PodLocality podLocality;
   private final Tally owned = new Tally();
   private final Siblings siblings;
+  private final CordonHandOver handOver;
+  private final List<Placed> handedOver = new ArrayList<>();
 
   Ownership(PlacementInput input) {
     previous = input.previous();
@@ -46,6 +48,7 @@ final class Ownership {
             .map(SpeakerReport::node)
             .collect(Collectors.toSet());
     podLocality = new PodLocality(input.stablePodNodes(), unreachable);
+    handOver = new CordonHandOver(input);
     siblings = new Siblings(input.addressesByService());
     for (Claim claim : input.claims()) {
       this.claims.computeIfAbsent(claim.address(), unused -> new ArrayList<>()).add(claim);
@@ -55,17 +58,35 @@ final class Ownership {
   /** Places addresses with an owner first, so that new ones go to the least loaded nodes. */
   List<Placed> place(List<Verdict> verdicts) {
     Map<IpAddress, Choice> choices = new HashMap<>();
+    Map<IpAddress, List<Contender>> cordonTargets = new HashMap<>();
     for (Verdict verdict : verdicts) {
-      incumbent(verdict).ifPresent(choice -> choose(choices, verdict, choice));
+      Optional<Choice> incumbent = incumbent(verdict);
+      List<Contender> targets =
+          incumbent.map(choice -> cordonTargets(verdict, choice.owner().node())).orElse(List.of());
+      if (targets.isEmpty()) {
+        incumbent.ifPresent(choice -> choose(choices, verdict, choice));
+      } else {
+        cordonTargets.put(verdict.address(), targets);
+      }
     }
     for (Verdict verdict : verdicts) {
-      if (!choices.containsKey(verdict.address()) && !verdict.contenders().isEmpty()) {
+      List<Contender> targets = cordonTargets.get(verdict.address());
+      if (targets != null) {
+        Choice choice = afterCordon(verdict, targets);
+        choose(choices, verdict, choice);
+        handedOver.add(placed(verdict, Optional.of(choice)));
+      } else if (!choices.containsKey(verdict.address()) && !verdict.contenders().isEmpty()) {
         choose(choices, verdict, leastLoaded(verdict));
       }
     }
     return verdicts.stream()
         .map(verdict -> placed(verdict, Optional.ofNullable(choices.get(verdict.address()))))
         .toList();
+  }
+
+  /** Returns the addresses that have moved because their node is cordoned. */
+  List<Placed> handedOver() {
+    return handedOver;
   }
 
   Tally addressCounts() {
@@ -219,17 +240,35 @@ final class Ownership {
         .toList();
   }
 
+  /** Returns the nodes to which a cordon moves an address. The operator's choice of a node wins. */
+  private List<Contender> cordonTargets(Verdict verdict, String owner) {
+    List<Contender> targets = handOver.targets(verdict, owner);
+    return targets.isEmpty() || preferred(verdict, previous.assignment(verdict.address())).isEmpty()
+        ? targets
+        : List.of();
+  }
+
+  private Choice afterCordon(Verdict verdict, List<Contender> targets) {
+    Contender owner = leastLoaded(targets, verdict.address());
+    Candidate former =
+        previous.assignment(verdict.address()).flatMap(Assignment::owner).orElseThrow();
+    return new Choice(
+        owner, "%s took over from %s, which is cordoned".formatted(owner.node(), former.node()));
+  }
+
+  private Contender leastLoaded(List<Contender> nodes, IpAddress address) {
+    return nodes.stream()
+        .min(
+            Comparator.comparingInt((Contender node) -> siblings.on(node.node(), address))
+                .thenComparingInt(node -> owned.of(node.node()))
+                .thenComparingLong(node -> StableHash.of(node.node(), address))
+                .thenComparing(Contender::node))
+        .orElseThrow();
+  }
+
   private Choice leastLoaded(Verdict verdict) {
-    List<Contender> best = reached(verdict.contenders().best());
-    Contender owner =
-        best.stream()
-            .min(
-                Comparator.comparingInt(
-                        (Contender node) -> siblings.on(node.node(), verdict.address()))
-                    .thenComparingInt(node -> owned.of(node.node()))
-                    .thenComparingLong(node -> StableHash.of(node.node(), verdict.address()))
-                    .thenComparing(Contender::node))
-            .orElseThrow();
+    List<Contender> best = Contenders.avoidingCordons(reached(verdict.contenders().best()));
+    Contender owner = leastLoaded(best, verdict.address());
     String reason =
         best.size() < verdict.contenders().all().size()
             ? owner.node()

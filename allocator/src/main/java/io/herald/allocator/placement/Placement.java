@@ -21,6 +21,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides which node announces each address. Pure; allocator/DESIGN.md has the rules. */
 public final class Placement {
@@ -66,7 +67,10 @@ public final class Placement {
     return refusals;
   }
 
-  /** The nodes of the highest rank for each address. */
+  /**
+   * Returns the nodes of the highest rank for each address, without cordoned ones if there are
+   * others.
+   */
   public static SortedMap<IpAddress, Set<String>> bestRanked(
       PlacementInput input, PlacementSettings settings) {
     SortedMap<IpAddress, Set<String>> nodes = new TreeMap<>();
@@ -81,7 +85,9 @@ public final class Placement {
                         (address, services) ->
                             nodes.put(
                                 address,
-                                eligibility.evaluate(address, services).contenders().best().stream()
+                                Contenders.avoidingCordons(
+                                        eligibility.evaluate(address, services).contenders().best())
+                                    .stream()
                                     .map(Contender::node)
                                     .collect(Collectors.toCollection(TreeSet::new)))));
     return nodes;
@@ -103,8 +109,12 @@ public final class Placement {
         all.stream().map(placed -> assignment(placed, standbys, settings.maxCandidates())).toList();
     TreeMap<IpAddress, String> explanations = new TreeMap<>();
     all.forEach(placed -> explanations.put(placed.address(), placed.reason()));
-    List<Event> warnings =
-        verdicts.stream().flatMap(verdict -> verdict.warnings().stream()).toList();
+    List<Event> events =
+        Stream.concat(
+                verdicts.stream().flatMap(verdict -> verdict.warnings().stream()),
+                ownership.handedOver().stream()
+                    .flatMap(placed -> CordonHandOver.events(placed, settings.node())))
+            .toList();
     Plan plan = Plan.of(version, assignments, ranges(configuration)).sharing(input.previous());
     SortedMap<IpAddress, Unannounced> addresses = unannounced(all);
     Map<ServiceKey, Unannounced> services = unannouncedServices(all);
@@ -122,7 +132,7 @@ public final class Placement {
               });
     }
     return new PlacementResult(
-        plan, explanations, addresses, services, ownership.nodesWithLocalPods(), warnings);
+        plan, explanations, addresses, services, ownership.nodesWithLocalPods(), events);
   }
 
   private static SortedMap<IpAddress, Unannounced> unannounced(List<Placed> all) {

@@ -17,7 +17,7 @@ import java.util.SortedMap;
  * @param unannouncedServices why Services are not announced at one of their addresses
  * @param nodesWithLocalPods for each address the nodes with ready pods that its owner lacks, if a
  *     Service prefers to be served on the same node. If that lasts, the address moves there
- * @param warnings all current warnings, including those that were already published
+ * @param events the events of this placement, including warnings that were already published
  */
 public record PlacementResult(
     Plan plan,
@@ -25,4 +25,4 @@ public record PlacementResult(
     SortedMap<IpAddress, Unannounced> unannounced,
     Map<ServiceKey, Unannounced> unannouncedServices,
     Map<IpAddress, Set<String>> nodesWithLocalPods,
-    List<Event> warnings) {}
+    List<Event> events) {}

@@ -14,6 +14,7 @@ record Speaker(
     List<Link> links,
     boolean networkUnavailable,
     Contender.Availability availability,
+    boolean cordoned,
     boolean reachable) {
 
   static Speaker of(SpeakerReport report, @Nullable Node node, boolean ignoreExcludeLabel) {
@@ -23,6 +24,7 @@ record Speaker(
         report.links(),
         node != null && node.networkUnavailable(),
         Contender.Availability.of(node, report.leaving(), ignoreExcludeLabel),
+        node != null && node.cordon().isPresent(),
         !report.unreachable());
   }
 }

@@ -31,6 +31,7 @@ final class Standbys {
   private record Hashed(Contender contender, long hash, boolean inGroup) {
     static final Comparator<Hashed> ORDER =
         Comparator.comparing(Hashed::contender, Contenders.RANK)
+            .thenComparing(hashed -> hashed.contender().cordoned())
             .thenComparing(Hashed::inGroup, Comparator.reverseOrder())
             .thenComparingLong(Hashed::hash)
             .thenComparing(hashed -> hashed.contender().node());
@@ -55,7 +56,9 @@ final class Standbys {
     Row(Placed placed, List<Contender> rest, Set<Contender> group) {
       this.placed = placed;
       this.rest = rest;
-      options = rest.stream().filter(rest.get(0)::equalsInRank).filter(group::contains).toList();
+      options =
+          Contenders.avoidingCordons(
+              rest.stream().filter(rest.get(0)::equalsInRank).filter(group::contains).toList());
     }
 
     long hash(Contender contender) {

@@ -114,7 +114,7 @@ public final class UnreachableOwners {
         addresses,
         services,
         placed.nodesWithLocalPods(),
-        placed.warnings());
+        placed.events());
   }
 
   private Assignment keep(Assignment old, Assignment next) {

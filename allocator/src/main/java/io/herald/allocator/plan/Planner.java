@@ -49,7 +49,7 @@ public final class Planner {
   private boolean hasPublished;
   private Plan plan;
   private Plan observedPlan;
-  private Set<Event> publishedWarnings = Set.of();
+  private Set<Event> publishedEvents = Set.of();
 
   /**
    * Continues from the plan of another allocator, or from {@link Plan#EMPTY}.
@@ -117,10 +117,10 @@ public final class Planner {
             placed, withUnreachableOwners, input, speakersDown.get(), settings);
     PlacementResult placement = corrected.result();
     steadyPods.update(placement.nodesWithLocalPods(), nanos);
-    List<Event> warnings = new ArrayList<>(placement.warnings());
-    warnings.addAll(CrowdedAddresses.warnings(input, placement.plan(), settings.node()));
-    warnings.stream().filter(each -> !publishedWarnings.contains(each)).forEach(publishEvent);
-    publishedWarnings = Set.copyOf(warnings);
+    List<Event> events = new ArrayList<>(placement.events());
+    events.addAll(CrowdedAddresses.warnings(input, placement.plan(), settings.node()));
+    events.stream().filter(event -> !publishedEvents.contains(event)).forEach(publishEvent);
+    publishedEvents = Set.copyOf(events);
     if (!corrected.observedPlan().sameContent(observedPlan)) {
       observedPlan = corrected.observedPlan();
     }

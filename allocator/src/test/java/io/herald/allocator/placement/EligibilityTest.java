@@ -409,7 +409,7 @@ class EligibilityTest {
                 + " assigned node \""
                 + owner
                 + "\" with protocol \"layer2\"");
-    Event event = site.result.warnings().get(0);
+    Event event = site.result.events().get(0);
     assertThat(event.component()).isEqualTo("herald-speaker");
     assertThat(event.type()).isEqualTo(Event.Type.WARNING);
     assertThat(site.explanation(VIP))

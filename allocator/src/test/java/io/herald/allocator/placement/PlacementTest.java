@@ -34,7 +34,7 @@ class PlacementTest {
         .allMatch(assignment -> assignment.candidates().size() == 3);
     assertThat(site.plan.version()).isEqualTo(new PlanVersion(0, 1));
     assertThat(site.plan.pools()).isEqualTo(site.pools.get(0).ranges());
-    assertThat(site.result.warnings()).isEmpty();
+    assertThat(site.result.events()).isEmpty();
   }
 
   @Test
@@ -464,8 +464,8 @@ class PlacementTest {
     Site site = Site.with("a").label("a", Node.EXCLUDE_LABEL).service(service("s"), VIP).place();
     assertThat(site.owner(VIP)).isEqualTo("a");
     assertThat(site.warnings()).singleElement().asString().startsWith("excludedNodesOnly: ");
-    List<Event> said = site.result.warnings();
-    assertThat(site.place().result.warnings()).isEqualTo(said);
+    List<Event> said = site.result.events();
+    assertThat(site.place().result.events()).isEqualTo(said);
     site.node("b").place();
     assertThat(site.owner(VIP)).isEqualTo("b");
     assertThat(site.warnings()).isEmpty();

@@ -9,14 +9,17 @@ import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.meta.LabelSelector;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Claim;
+import io.herald.actors.plan.DataPathStatus;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
+import io.herald.actors.plan.RingReport;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
@@ -24,6 +27,7 @@ import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.ServiceBuilder;
+import io.herald.allocator.observation.Cordons;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -55,6 +59,7 @@ final class Site {
   List<AddressPool> pools = List.of();
   List<L2Advertisement> advertisements = List.of(advertisement("all"));
   Plan plan = Plan.EMPTY;
+  private final Cordons cordons = new Cordons();
   PlacementSettings settings =
       new PlacementSettings(false, false, PlacementSettings.DEFAULT_MAX_CANDIDATES, "n1");
   PlacementResult result =
@@ -88,6 +93,19 @@ final class Site {
   Site unlabel(String name) {
     Node old = node0(name);
     nodes.put(name, new Node(name, Map.of(), old.networkUnavailable(), old.leaving(), Set.of()));
+    return this;
+  }
+
+  Site cordon(String name, boolean cordoned) {
+    nodes.put(name, node0(name).withUnschedulable(cordoned));
+    return this;
+  }
+
+  /** Lets a speaker report that it has verified the IPv4 path to these nodes. */
+  Site ring(String name, String... members) {
+    var ring = new RingReport("eth0", IpFamily.IPV4, List.of(members));
+    var status = Optional.of(DataPathStatus.STARTING.withRings(List.of(ring)));
+    speakers.computeIfPresent(name, (same, report) -> report.withDataPath(status));
     return this;
   }
 
@@ -242,7 +260,14 @@ final class Site {
             List.of(),
             PendingConfiguration.NONE);
     return new PlacementInput(
-        snapshot, held, new ArrayList<>(speakers.values()), plan, claims, inUse, steady, unserved);
+        cordons.addTo(snapshot, plan, speakers.values()),
+        held,
+        new ArrayList<>(speakers.values()),
+        plan,
+        claims,
+        inUse,
+        steady,
+        unserved);
   }
 
   /** Makes the next plan and remembers it. */
@@ -308,9 +333,7 @@ final class Site {
   }
 
   List<String> warnings() {
-    return result.warnings().stream()
-        .map(event -> event.reason() + ": " + event.message())
-        .toList();
+    return result.events().stream().map(event -> event.reason() + ": " + event.message()).toList();
   }
 
   Site version(PlanVersion version) {

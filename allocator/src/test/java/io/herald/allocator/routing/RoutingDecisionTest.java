@@ -14,6 +14,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpRange;
 import io.herald.actors.pace.CpuThrottle;
 import io.herald.actors.routing.RouterReport;
+import io.herald.actors.snapshot.Cordon;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.ServiceKey;
@@ -199,6 +200,16 @@ class RoutingDecisionTest {
     assertThat(warnings(site)).isEmpty();
   }
 
+  /** Routers would rehash all connections if the route were withdrawn. */
+  @Test
+  void cordonedNode_keepsItsRoutes() {
+    var cordoned =
+        new Node("a", Map.of(), false, false, Set.of())
+            .withCordon(new Cordon(Set.of(), Set.of("a")));
+
+    assertThat(racks().advertise(ad("x")).node(cordoned).routes("a")).hasSize(1);
+  }
+
   @Test
   void nodeThatIsShutDown_announcesOnlyWhenNoOtherNodeDoes() {
     RoutedSite site =
@@ -311,16 +322,9 @@ class RoutingDecisionTest {
           Optional.of(NodeFailure.of(NodeFailure.Check.FORWARDING))
               .filter(unused -> fails.contains(name));
       site.node(
-          new Node(
-              name,
-              Map.of(),
-              false,
-              false,
-              Set.of(),
-              unknown.contains(name),
-              failure,
-              List.of(),
-              Optional.empty()));
+          new Node(name, Map.of(), false, false, Set.of())
+              .withReadyUnknown(unknown.contains(name))
+              .observed(failure, List.of(), Optional.empty()));
     }
 
     RoutingResult result = site.decide();

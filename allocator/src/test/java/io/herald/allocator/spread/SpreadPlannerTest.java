@@ -30,6 +30,7 @@ import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.routing.Offer;
 import io.herald.actors.routing.RoutedAddress;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Cordon;
 import io.herald.actors.snapshot.Endpoints;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.NodeFailure;
@@ -241,6 +242,26 @@ class SpreadPlannerTest {
 
     assertThat(percentages()).containsExactly(50L, 50L, 0L);
     assertThat(entry().backend("c").orElseThrow().share()).isEqualTo(Share.DRAINING);
+  }
+
+  /** Under policy Local, the node's pods would otherwise be idle until they are evicted. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void cordonedNode_getsNoNewConnections_unlessThePolicyIsLocal(boolean local) {
+    if (!local) {
+      services.set(
+          0,
+          ServiceBuilder.service("web")
+              .annotation(Annotations.SPREAD, "true")
+              .ingress(ADDRESS.toString())
+              .build());
+    }
+    settle();
+    nodes.computeIfPresent("c", (name, node) -> node.withCordon(new Cordon(Set.of(), Set.of("c"))));
+    pass(1);
+
+    assertThat(entry().backend("c").orElseThrow().share())
+        .isEqualTo(local ? Share.ACTIVE : Share.DRAINING);
   }
 
   @Test

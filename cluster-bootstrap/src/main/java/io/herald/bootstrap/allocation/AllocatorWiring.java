@@ -101,6 +101,7 @@ public final class AllocatorWiring {
         Optional.of(services.loadBalancerClass()).filter(name -> !name.isEmpty()),
         services.ignoreExcludeLabel(),
         services.honourExcludeLabelStrictly(),
+        settings.nodeRules().moveOnCordon(),
         QUARANTINE,
         new SpreadSettings(
             settings.spread().enabled(),

@@ -116,8 +116,13 @@ public record Settings(
   /** The node's BGP router; {@code frrSockets} is empty if there is none. */
   public record Bgp(String frrSockets, boolean exclusive) {}
 
-  /** Whether this node loads nftables rules, and how long connections wait for a silent node. */
-  public record NodeRules(boolean enabled, Duration silentNodeTimeout) {}
+  /**
+   * The settings of the node rules.
+   *
+   * @param silentNodeTimeout how long connections wait for a silent node
+   * @param moveOnCordon whether a cordoned node hands its addresses over
+   */
+  public record NodeRules(boolean enabled, Duration silentNodeTimeout, boolean moveOnCordon) {}
 
   /** Whether Services may ask for spreading, and what else the node rules do. */
   public record Spread(
@@ -168,7 +173,8 @@ public record Settings(
                 herald.child("node-rules").flag("enabled") || spreads,
                 herald
                     .child("node-rules")
-                    .duration("silent-node-timeout", Duration.ZERO, Duration.ofMinutes(1))),
+                    .duration("silent-node-timeout", Duration.ZERO, Duration.ofMinutes(1)),
+                herald.child("node-rules").flag("move-on-cordon")),
             new Spread(
                 spreads,
                 herald.child("spread").texts("pools"),

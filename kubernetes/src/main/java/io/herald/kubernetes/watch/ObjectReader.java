@@ -44,6 +44,7 @@ public final class ObjectReader {
   static final Selection NODE =
       LABELS.and(
           "spec taints key",
+          "spec unschedulable",
           "status conditions type",
           "status conditions status",
           "status addresses");
@@ -108,6 +109,7 @@ public final class ObjectReader {
             hasCondition(status, "NetworkUnavailable", "True"),
             leaving,
             internalAddresses(status))
+        .withUnschedulable(Json.text(Json.child(object, "spec"), "unschedulable").equals("true"))
         // "False" does not count, because a restarting kubelet posts it briefly.
         .withReadyUnknown(hasCondition(status, "Ready", "Unknown"));
   }

@@ -140,4 +140,12 @@ class ObjectReaderTest {
     assertThat(ObjectReader.node(parse(json.formatted(type, status))).readyUnknown())
         .isEqualTo(unknown);
   }
+
+  @ParameterizedTest
+  @CsvSource({"{}, false", "'{\"unschedulable\": true}', true"})
+  void node_isCordoned_ifItIsUnschedulable(String spec, boolean cordoned) {
+    String json = "{\"metadata\": {\"name\": \"a\"}, \"spec\": " + spec + "}";
+
+    assertThat(ObjectReader.node(parse(json)).unschedulable()).isEqualTo(cordoned);
+  }
 }

@@ -1,0 +1,63 @@
+package io.herald.allocator.observation;
+
+import io.herald.actors.plan.Plan;
+import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Cordon;
+import io.herald.actors.snapshot.Node;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Follows the cordons of nodes from pass to pass. A new allocator treats every cordon as new, which
+ * at most causes one more move that keeps its connections. Not thread-safe.
+ */
+public final class Cordons {
+
+  private Map<String, Cordon> byNode = Map.of();
+
+  /**
+   * Returns the snapshot with a {@link Cordon} on each cordoned node that has verified its node
+   * rules. Without such rules a move would cut connections, so the cordon has no effect.
+   */
+  public ClusterSnapshot addTo(
+      ClusterSnapshot snapshot, Plan plan, Collection<SpeakerReport> speakers) {
+    Set<String> cordoned =
+        snapshot.nodes().values().stream()
+            .filter(Node::unschedulable)
+            .map(Node::name)
+            .collect(Collectors.toSet());
+    byNode =
+        cordoned.stream()
+            .collect(Collectors.toMap(node -> node, node -> next(node, cordoned, plan)));
+    if (cordoned.isEmpty()) {
+      return snapshot;
+    }
+    Map<String, Node> nodes = new HashMap<>(snapshot.nodes());
+    for (SpeakerReport speaker : speakers) {
+      Cordon cordon = byNode.get(speaker.node());
+      if (cordon != null && speaker.rings().stream().anyMatch(ring -> !ring.nodes().isEmpty())) {
+        nodes.computeIfPresent(speaker.node(), (name, node) -> node.withCordon(cordon));
+      }
+    }
+    return snapshot.withNodes(nodes);
+  }
+
+  private Cordon next(String node, Set<String> cordoned, Plan plan) {
+    Optional<Cordon> before = Optional.ofNullable(byNode.get(node));
+    Set<String> overlapping = new HashSet<>(cordoned);
+    before.map(Cordon::overlapping).ifPresent(overlapping::addAll);
+    return new Cordon(
+        before.map(Cordon::addresses).orElse(plan.assignments().keySet()).stream()
+            .filter(
+                address ->
+                    plan.assignment(address).filter(planned -> planned.isOwnedBy(node)).isPresent())
+            .collect(Collectors.toSet()),
+        overlapping);
+  }
+}
