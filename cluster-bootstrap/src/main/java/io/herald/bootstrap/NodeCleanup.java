@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides what a stopping speaker leaves on its node. A node that shuts down hands its routes over.
- * If no speaker follows, its routes and nftables rules are removed. Otherwise they stay.
+ * If no speaker follows, its routes and nftables rules are removed. The rules are also removed if
+ * the next speaker runs without them. Otherwise everything stays.
  */
 record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> dataPath, Settings settings) {
   private static final Logger log = LoggerFactory.getLogger(NodeCleanup.class);
@@ -26,7 +27,7 @@ record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> dataPath, Settings
     }
     // The two lookups run in parallel, because FRR's containers stop a few seconds later.
     return CompletableFuture.supplyAsync(
-            this::removeIfLast, task -> Threads.start("herald-cleanup", task))
+            this::removeUnlessInherited, task -> Threads.start("herald-cleanup", task))
         .thenCombine(reason.thenAccept(this::handOverRoutes), (done, handedOver) -> done);
   }
 
@@ -36,7 +37,7 @@ record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> dataPath, Settings
     }
   }
 
-  private Done removeIfLast() {
+  private Done removeUnlessInherited() {
     try {
       if (StopCause.hasNoSuccessor(settings)) {
         log.atInfo()
@@ -44,6 +45,9 @@ record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> dataPath, Settings
             .log("no speaker follows on this node: removing its routes and rules");
         bgp.ifPresent(NodeBgp::leave);
         dataPath.ifPresent(NodeRules::leave);
+      } else if (dataPath.isPresent() && StopCause.turnsNodeRulesOff(settings)) {
+        log.info("the next speaker runs without the node rules: removing them");
+        dataPath.get().leave();
       }
     } catch (IOException e) {
       log.info(

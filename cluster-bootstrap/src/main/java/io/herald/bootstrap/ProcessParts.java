@@ -174,7 +174,7 @@ public final class ProcessParts implements AutoCloseable {
 
   private List<IpAddress> servedAddresses(DataPath path) {
     Stream<IpAddress> ordinary =
-        path.rings().nodes().isEmpty()
+        path.rings().rings().isEmpty()
             ? Stream.empty()
             : clusterState.plan().assignments().keySet().stream();
     return Stream.concat(path.table().stream().map(SpreadAddress::address), ordinary).toList();
@@ -239,7 +239,8 @@ public final class ProcessParts implements AutoCloseable {
           new AddressRules.Options(
               settings.spread().skipDeadPods(),
               settings.spread().answerPing(),
-              settings.spread().enabled() && settings.spread().virtualMacs());
+              settings.spread().enabled() && settings.spread().virtualMacs(),
+              settings.nodeRules().silentNodeTimeout());
       var served =
           closeOnExit(
               AddressRules.start(

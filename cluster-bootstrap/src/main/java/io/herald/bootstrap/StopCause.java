@@ -86,6 +86,11 @@ final class StopCause {
     return speakers(settings).hasLeft(settings.node().name());
   }
 
+  /** Returns whether the next speaker on this node will run without the node rules. */
+  static boolean turnsNodeRulesOff(Settings settings) throws IOException {
+    return speakers(settings).turnsNodeRulesOff();
+  }
+
   private static SpeakerSet speakers(Settings settings) throws IOException {
     return new SpeakerSet(
         ServiceAccount.ofPod(System.getenv()),

@@ -40,7 +40,7 @@ public final class DataPath implements AutoCloseable {
       new AtomicReference<>(new Inputs(Optional.empty(), Plan.EMPTY, Map.of(), NodeView.EMPTY));
   private volatile DataPathStatus status = DataPathStatus.STARTING;
   private volatile Optional<Ruleset> activeRuleset = Optional.empty();
-  private volatile RingStatus rings = new RingStatus("", Map.of());
+  private volatile RingStatus rings = RingStatus.NONE;
   private volatile Runnable listener = () -> {};
 
   /** It belongs to the loop's thread. */
@@ -53,7 +53,14 @@ public final class DataPath implements AutoCloseable {
       Duration silentNodeTimeout) {
     this.nft = nft;
     reconciler =
-        new Reconciler(node, nft, Kernel::read, senders, silentNodeTimeout, System::nanoTime);
+        new Reconciler(
+            node,
+            nft,
+            Kernel::read,
+            Kernel::tcpLoose,
+            senders,
+            silentNodeTimeout,
+            System::nanoTime);
   }
 
   /**

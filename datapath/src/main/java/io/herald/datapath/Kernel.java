@@ -40,7 +40,7 @@ public final class Kernel {
               .flatMap(NetworkInterface::inetAddresses)
               .map(IpAddress::of)
               .collect(Collectors.toSet());
-      return new HostState(tcpLoose(), bridges, addresses);
+      return new HostState(tcpLoose(), false, bridges, addresses);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -88,7 +88,17 @@ public final class Kernel {
       nft.check(Ruleset.sample());
       return "";
     } catch (IOException e) {
-      return explain(e);
+      return explain(e, nft);
+    }
+  }
+
+  /** Returns whether the rules can reject packets. They also work without that. */
+  static boolean canReject(Nft nft) throws InterruptedException {
+    try {
+      nft.check(Ruleset.rejectSample());
+      return true;
+    } catch (IOException e) {
+      return false;
     }
   }
 
@@ -100,11 +110,16 @@ public final class Kernel {
   }
 
   /** The error of nft, with its usual cause. */
-  static String explain(IOException failure) {
+  static String explain(IOException failure, Nft nft) throws InterruptedException {
     // nft exits with the same status for these errors, so only its output tells them apart.
     String error = String.valueOf(failure.getMessage());
     if (error.contains("Operation not permitted")) {
-      return "the speaker lacks the capability NET_ADMIN (" + error + ")";
+      return (hasNetAdmin(nft)
+              ? "the kernel refuses the rules although the speaker has the capability NET_ADMIN, as it does in a user namespace such as an unprivileged container"
+              : "the speaker lacks the capability NET_ADMIN")
+          + " ("
+          + error
+          + ")";
     }
     return error.contains("Could not process rule")
         ? "the kernel may lack one of the modules nft_fwd_netdev, nft_dup_ipv4, nft_dup_ipv6, nft_fib_ipv4, nft_fib_ipv6 and nft_hash ("
@@ -113,8 +128,18 @@ public final class Kernel {
         : error;
   }
 
+  /** Even listing tables needs the capability. */
+  private static boolean hasNetAdmin(Nft nft) throws InterruptedException {
+    try {
+      nft.tables();
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** Whether conntrack adopts TCP connections whose beginning it has not seen, as by default. */
-  private static boolean tcpLoose() {
+  static boolean tcpLoose() {
     try {
       return !Files.readString(TCP_LOOSE).strip().equals("0");
     } catch (IOException e) {

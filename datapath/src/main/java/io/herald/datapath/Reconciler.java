@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -77,6 +78,7 @@ final class Reconciler {
 
   private final Nft nft;
   private final Supplier<HostState> kernel;
+  private final BooleanSupplier tcpLoose;
   private final LongSupplier clock;
   private final Installer installer;
   private final PathProber prober;
@@ -85,6 +87,7 @@ final class Reconciler {
   private State state = State.UNCHECKED;
   private String problem = "";
   private String spreadingProblem = "";
+  private boolean canReject;
   private long checkedAt;
   private int failures;
   private OptionalLong joinedAt = OptionalLong.empty();
@@ -106,11 +109,13 @@ final class Reconciler {
       String node,
       Nft nft,
       Supplier<HostState> kernel,
+      BooleanSupplier tcpLoose,
       Supplier<Consumer<List<PathProbe>>> senders,
       Duration silentNodeTimeout,
       LongSupplier clock) {
     this.nft = nft;
     this.kernel = kernel;
+    this.tcpLoose = tcpLoose;
     this.clock = clock;
     installer = new Installer(nft);
     prober = new PathProber(nft, senders.get(), clock);
@@ -138,12 +143,15 @@ final class Reconciler {
             held,
             prober.results(),
             false)
-        .withPods(prober.pods());
+        .withPods(prober.pods())
+        .withRings(ringStatus().rings());
   }
 
   /** Returns which connections survive a move to this node. */
   RingStatus ringStatus() {
-    return new RingStatus(problem, hasRings() ? rings.provedNodes() : Map.of());
+    return hasRings()
+        ? new RingStatus(problem, rings.reports(), rings.blocked())
+        : new RingStatus(problem, List.of(), List.of());
   }
 
   private boolean hasRings() {
@@ -172,6 +180,7 @@ final class Reconciler {
         || problem.equals(KubeProxy.REPLACED)
         || (state == State.UNSUPPORTED && now - checkedAt >= RETRY_INTERVAL.toNanos())) {
       setProblem(Kernel.problem(nft), now);
+      canReject = problem.isEmpty() && Kernel.canReject(nft);
       spreadingProblem = Kernel.spreadingProblem();
     }
     observe(withTable(next, now), now);
@@ -193,7 +202,7 @@ final class Reconciler {
         installed = Set.of();
       }
       if (++failures >= MAX_FAILURES) {
-        setProblem(Kernel.explain(e), now);
+        setProblem(Kernel.explain(e, nft), now);
       }
       return false;
     }
@@ -231,7 +240,10 @@ final class Reconciler {
       return;
     }
     List<SpreadAddress> table = next.table().orElse(List.of());
-    HostState nextHost = readHost(table.isEmpty() ? RETRY_INTERVAL : HOST_INTERVAL, now);
+    // Each round reads tcp_loose, because rules for the wrong value make moved connections hang.
+    HostState nextHost =
+        readHost(table.isEmpty() ? RETRY_INTERVAL : HOST_INTERVAL, now)
+            .withNetfilter(tcpLoose.getAsBoolean(), canReject);
     Set<String> blocked = table.isEmpty() ? Set.of() : rings.outsiders();
     Set<String> heard = view.skippedSince().isEmpty() ? Set.of() : heard(next.nodes());
     if (!ringsChanged

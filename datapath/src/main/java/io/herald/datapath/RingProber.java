@@ -5,6 +5,7 @@ import io.herald.actors.net.IpFamily;
 import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.nodes.NodeView;
+import io.herald.actors.plan.RingReport;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.datapath.netlink.NfTables;
 import io.herald.datapath.rules.Device;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,8 +29,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,6 +78,9 @@ final class RingProber {
                     path,
                     unused -> new RingProof(own.node(), path, segment, inputs.nodes(), timeout)));
     proofs.values().removeIf(proof -> addresses.isEmpty() || proof.ring().peers().isEmpty());
+    // Only probes age a ring, and none are sent on an interface that is gone.
+    Set<String> links = own.links().stream().map(Link::name).collect(Collectors.toSet());
+    proofs.keySet().removeIf(path -> !links.contains(path.link()));
   }
 
   Set<IpAddress> addresses() {
@@ -82,11 +88,31 @@ final class RingProber {
   }
 
   Map<LocalView.Path, Ring> rings() {
-    return collect(RingProof::ring);
+    Map<LocalView.Path, Ring> rings = new HashMap<>();
+    proofs.forEach((path, proof) -> rings.put(path, proof.ring()));
+    return rings;
   }
 
-  Map<LocalView.Path, List<String>> provedNodes() {
-    return collect(RingProof::provedNodes);
+  /** Returns the verified members of each ring, in a stable order. */
+  List<RingReport> reports() {
+    return reports(proof -> true);
+  }
+
+  /** Returns the rings in which no probe returns, although it should. */
+  List<RingReport> blocked() {
+    return reports(RingProof::isBlocked);
+  }
+
+  private List<RingReport> reports(Predicate<RingProof> wanted) {
+    List<RingReport> reports = new ArrayList<>();
+    proofs.forEach(
+        (path, proof) -> {
+          if (wanted.test(proof)) {
+            reports.add(new RingReport(path.link(), path.family(), proof.provedNodes()));
+          }
+        });
+    reports.sort(Comparator.comparing(RingReport::link).thenComparing(RingReport::family));
+    return reports;
   }
 
   /** Returns the peers that are members of no ring. */
@@ -96,12 +122,6 @@ final class RingProber {
     rings.forEach(ring -> ring.peers().forEach(peer -> outsiders.add(peer.node())));
     rings.forEach(ring -> ring.members().forEach(peer -> outsiders.remove(peer.node())));
     return outsiders;
-  }
-
-  private <T> Map<LocalView.Path, T> collect(Function<RingProof, T> value) {
-    Map<LocalView.Path, T> values = new HashMap<>();
-    proofs.forEach((path, proof) -> values.put(path, value.apply(proof)));
-    return values;
   }
 
   /** Returns the nanoseconds until the next round is due. */

@@ -1,21 +1,22 @@
 package io.herald.datapath;
 
 import io.herald.actors.net.IpFamily;
-import io.herald.datapath.rules.LocalView;
+import io.herald.actors.plan.RingReport;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Which TCP connections survive when an ordinary address moves to this node.
  *
  * @param problem why this node cannot load the rules; empty if it can
- * @param nodes for each interface and IP family, the nodes that keep their connections
+ * @param rings the nodes that keep their connections, for each interface and IP family
+ * @param blocked the rings that are empty although other nodes have the rules
  */
-public record RingStatus(String problem, Map<LocalView.Path, List<String>> nodes) {
+public record RingStatus(String problem, List<RingReport> rings, List<RingReport> blocked) {
+
+  static final RingStatus NONE = new RingStatus("", List.of(), List.of());
 
   /** Returns whether this node passes packets of an IP family to another node. */
   public boolean reaches(String node, IpFamily family) {
-    return nodes.entrySet().stream()
-        .anyMatch(ring -> ring.getKey().family() == family && ring.getValue().contains(node));
+    return rings.stream().anyMatch(ring -> ring.family() == family && ring.nodes().contains(node));
   }
 }

@@ -39,6 +39,7 @@ class ReconcilerTest {
   private final Map<String, SpeakerReport> reports = ThreeNodes.reports();
   private long now;
   private int failuresToCome;
+  private boolean tcpLoose = true;
   private Duration latency = Duration.ZERO;
   private String sightings = ARRIVED + SEARCHED;
   private Optional<List<SpreadAddress>> table = Optional.of(ThreeNodes.addresses(120, true));
@@ -48,6 +49,7 @@ class ReconcilerTest {
           "a",
           new Nft(this::nft),
           () -> HostState.PLAIN,
+          () -> tcpLoose,
           () -> probes -> {},
           ThreeNodes.TIMEOUT,
           () -> now);
@@ -232,5 +234,16 @@ class ReconcilerTest {
     rounds(10);
 
     assertThat(deliveries()).containsExactly(Delivery.WORKS);
+  }
+
+  @Test
+  void changeOfTcpLoose_reachesTheRulesInTheNextRound() throws InterruptedException {
+    table = Optional.of(ThreeNodes.addresses(1, true));
+    rounds(5);
+
+    tcpLoose = false;
+    rounds(3);
+
+    assertThat(reconciler.activeRuleset().orElseThrow().schema().tcpLoose()).isFalse();
   }
 }

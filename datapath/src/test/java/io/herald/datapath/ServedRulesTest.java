@@ -90,7 +90,7 @@ class ServedRulesTest {
     try (var rules =
         AddressRules.start(
             "a",
-            new AddressRules.Options(skip, ping, macs),
+            new AddressRules.Options(skip, ping, macs, ThreeNodes.TIMEOUT),
             refusing,
             new IdleWire(),
             new FakeNetwork())) {
@@ -117,7 +117,7 @@ class ServedRulesTest {
         "a",
         new SpeakerReport("a", reports.get("a").lane(), List.of(loopback), false)
             .withDataPath(reports.get("a").dataPath()));
-    var options = new AddressRules.Options(false, false, false);
+    var options = new AddressRules.Options(false, false, false, ThreeNodes.TIMEOUT);
     try (var rules =
         AddressRules.start(
             "a", options, new Nft((script, arguments) -> ""), new IdleWire(), new FakeNetwork())) {

@@ -1,5 +1,6 @@
 package io.herald.actors.state;
 
+import io.herald.actors.plan.RingReport;
 import io.herald.actors.problem.Problem;
 import io.herald.actors.served.GatewayStatus;
 import io.herald.actors.state.StateDocument.Rings;
@@ -19,6 +20,21 @@ public final class NodeProblems {
   public static List<Problem> ofInterfaces(String node, List<WireFault> faults) {
     return faults.stream()
         .map(one -> Problem.error("InterfaceProblem", node, one.message(), one.fix()))
+        .toList();
+  }
+
+  /** Returns a warning for each interface on which no other node returns this node's probes. */
+  public static List<Problem> ofBlockedRings(String node, List<RingReport> rings) {
+    return rings.stream()
+        .map(
+            ring ->
+                Problem.warning(
+                    "NodeRulesBlocked",
+                    node,
+                    "no other node returns its %s probes on %s, so an address that moves to it loses its open connections"
+                        .formatted(ring.family(), ring.link()),
+                    "let the nodes' firewalls send to the pools from any source, including untracked packets; turn off"
+                        + " source address filters on their switch ports; and use the queue discipline fq_codel instead of fq"))
         .toList();
   }
 
@@ -45,7 +61,7 @@ public final class NodeProblems {
                           "RulesFailed",
                           node,
                           "it cannot " + one.purpose() + ": " + one.error(),
-                          "see docs/install.md for the requirements")));
+                          "see docs/failover.md for the requirements")));
     }
     for (GatewayStatus one : rules.gateways()) {
       if (!one.problem().isEmpty()) {

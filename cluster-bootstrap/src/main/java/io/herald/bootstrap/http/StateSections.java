@@ -6,6 +6,7 @@ import static io.herald.actors.json.Records.write;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.herald.actors.json.Records;
 import io.herald.actors.net.IpAddress;
@@ -42,7 +43,6 @@ import io.herald.health.deadnodes.WithdrawnPods;
 import io.herald.health.deadnodes.WithdrawnText;
 import io.herald.health.hello.PeerView;
 import io.herald.health.peers.PeerViews;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -50,7 +50,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -63,8 +62,8 @@ import java.util.stream.Stream;
 
 /**
  * Registers the sections of {@code /state}; {@link StateDocument} describes most of them. {@code
- * connections}, the number of connections to the addresses that this node may serve, is served only
- * on request.
+ * connections} and {@code connectionsByAddress} count the connections to the addresses that this
+ * node may serve, and are served only on request.
  */
 public final class StateSections {
 
@@ -79,7 +78,12 @@ public final class StateSections {
     ClusterState cluster = speaker.cluster();
     state.section("plan", () -> write(PlanEntry.of(cluster.plan())));
     state.section("announced", () -> each(speaker.announced(), StateSections::announced));
-    state.costlySection("connections", () -> connections(speaker));
+    state.costlySection(
+        "connections",
+        () -> connections(speaker, wire).map(StateSections::total).orElse(JsonNull.INSTANCE));
+    state.costlySection(
+        "connectionsByAddress",
+        () -> connections(speaker, wire).map(StateSections::byAddress).orElse(JsonNull.INSTANCE));
     state.section("speakers", () -> each(cluster.speakers().values(), ReportEntry::of));
     state.section("peers", () -> write(peers(peers.get(), cluster)));
     state.section(
@@ -141,6 +145,8 @@ public final class StateSections {
                 rules(rules.served().status()),
                 rings(rules.spreading().rings()),
                 spreadProblem.get()));
+    state.problems(
+        "rings", () -> NodeProblems.ofBlockedRings(node, rules.spreading().rings().blocked()));
   }
 
   public static void register(StateRegistry state, WithdrawnPods withdrawnPods) {
@@ -189,13 +195,13 @@ public final class StateSections {
   }
 
   private static StateDocument.Rings rings(RingStatus status) {
-    List<StateDocument.Ring> rings = new ArrayList<>();
-    status
-        .nodes()
-        .forEach(
-            (path, nodes) ->
-                rings.add(new StateDocument.Ring(path.link(), path.family().toString(), nodes)));
-    return new StateDocument.Rings(true, status.problem(), rings);
+    return new StateDocument.Rings(
+        true,
+        status.problem(),
+        status.rings().stream()
+            .map(
+                ring -> new StateDocument.Ring(ring.link(), ring.family().toString(), ring.nodes()))
+            .toList());
   }
 
   /** Registers {@code rules}. */
@@ -246,14 +252,24 @@ public final class StateSections {
         share.traffic().bytes());
   }
 
-  private static JsonElement connections(SpeakerState speakerState) {
+  private static Optional<Map<IpAddress, Long>> connections(
+      SpeakerState speakerState, Optional<Wire> wire) {
     Set<IpAddress> addresses =
         Stream.concat(
                 speakerState.announced().stream().map(AnnouncedAddress::address),
                 speakerState.served().stream())
             .collect(Collectors.toSet());
-    OptionalLong open = OpenConnections.count(OpenConnections.TABLE, addresses);
-    return open.isPresent() ? new JsonPrimitive(open.getAsLong()) : JsonNull.INSTANCE;
+    return OpenConnections.count(addresses, wire.map(Wire::links).orElse(List.of()));
+  }
+
+  private static JsonElement total(Map<IpAddress, Long> counts) {
+    return new JsonPrimitive(counts.values().stream().mapToLong(Long::longValue).sum());
+  }
+
+  private static JsonElement byAddress(Map<IpAddress, Long> counts) {
+    JsonObject object = new JsonObject();
+    counts.forEach((address, count) -> object.addProperty(address.toString(), count));
+    return object;
   }
 
   private static Announced announced(AnnouncedAddress one) {

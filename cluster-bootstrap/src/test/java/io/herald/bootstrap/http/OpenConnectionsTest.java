@@ -6,6 +6,7 @@ import io.herald.actors.net.IpAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,12 +30,18 @@ class OpenConnectionsTest {
             ipv4     2 tcp      6 86399 ESTABLISHED src=192.168.1.11 dst=10.96.0.1 sport=1 dport=443 src=192.168.1.210 dst=192.168.1.210 sport=6443 dport=1 [ASSURED] mark=0 zone=0 use=2
             something else
             """);
-    assertThat(OpenConnections.count(table, ADDRESSES)).hasValue(3);
-    assertThat(OpenConnections.count(table, Set.of())).hasValue(0);
+    assertThat(OpenConnections.countInFile(table, ADDRESSES, client -> false))
+        .hasValue(Map.of(IpAddress.parse("192.168.1.210"), 2L, IpAddress.parse("fd00::210"), 1L));
+    assertThat(
+            OpenConnections.countInFile(table, ADDRESSES, IpAddress.parse("192.168.1.3")::equals))
+        .as("without the clients on this node")
+        .hasValue(Map.of(IpAddress.parse("fd00::210"), 1L));
+    assertThat(OpenConnections.countInFile(table, Set.of(), client -> false)).hasValue(Map.of());
   }
 
   @Test
   void kernelWithoutTheTable_returnsUnknownInsteadOfZero(@TempDir Path folder) {
-    assertThat(OpenConnections.count(folder.resolve("none"), ADDRESSES)).isEmpty();
+    assertThat(OpenConnections.countInFile(folder.resolve("none"), ADDRESSES, client -> false))
+        .isEmpty();
   }
 }

@@ -8,11 +8,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * Deletes connection tracking entries. The numbers are those of
- * linux/netfilter/nfnetlink_conntrack.h.
+ * Reads and deletes connection tracking entries, which needs {@code NET_ADMIN}. The numbers are
+ * those of linux/netfilter/nfnetlink_conntrack.h.
  */
 public final class Conntrack {
   private static final int GET = 0x101;
@@ -20,59 +21,104 @@ public final class Conntrack {
   private static final int ORIGINAL = 1;
   private static final int REPLY = 2;
   private static final int STATUS = 3;
+  private static final int PROTOCOL_INFO = 4;
   private static final int ZONE = 18;
   private static final int TUPLE_IP = 1;
   private static final int TUPLE_PROTOCOL = 2;
   private static final int PROTOCOL_NUMBER = 1;
+  private static final int DESTINATION_PORT = 3;
   private static final int IPV4_SOURCE = 1;
   private static final int IPV6_SOURCE = 3;
+  private static final int TCP_INFO = 1;
+  private static final int TCP_STATE = 1;
+  private static final int ESTABLISHED = 3;
   private static final int SEEN_REPLY = 0x2;
+  private static final int ASSURED = 0x4;
   private static final int AF_INET = 2;
+  private static final int TCP = 6;
   private static final int UDP = 17;
   private static final int FAMILY_HEADER = 4;
 
-  /** Flows to a Service's address that were translated to a pod's. */
-  public record Translation(IpAddress service, IpAddress pod) {}
+  /**
+   * One entry.
+   *
+   * @param destination the address to which the client sends
+   * @param port the port to which the client sends, or 0 if the protocol has none
+   * @param pod the destination after address translation
+   * @param answered whether a reply has been seen
+   * @param open whether it is an established TCP connection, or another flow with repeated traffic
+   *     in both directions
+   */
+  public record Flow(
+      int protocol,
+      IpAddress client,
+      IpAddress destination,
+      int port,
+      IpAddress pod,
+      boolean answered,
+      boolean open) {
+
+    public boolean isTcp() {
+      return protocol == TCP;
+    }
+
+    public boolean isUdp() {
+      return protocol == UDP;
+    }
+  }
 
   private Conntrack() {}
 
-  /**
-   * Deletes the UDP flows and the unanswered connections, so that their next packet gets a new pod.
-   */
-  public static void forget(Set<Translation> translations) throws IOException {
+  /** Passes every entry to the consumer. */
+  public static void forEach(Consumer<Flow> consumer) throws IOException {
+    try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
+      dump(kernel, entry -> consumer.accept(flow(entry)));
+    }
+  }
+
+  /** Deletes the matching entries, and returns their number. */
+  public static int delete(Predicate<Flow> unwanted) throws IOException {
     List<ByteBuffer> deletions = new ArrayList<>();
     try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
-      kernel.request(
-          GET,
-          Netlink.DUMP,
-          Netlink.buffer(FAMILY_HEADER).putInt(0),
+      dump(
+          kernel,
           entry -> {
-            byte family = entry.get(0);
-            entry.position(FAMILY_HEADER);
-            if (mayMove(entry) && translations.contains(translation(family, entry))) {
-              deletions.add(deletion(family, entry));
+            if (unwanted.test(flow(entry))) {
+              deletions.add(deletion(entry.get(0), entry));
             }
           });
       for (ByteBuffer deletion : deletions) {
         kernel.request(DELETE, Netlink.ACKNOWLEDGE, deletion, reply -> {});
       }
     }
+    return deletions.size();
   }
 
-  /**
-   * An established TCP connection may survive a false verdict, and no other pod could continue it.
-   */
-  private static boolean mayMove(ByteBuffer entry) {
-    return (attribute(entry, STATUS).getInt() & SEEN_REPLY) == 0
-        || attribute(entry, ORIGINAL, TUPLE_PROTOCOL, PROTOCOL_NUMBER).get() == UDP;
+  /** Passes on each entry, with its position at the attributes. */
+  private static void dump(Netlink kernel, Consumer<ByteBuffer> entries) throws IOException {
+    kernel.request(
+        GET,
+        Netlink.DUMP,
+        Netlink.buffer(FAMILY_HEADER).putInt(0),
+        entry -> entries.accept(entry.position(FAMILY_HEADER)));
   }
 
-  private static Translation translation(byte family, ByteBuffer entry) {
-    int source = family == AF_INET ? IPV4_SOURCE : IPV6_SOURCE;
+  private static Flow flow(ByteBuffer entry) {
+    int source = entry.get(0) == AF_INET ? IPV4_SOURCE : IPV6_SOURCE;
     int destination = source + 1;
-    return new Translation(
+    int protocol =
+        Byte.toUnsignedInt(attribute(entry, ORIGINAL, TUPLE_PROTOCOL, PROTOCOL_NUMBER).get());
+    int status = attribute(entry, STATUS).getInt();
+    ByteBuffer port = attribute(entry, ORIGINAL, TUPLE_PROTOCOL, DESTINATION_PORT);
+    ByteBuffer tcpState = attribute(entry, PROTOCOL_INFO, TCP_INFO, TCP_STATE);
+    return new Flow(
+        protocol,
+        address(attribute(entry, ORIGINAL, TUPLE_IP, source)),
         address(attribute(entry, ORIGINAL, TUPLE_IP, destination)),
-        address(attribute(entry, REPLY, TUPLE_IP, source)));
+        port.hasRemaining() ? port.getChar() : 0,
+        address(attribute(entry, REPLY, TUPLE_IP, source)),
+        (status & SEEN_REPLY) != 0,
+        (status & ASSURED) != 0 && (!tcpState.hasRemaining() || tcpState.get() == ESTABLISHED));
   }
 
   private static IpAddress address(ByteBuffer value) {

@@ -87,6 +87,7 @@ final class IngressRules {
   private static final String LOW_TTL =
       """
       limit rate over 4000/second burst 4000 packets $ttl set %2$d
+      limit rate over 6 mbytes/second burst 6 mbytes $ttl set %2$d
       meta l4proto != udp $ttl > %1$d $ttl set %1$d
       """
           .formatted(SearchRules.WIDE_START, SearchRules.WIDE_END);

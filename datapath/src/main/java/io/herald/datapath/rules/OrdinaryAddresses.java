@@ -29,8 +29,13 @@ public record OrdinaryAddresses(Set<IpAddress> addresses, Map<LocalView.Path, Se
 
   public static final OrdinaryAddresses NONE = new OrdinaryAddresses(Set.of(), Map.of());
 
-  /** The other nodes on a segment, and the address that their probes are for. */
-  public record Segment(IpAddress probed, List<Ring.Peer> peers) {}
+  /**
+   * The other nodes on a segment.
+   *
+   * @param probed the address to which their probes are sent
+   * @param predecessors the peers that report this node as the next one in their ring
+   */
+  public record Segment(IpAddress probed, List<Ring.Peer> peers, Set<String> predecessors) {}
 
   /** Finds the addresses and the segments for the node of the report {@code own}. */
   public static OrdinaryAddresses of(
@@ -69,6 +74,7 @@ public record OrdinaryAddresses(Set<IpAddress> addresses, Map<LocalView.Path, Se
       Map<Candidate, IpAddress> announcers) {
     Map<String, Link> links = new HashMap<>(Map.of(self, own));
     List<Ring.Peer> peers = new ArrayList<>();
+    Set<String> predecessors = new HashSet<>();
     for (SpeakerReport report : reports) {
       for (Link link : report.links()) {
         Optional<IpAddress> nextHop = nextHop(own, link, family, report.lane().host());
@@ -76,6 +82,9 @@ public record OrdinaryAddresses(Set<IpAddress> addresses, Map<LocalView.Path, Se
             && nextHop.isPresent()
             && links.putIfAbsent(report.node(), link) == null) {
           peers.add(new Ring.Peer(report.node(), nextHop.get(), link.macs().toList()));
+          if (passesTo(self, report, link, family)) {
+            predecessors.add(report.node());
+          }
         }
       }
     }
@@ -85,7 +94,13 @@ public record OrdinaryAddresses(Set<IpAddress> addresses, Map<LocalView.Path, Se
                 links.containsKey(each.node())
                     && each.links().includes(links.get(each.node()).name()))
         .findFirst()
-        .map(each -> new Segment(announcers.get(each), peers));
+        .map(each -> new Segment(announcers.get(each), peers, predecessors));
+  }
+
+  private static boolean passesTo(String node, SpeakerReport report, Link link, IpFamily family) {
+    return report.rings().stream()
+        .filter(ring -> ring.link().equals(link.name()) && ring.family() == family)
+        .anyMatch(ring -> ring.nodes().indexOf(node) == 0);
   }
 
   /** A settled speaker has its rules, even if a problem such as IPVS keeps it from spreading. */

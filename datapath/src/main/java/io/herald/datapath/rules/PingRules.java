@@ -28,6 +28,18 @@ public final class PingRules {
 
   private static final String OURS = " ether daddr @own meta pkttype @lease ";
 
+  /**
+   * Calico's eBPF data plane translates no packet in the middle of an unknown connection. Such a
+   * packet gets a reset, because its client would otherwise wait for a node that has died. A packet
+   * whose TTL shows a search under way is only dropped, because this node's ring may be reloading.
+   */
+  private static final String CLOSED =
+      """
+      $ip daddr @addresses$v%1$s%2$s $ttl != %3$d-%4$d reject with tcp reset
+      $ip daddr @addresses$v%1$sdrop
+      """
+          .formatted(OURS, PassRules.UNKNOWN_TCP, SearchRules.WIDE_END, SearchRules.MAX_RING_START);
+
   private PingRules() {}
 
   /** The table's content; empty if no address answers ping. */
@@ -66,7 +78,7 @@ public final class PingRules {
         sets.append(template.expand(RANGES + sources));
         answer.append(template.expand(redirect("$ip daddr . $ip saddr @sources$v")));
       }
-      closed.append(template.expand("$ip daddr @addresses$v" + OURS + "drop\n"));
+      closed.append(template.expand(CLOSED));
     }
     return sets.isEmpty()
         ? ""

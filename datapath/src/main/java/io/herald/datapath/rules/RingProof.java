@@ -23,6 +23,12 @@ public final class RingProof {
   /** Reports can lack a node or an interface for a while, as when two clusters merge. */
   static final Duration UNLISTED_TIMEOUT = Duration.ofMinutes(1);
 
+  /** A member that is silent for this long is no longer verified, although packets wait for it. */
+  static final Duration VERIFIED_FOR = Duration.ofSeconds(2);
+
+  /** A running speaker has loaded its rules within this time, even on a busy node. */
+  static final Duration LOADING_TIME = Duration.ofSeconds(15);
+
   private static final class Tracked {
     Ring.Peer peer;
     boolean member;
@@ -35,6 +41,9 @@ public final class RingProof {
 
     Duration silent = Duration.ZERO;
     Duration unlisted = Duration.ZERO;
+
+    /** How long the peer has returned no probe although its speaker runs and has the node rules. */
+    Duration blocked = Duration.ZERO;
 
     Tracked(Ring.Peer peer) {
       this.peer = peer;
@@ -71,7 +80,7 @@ public final class RingProof {
 
   /** Takes the segment as the plan and the reports now have it. */
   public void update(Optional<OrdinaryAddresses.Segment> next) {
-    segment = next.orElse(new OrdinaryAddresses.Segment(segment.probed(), List.of()));
+    segment = next.orElse(new OrdinaryAddresses.Segment(segment.probed(), List.of(), Set.of()));
     for (Ring.Peer peer : segment.peers()) {
       peers.computeIfAbsent(peer.node(), unused -> new Tracked(peer)).peer = peer;
     }
@@ -113,7 +122,11 @@ public final class RingProof {
               ? Duration.ZERO
               : tracked.unlisted.plus(elapsed);
       boolean lost = tracked.member && tracked.silent.compareTo(timeout) >= 0;
-      tracked.proved |= answered;
+      tracked.blocked =
+          answered || excused || !shouldAnswer(tracked.peer, nodes)
+              ? Duration.ZERO
+              : tracked.blocked.plus(elapsed);
+      tracked.proved = answered || (tracked.proved && tracked.silent.compareTo(VERIFIED_FOR) < 0);
       tracked.member = answered || (tracked.member && !lost);
       lostOne |= lost;
     }
@@ -126,11 +139,34 @@ public final class RingProof {
     peers.values().removeIf(tracked -> tracked.unlisted.compareTo(UNLISTED_TIMEOUT) >= 0);
   }
 
-  public Ring ring() {
-    return new Ring(select(tracked -> true), select(tracked -> tracked.member));
+  private boolean shouldAnswer(Ring.Peer peer, NodeView nodes) {
+    return segment.peers().contains(peer)
+        && nodes.status(peer.node()) == NodeStatus.UP
+        && !nodes.fails(peer.node(), segment.probed());
   }
 
-  /** Returns the members that have returned a probe. */
+  /**
+   * Returns the ring. Packets arrive from its last member, and also from a member that cannot reach
+   * the nodes between itself and this one.
+   */
+  public Ring ring() {
+    List<Ring.Peer> members = select(tracked -> tracked.member);
+    return new Ring(
+        select(tracked -> true),
+        members,
+        members.stream()
+            .limit(Math.max(0, members.size() - 1))
+            .filter(peer -> !segment.predecessors().contains(peer.node()))
+            .toList());
+  }
+
+  /** Returns whether no peer returns probes although one should, as if a filter dropped them. */
+  public boolean isBlocked() {
+    return provedNodes().isEmpty()
+        && !select(tracked -> tracked.blocked.compareTo(LOADING_TIME) >= 0).isEmpty();
+  }
+
+  /** Returns the members that have recently returned a probe. */
   public List<String> provedNodes() {
     return select(tracked -> tracked.member && tracked.proved).stream()
         .map(Ring.Peer::node)

@@ -95,9 +95,24 @@ public final class Ruleset {
             List.of(new Device("lo", 1, new MacAddress(0), Map.of())),
             Set.of(IpFamily.IPV4),
             true,
+            false,
             true,
             true);
     return schema.declarations(Schema.TABLE_PREFIX + 0) + schema.rules(Schema.TABLE_PREFIX + 0);
+  }
+
+  /** A script that rejects packets before they are routed, for {@code nft --check}. */
+  public static String rejectSample() {
+    return Stream.of(IpFamily.values())
+        .map(family -> Schema.tableFamily(family) + " " + Schema.TABLE_PREFIX + 0)
+        .map(
+            name ->
+                "add table "
+                    + name
+                    + "\n"
+                    + Template.chain(
+                        name + " sample", "prerouting priority 0", "reject with tcp reset"))
+        .collect(Collectors.joining());
   }
 
   /** A script that deletes tables, also if they are gone already. */
@@ -193,11 +208,11 @@ public final class Ruleset {
     StringBuilder chains = new StringBuilder();
     for (Device device : schema.hasRings() ? schema.devices() : List.<Device>of()) {
       for (IpFamily family : schema.families()) {
-        Ring ring = rings.get(new LocalView.Path(device.name(), family));
+        Ring ring = rings.getOrDefault(new LocalView.Path(device.name(), family), Ring.EMPTY);
         chains.append(
             Template.of(table, family)
                 .on(device)
-                .expand(SearchRules.ring(ring == null ? List.of() : ring.members())));
+                .expand(SearchRules.ring(ring, schema.canReject())));
       }
     }
     String before = ringChains;

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  *
  * @param devices the interfaces that have spread addresses or a ring
  * @param tcpLoose the kernel's {@code nf_conntrack_tcp_loose}
+ * @param canReject whether the kernel can reject a packet in the prerouting hook
  * @param spreads whether any address is spread. Otherwise packets pass only one hook
  * @param hasRings whether the connections of ordinary addresses are searched for
  */
@@ -25,6 +26,7 @@ public record Schema(
     List<Device> devices,
     Set<IpFamily> families,
     boolean tcpLoose,
+    boolean canReject,
     boolean spreads,
     boolean hasRings) {
   /** The prefix of the names of Herald's tables. */
@@ -93,6 +95,7 @@ public record Schema(
                       + IngressRules.SETS
                       + SearchRules.SETS
                       + SearchRules.RING_SETS
+                      + PassRules.SETS
                       + ProbeRules.SET))
           .append(template.expand(IngressRules.DEVICE_SETS + ProbeRules.DEVICE_SETS, devices));
     }
@@ -128,7 +131,9 @@ public record Schema(
             .append(ProbeRules.ringChains(template, devices))
             .append(SearchRules.ordinaryChains(template, devices, tcpLoose));
       }
-      script.append(template.expand(SearchRules.hook(spreads, hasRings)));
+      script
+          .append(PassRules.chains(template, devices))
+          .append(template.expand(SearchRules.hook(spreads, hasRings)));
     }
     return script.toString();
   }

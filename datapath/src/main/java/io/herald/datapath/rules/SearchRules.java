@@ -2,6 +2,7 @@ package io.herald.datapath.rules;
 
 import static io.herald.datapath.rules.Template.chain;
 
+import io.herald.actors.net.MacAddress;
 import io.herald.actors.spread.SpreadAddress;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -19,6 +20,9 @@ final class SearchRules {
   static final int WIDE_START = WIDE_END + BucketRoute.MAX_RING + 1;
   static final int NARROW_END = WIDE_START + 1;
   static final int NARROW_START = NARROW_END + SpreadAddress.MAX_LISTED - 1;
+
+  /** The TTL with which a search begins in a ring of 24 speakers. */
+  static final int MAX_RING_START = WIDE_END + 24;
 
   static final String SETS =
       """
@@ -65,13 +69,31 @@ final class SearchRules {
   private static final String ON_DEVICE =
       "iifname $device ether daddr $mac meta pkttype @ring_lease $ip daddr != @flooded goto ring$d\n";
 
-  /** The search ends where it began, because under policy Local only that node may have a pod. */
+  /**
+   * The search ends where it began, because under policy Local only that node may have a pod. The
+   * flood limit counts bytes too, because network cards merge many segments into one packet.
+   */
   private static final String AROUND_RING =
       """
       $ttl > %1$d $ttl set %1$d
-      $ttl > %2$d dup to %3$s device meta iif drop
-      limit rate over 2000/second burst 20000 packets update @flooded { $ip daddr }
+      $ttl > %2$d %3$s
+      %4$slimit rate over 2000/second burst 20000 packets update @flooded { $ip daddr }
+      limit rate over 3 mbytes/second burst 30 mbytes update @flooded { $ip daddr }
       """;
+
+  /**
+   * A member that has lost its rules routes a packet back to the announcing node. The packet is
+   * dropped there until the rules are back, because it would circle until the search ends, and its
+   * connection would be reset without its node having seen it.
+   */
+  private static final String OUT_OF_ORDER = "$ttl <= %d ether saddr { %s } drop\n";
+
+  /**
+   * A node in the middle of a search resets a packet that it could not pass on. Under policy Local
+   * it may have no pod, and kube-proxy would then drop the packet silently.
+   */
+  private static final String RESET_BLOCKED =
+      "$ttl > %d $ttl < %d " + PassRules.UNKNOWN_TCP + " reject with tcp reset\n";
 
   /** With tcp_loose an unknown ACK is new, so an invalid one is of a connection of this node. */
   private static final String OUT_OF_WINDOW =
@@ -111,14 +133,24 @@ final class SearchRules {
                 + "flush set $ip $table ring_lease\nadd element $ip $table ring_lease { host }\n");
   }
 
-  /** The chain that passes a packet to the first of these nodes. */
-  static String ring(List<Ring.Peer> members) {
+  /** Returns the chain that passes a packet to the first member of a ring. */
+  static String ring(Ring ring, boolean canReject) {
+    if (ring.members().isEmpty()) {
+      return chain("$ip $table ring$d", "");
+    }
+    int start = WIDE_END + ring.members().size() + 1;
+    String unexpected =
+        ring.unexpectedSenders().stream()
+            .flatMap(peer -> peer.macs().stream())
+            .map(MacAddress::toString)
+            .distinct()
+            .collect(Collectors.joining(", "));
+    String pass = PassRules.passTo(ring.members().get(0).nextHop().toString());
     return chain(
         "$ip $table ring$d",
-        members.isEmpty()
-            ? ""
-            : AROUND_RING.formatted(
-                WIDE_END + members.size() + 1, WIDE_END, members.get(0).nextHop()));
+        (unexpected.isEmpty() ? "" : OUT_OF_ORDER.formatted(start, unexpected))
+            + AROUND_RING.formatted(
+                start, WIDE_END, pass, canReject ? RESET_BLOCKED.formatted(WIDE_END, start) : ""));
   }
 
   /** The base chain. A packet that has the route of a spread address does not enter a ring. */
@@ -149,8 +181,8 @@ final class SearchRules {
   private static String search(String maps, int start, int end) {
     return """
         $ttl > %2$d meta priority vmap @%1$s_hops
-        $ttl > %3$d $ttl <= %2$d dup to meta priority map @%1$s_next device meta iif drop\
+        $ttl > %3$d $ttl <= %2$d %4$s\
         """
-        .formatted(maps, start, end);
+        .formatted(maps, start, end, PassRules.passTo("meta priority map @" + maps + "_next"));
   }
 }

@@ -97,6 +97,7 @@ public record Target(
             List.copyOf(devices.values()),
             families,
             host.tcpLoose(),
+            host.canReject(),
             !addresses.isEmpty(),
             !rings.isEmpty()),
         reports.values().stream()

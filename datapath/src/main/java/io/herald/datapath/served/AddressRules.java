@@ -16,6 +16,8 @@ import io.herald.actors.watchdog.Progress;
 import io.herald.datapath.Kernel;
 import io.herald.datapath.Nft;
 import io.herald.datapath.netlink.Conntrack;
+import io.herald.datapath.rules.DeadPodResets;
+import io.herald.datapath.rules.DeadPodResets.Destination;
 import io.herald.datapath.rules.DetourRules;
 import io.herald.datapath.rules.Detours;
 import io.herald.datapath.rules.Detours.Detour;
@@ -25,11 +27,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -37,9 +41,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this node's rules for four independent features: virtual MAC addresses ({@link
- * VirtualMacs}), skipping dead pods ({@link DetourRules}), ping ({@link PingRules}) and gateways
- * ({@link GatewayTable}). All follow the allocator's table of announced addresses. They have a
- * thread of their own, so that a failover never waits for a large spreading table. Thread-safe.
+ * VirtualMacs}), skipping dead pods ({@link DetourRules}, {@link DeadPodResets}), ping ({@link
+ * PingRules}) and gateways ({@link GatewayTable}). All follow the allocator's table of announced
+ * addresses. They have a thread of their own, so that a failover never waits for a large spreading
+ * table. Thread-safe.
  */
 public final class AddressRules implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AddressRules.class);
@@ -50,8 +55,9 @@ public final class AddressRules implements AutoCloseable {
 
   private static final Duration PING_LEASE = Duration.ofMinutes(10);
 
-  /** The parts that settings can turn off. */
-  public record Options(boolean skipDeadPods, boolean answerPing, boolean virtualMacs) {}
+  /** The parts that settings can turn off, and how long connections wait for a silent node. */
+  public record Options(
+      boolean skipDeadPods, boolean answerPing, boolean virtualMacs, Duration silentNodeTimeout) {}
 
   /**
    * What is in effect.
@@ -82,7 +88,7 @@ public final class AddressRules implements AutoCloseable {
   private volatile Optional<List<ServedAddress>> table = Optional.empty();
   private volatile Map<String, SpeakerReport> reports = Map.of();
   private volatile NodeView nodes = NodeView.EMPTY;
-  private volatile Set<String> deadNodes = Set.of();
+  private final AtomicReference<Map<String, Long>> deadSince = new AtomicReference<>(Map.of());
   private volatile Status status =
       new Status(Map.of(), 0, VirtualMacStatus.NONE, List.of(), Map.of());
   private volatile Runnable listener = () -> {};
@@ -93,6 +99,7 @@ public final class AddressRules implements AutoCloseable {
   private final LeasedTable pingTable;
   private final GatewayTable gatewayTable;
   private final Detours detours = new Detours();
+  private final DeadPodResets resets;
   private final Map<String, String> problems = new HashMap<>();
   private PingScript ping = new PingScript(List.of(), List.of(), "");
   private HostState host = HostState.PLAIN;
@@ -101,6 +108,7 @@ public final class AddressRules implements AutoCloseable {
       String node, Options options, Nft nft, MacWire wire, Gateways.Network gateways) {
     this.node = node;
     this.options = options;
+    resets = new DeadPodResets(options.silentNodeTimeout());
     macs = new VirtualMacs(nft, wire, System.nanoTime());
     detourTable = new LeasedTable(nft, DetourRules.TABLE, DETOUR_LEASE);
     pingTable = new LeasedTable(nft, PingRules.TABLE, PING_LEASE);
@@ -131,7 +139,11 @@ public final class AddressRules implements AutoCloseable {
 
   /** Takes the nodes that the speakers have declared dead. */
   public void updateDeadNodes(Set<String> next) {
-    deadNodes = next;
+    long now = System.nanoTime();
+    deadSince.updateAndGet(
+        before ->
+            next.stream()
+                .collect(Collectors.toMap(dead -> dead, dead -> before.getOrDefault(dead, now))));
     wake();
   }
 
@@ -184,6 +196,7 @@ public final class AddressRules implements AutoCloseable {
         listener.run();
       }
       pause = Math.min(pause, macs.nextBeaconsIn(System.nanoTime()));
+      pause = Math.min(pause, resets.nextDueIn(System.nanoTime()));
     }
     // Waiting for nft may have used up the wake-up.
     if (!changed.get()) {
@@ -276,35 +289,57 @@ public final class AddressRules implements AutoCloseable {
 
   private Map<IpAddress, Set<IpAddress>> syncDetours(List<ServedAddress> current)
       throws InterruptedException {
-    Set<String> dead = options.skipDeadPods() ? deadNodes : Set.of();
+    Map<String, Long> verdicts = options.skipDeadPods() ? deadSince.get() : Map.of();
+    Set<String> dead = verdicts.keySet();
     long now = System.nanoTime();
     List<Detour> needed = detours.update(dead.isEmpty() ? List.of() : current, dead, now);
-    Set<Conntrack.Translation> stale =
-        needed.stream()
-            .flatMap(
-                detour ->
-                    detour.dead().stream()
-                        .map(pod -> new Conntrack.Translation(detour.address(), pod.address())))
-            .collect(Collectors.toSet());
+    Map<IpAddress, Set<IpAddress>> skipped = new HashMap<>();
+    for (Detour detour : needed) {
+      Set<IpAddress> pods = skipped.computeIfAbsent(detour.address(), unused -> new HashSet<>());
+      detour.dead().forEach(pod -> pods.add(pod.address()));
+    }
     boolean loaded =
         attempt(
             "skip dead pods",
             () -> {
-              if (detourTable.sync(DetourRules.script(needed), now) && !stale.isEmpty()) {
+              if (detourTable.sync(DetourRules.script(needed), now) && !skipped.isEmpty()) {
                 log.atInfo()
                     .addKeyValue("nodes", dead)
                     .addKeyValue("ports", needed.size())
                     .log("skipping the pods of dead nodes");
-                Conntrack.forget(stale);
+                redirectFlows(skipped);
               }
+              resetConnections(resets.due(current, verdicts, nodes, now));
             });
-    return loaded
-        ? stale.stream()
-            .collect(
-                Collectors.groupingBy(
-                    Conntrack.Translation::service,
-                    Collectors.mapping(Conntrack.Translation::pod, Collectors.toSet())))
-        : Map.of();
+    return loaded ? skipped : Map.of();
+  }
+
+  /**
+   * Deletes the UDP flows and the unanswered connections of these pods, so that their next packet
+   * gets a live pod. Established TCP connections stay, because they can survive a short outage.
+   */
+  private static void redirectFlows(Map<IpAddress, Set<IpAddress>> podsByAddress)
+      throws IOException {
+    Conntrack.delete(
+        flow ->
+            (flow.isUdp() || !flow.answered())
+                && podsByAddress.getOrDefault(flow.destination(), Set.of()).contains(flow.pod()));
+  }
+
+  /** Deletes the connections, so that their next packet goes to a live pod, which sends a reset. */
+  private void resetConnections(Set<Destination> due) throws IOException {
+    if (!due.isEmpty()) {
+      int count =
+          Conntrack.delete(
+              flow ->
+                  flow.isTcp()
+                      && due.contains(
+                          new Destination(flow.destination(), flow.port(), flow.pod())));
+      resets.confirm(due);
+      log.atInfo()
+          .addKeyValue("connections", count)
+          .log("resetting the connections to the pods of dead nodes");
+    }
   }
 
   private long syncPing(List<ServedAddress> current, SpeakerReport own)

@@ -43,7 +43,8 @@ class RingProofTest {
                         Character.toString(node),
                         IpAddress.parse("10.0.0." + node),
                         List.of(new MacAddress(node))))
-            .toList());
+            .toList(),
+        Set.of());
   }
 
   private String membersAfter(long rounds, String answering) {
@@ -129,5 +130,33 @@ class RingProofTest {
         .isEqualTo("cda");
     assertThat(membersAfter(1, "acd")).isEqualTo("ca");
     assertThat(proof.probes()).hasSize(2);
+  }
+
+  @Test
+  void silentMember_isNoLongerVerified_beforeItLeavesTheRing() {
+    membersAfter(1, "acd");
+
+    assertThat(membersAfter(4, "ad")).isEqualTo("cda");
+    assertThat(proof.provedNodes()).containsExactly("d", "a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UP, 30, '', true",
+    "UP, 29, '', false",
+    "UP, 30, d, false",
+    "NODE_DOWN, 1000, '', false",
+    "SPEAKER_DOWN, 1000, '', false"
+  })
+  void ring_isBlocked_ifNoPeerAnswersAlthoughOneRuns(
+      NodeStatus statusOfC, int rounds, String answering, boolean blocked) {
+    var entry = new NodeView.Entry(statusOfC, 0, HelloStatus.UNKNOWN, false, false, "");
+    nodes = new NodeView(Map.of("c", entry), Set.of("c"), Map.of());
+
+    membersAfter(rounds, answering);
+    assertThat(proof.isBlocked()).isEqualTo(blocked);
+
+    membersAfter(1, "c");
+    assertThat(proof.isBlocked()).isFalse();
   }
 }

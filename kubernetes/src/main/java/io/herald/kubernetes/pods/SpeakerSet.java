@@ -23,6 +23,9 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
   private static final Set<Integer> REFUSED =
       Set.of(HttpURLConnection.HTTP_UNAUTHORIZED, HttpURLConnection.HTTP_FORBIDDEN);
 
+  private static final Set<String> NODE_RULES_SETTINGS =
+      Set.of("HERALD_NODE_RULES_ENABLED", "HERALD_SPREAD_ENABLED");
+
   private static final Map<String, Operator> OPERATORS =
       Map.of(
           "In", Operator.IN,
@@ -46,6 +49,30 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
     }
     List<JsonObject> own = nodesNamed(node);
     return own.stream().noneMatch(found -> selects(pods, found)) || runsOnlyElsewhere(pods, own);
+  }
+
+  /**
+   * Returns whether the next speaker will run without the node rules. It then lacks the capability
+   * to delete them. An admission webhook can add that capability to the pods, so the settings have
+   * to be gone too. Blocks.
+   */
+  public boolean turnsNodeRulesOff() throws IOException {
+    List<JsonObject> speakers =
+        pods(daemonSets().orElse(List.of())).stream()
+            .flatMap(pod -> Json.objects(pod, "containers").stream())
+            .filter(container -> Json.text(container, "name").equals("speaker"))
+            .toList();
+    return !speakers.isEmpty() && speakers.stream().noneMatch(SpeakerSet::mayHaveNodeRules);
+  }
+
+  private static boolean mayHaveNodeRules(JsonObject container) {
+    JsonObject security = Json.child(container, "securityContext");
+    return Json.text(security, "privileged").equals("true")
+        || Json.texts(Json.child(security, "capabilities"), "add").stream()
+            .anyMatch(capability -> capability.endsWith("NET_ADMIN") || capability.equals("ALL"))
+        || Json.objects(container, "env").stream()
+            .filter(variable -> NODE_RULES_SETTINGS.contains(Json.text(variable, "name")))
+            .anyMatch(variable -> !Json.text(variable, "value").equals("false"));
   }
 
   /** Returns whether only other nodes get a speaker. Blocks. */

@@ -111,6 +111,26 @@ class SpeakerSetTest {
     assertThat(speakers.hasLeft("n1")).isEqualTo(left);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "speaker | `securityContext`: {`capabilities`: {`add`: [`NET_RAW`]}}          | true",
+        "speaker | `securityContext`: {`capabilities`: {`add`: [`NET_ADMIN`]}}        | false",
+        "speaker | `securityContext`: {`privileged`: true}                            | false",
+        "speaker | `env`: [{`name`: `HERALD_NODE_RULES_ENABLED`, `value`: `true`}]    | false",
+        "speaker | `env`: [{`name`: `HERALD_SPREAD_ENABLED`, `value`: `false`}]       | true",
+        "renamed | `env`: []                                                          | false",
+      })
+  void nodeRulesAreTurnedOff_onlyIfTheNextSpeakerCannotHaveThem(
+      String name, String fields, boolean off) throws IOException {
+    var frr = "{`name`: `frr`, `securityContext`: {`capabilities`: {`add`: [`NET_ADMIN`]}}}";
+    answers.put(
+        SETS, set("{}", "{`containers`: [{`name`: `%s`, %s}, %s]}".formatted(name, fields, frr)));
+
+    assertThat(speakers.turnsNodeRulesOff()).isEqualTo(off);
+  }
+
   private static String set(String metadata, String pod) {
     return "{`items`: [{`metadata`: %s, `spec`: {`template`: {`spec`: %s}}}]}"
         .formatted(metadata, pod)

@@ -1,0 +1,112 @@
+package io.herald.datapath.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.net.IpAddress;
+import io.herald.actors.nodes.NodeView;
+import io.herald.actors.served.ServedAddress;
+import io.herald.actors.served.ServedAddress.Pod;
+import io.herald.actors.snapshot.ServicePort;
+import io.herald.datapath.ThreeNodes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DeadPodResetsTest {
+  private static final IpAddress ADDRESS = IpAddress.parse("10.9.0.1");
+  private static final Pod ON_A = new Pod(IpAddress.parse("10.244.1.2"), 8080, "a");
+  private static final Pod ON_B = new Pod(IpAddress.parse("10.244.2.2"), 8080, "b");
+  private static final DeadPodResets.Destination TO_B =
+      new DeadPodResets.Destination(ADDRESS, 80, ON_B.address());
+
+  private DeadPodResets resets = new DeadPodResets(ThreeNodes.TIMEOUT);
+  private Map<String, Long> deadSince = Map.of("b", 0L);
+  private NodeView nodes = NodeView.EMPTY;
+
+  private static long seconds(int count) {
+    return Duration.ofSeconds(count).toNanos();
+  }
+
+  private Set<DeadPodResets.Destination> due(int second, Pod... pods) {
+    var ports =
+        Stream.of(ThreeNodes.WEB, new ServicePort("UDP", 53))
+            .map(port -> new ServedAddress.Port(port, false, false, List.of(pods)))
+            .toList();
+    return resets.due(
+        List.of(new ServedAddress(ADDRESS, false, List.of(), ports)),
+        deadSince,
+        nodes,
+        seconds(second));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 20", "5, 20", "60, 60"})
+  void connections_areResetOnce_afterTheLongerOfBothWaits(int silentNodeTimeout, int wait) {
+    resets = new DeadPodResets(Duration.ofSeconds(silentNodeTimeout));
+
+    assertThat(due(wait - 1, ON_A, ON_B)).isEmpty();
+    assertThat(resets.nextDueIn(seconds(wait - 1))).isEqualTo(seconds(1));
+    assertThat(due(wait, ON_A, ON_B)).containsExactly(TO_B);
+    assertThat(due(wait + 1, ON_A, ON_B)).as("after a failed attempt").containsExactly(TO_B);
+
+    resets.confirm(Set.of(TO_B));
+
+    assertThat(due(wait + 2, ON_A, ON_B)).isEmpty();
+  }
+
+  @Test
+  void nodeThatReturnsForAMoment_startsTheWaitAgain() {
+    due(0, ON_A, ON_B);
+    deadSince = Map.of("b", seconds(15));
+
+    assertThat(due(34, ON_A, ON_B)).isEmpty();
+    assertThat(due(35, ON_A, ON_B)).containsExactly(TO_B);
+  }
+
+  @Test
+  void whileThisNodeIsCutOff_anEarlierVerdictResetsNothing() {
+    nodes = new NodeView(Map.of(), Set.of(), Map.of(), Map.of(), Set.of("b", "c"));
+    assertThat(due(40, ON_A, ON_B)).isEmpty();
+
+    nodes = NodeView.EMPTY;
+
+    assertThat(due(59, ON_A, ON_B)).isEmpty();
+    assertThat(due(60, ON_A, ON_B)).containsExactly(TO_B);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "600, true", "601, false"})
+  void podThatLeftTheServiceBeforeTheVerdict_isRememberedForAWhile(int verdictAt, boolean reset) {
+    deadSince = Map.of();
+    due(0, ON_A, ON_B);
+    due(0, ON_A);
+    due(verdictAt, ON_A);
+    deadSince = Map.of("b", seconds(verdictAt));
+
+    assertThat(due(verdictAt + 20, ON_A).contains(TO_B)).isEqualTo(reset);
+  }
+
+  @Test
+  void addressOfADeadPod_isLeftAlone_onceAnotherPodHasIt() {
+    Pod successor = new Pod(ON_B.address(), 8080, "c");
+    due(0, ON_A, ON_B);
+
+    assertThat(due(20, ON_A, successor, ON_B)).isEmpty();
+    assertThat(due(21, ON_A, successor)).isEmpty();
+    assertThat(due(22, ON_A)).as("while that pod terminates").isEmpty();
+  }
+
+  @Test
+  void connectionsToTheLastPod_waitUntilAnotherPodIsReady() {
+    assertThat(due(20, ON_B)).isEmpty();
+    assertThat(due(60)).isEmpty();
+    assertThat(due(3600)).isEmpty();
+
+    assertThat(due(3601, ON_A)).containsExactly(TO_B);
+  }
+}
