@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -137,7 +138,7 @@ final class DrainCommand extends OperatorCommand {
               return remaining.filter(unmovable.keySet()::containsAll).isPresent();
             });
     if (retireTimeout != null && survive && done) {
-      awaitConnections(client, speakers, retireTimeout, progress);
+      awaitConnections(client, speakers, unmovable.keySet(), retireTimeout, progress);
     }
     Optional<List<String>> last = remaining(client, speakers);
     if (last.isEmpty()) {
@@ -209,17 +210,25 @@ final class DrainCommand extends OperatorCommand {
             .isPresent();
   }
 
-  /** Waits for the connections that other nodes still pass to this one. */
+  /**
+   * Waits for the connections that other nodes still pass to this one. Those of an address that
+   * stays would be replaced by new ones, so they do not count.
+   */
   private void awaitConnections(
-      HeraldClient client, Speakers speakers, Duration limit, ProgressLine progress)
+      HeraldClient client,
+      Speakers speakers,
+      Set<String> unmovable,
+      Duration limit,
+      ProgressLine progress)
       throws IOException {
     SpeakerPod pod = speakers.on(node).orElseThrow().pod();
+    noteIfUncounted(client.connections(pod, unmovable), limit, progress);
     boolean ended =
         progress.await(
             "connections to end",
             (int) Math.min(limit.toSeconds(), Integer.MAX_VALUE),
             () -> {
-              OptionalLong open = client.connections(pod);
+              OptionalLong open = client.connections(pod, unmovable);
               open.ifPresent(
                   count -> progress.update(node + " keeps its clients, connections: " + count));
               return open.equals(OptionalLong.of(0));
@@ -227,6 +236,15 @@ final class DrainCommand extends OperatorCommand {
     if (!ended) {
       progress.note(
           "Connections may still pass through " + node + ". They break when it goes down.");
+    }
+  }
+
+  private void noteIfUncounted(OptionalLong connections, Duration limit, ProgressLine progress) {
+    if (connections.isEmpty()) {
+      progress.note(
+          ("The connections through %s cannot be counted, so the wait can take the whole %s. Its speaker must run, and"
+                  + " needs the node rules or the file /proc/net/nf_conntrack.")
+              .formatted(node, DurationConverter.text(limit)));
     }
   }
 
@@ -240,15 +258,16 @@ final class DrainCommand extends OperatorCommand {
       throws IOException {
     long end = System.nanoTime() + limit.toNanos();
     ConnectionDrain connectionDrain = new ConnectionDrain();
+    Optional<SpeakerPod> pod = speakers.on(node).map(SpeakerView::pod);
+    Supplier<OptionalLong> connections =
+        () ->
+            pod.map(speaker -> client.connections(speaker, unmovable)).orElse(OptionalLong.empty());
+    noteIfUncounted(connections.get(), limit, progress);
     progress.await(
         "connections to end",
         (int) Math.min(limit.toSeconds(), Integer.MAX_VALUE),
         () -> {
-          OptionalLong open =
-              speakers.on(node).map(SpeakerView::pod).stream()
-                  .map(client::connections)
-                  .findFirst()
-                  .orElse(OptionalLong.empty());
+          OptionalLong open = connections.get();
           progress.update(
               "%s keeps its clients for another %s%s"
                   .formatted(
@@ -257,7 +276,7 @@ final class DrainCommand extends OperatorCommand {
                           Duration.ofNanos(Math.max(0, end - System.nanoTime()))),
                       open.isPresent() ? ", connections: " + open.getAsLong() : ""));
           List<SpreadStatus.Share> shares =
-              speakers.on(node).map(SpeakerView::pod).map(client::view).stream()
+              pod.map(client::view).stream()
                   .flatMap(view -> SpreadStatus.shares(view).stream())
                   .filter(share -> !unmovable.contains(share.address()))
                   .toList();

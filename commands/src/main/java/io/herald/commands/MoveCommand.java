@@ -9,6 +9,7 @@ import io.herald.bootstrap.survey.Speakers;
 import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.MoveForecast;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -75,15 +76,20 @@ final class MoveCommand extends OperatorCommand {
       printLine(node + " may not announce " + moving + ": " + refusal.get().reason());
       return PROBLEMS;
     }
+    if (!assignment.get().isOwnedBy(node)) {
+      List<IpAddress> together =
+          speakers.plan().assignments().values().stream()
+              .filter(
+                  planned -> !Collections.disjoint(planned.services(), assignment.get().services()))
+              .map(Assignment::address)
+              .toList();
+      printLine(MoveForecast.describe(new MoveForecast(speakers).obstacle(together, node)));
+    }
     boolean moved =
         new Mover(client, progress, seconds)
             .move(assignment.get().services(), List.of(moving), target.get().pod(), keep);
     if (moved) {
       printLine(node + " announces " + moving + ".");
-      if (!assignment.get().isOwnedBy(node)) {
-        printLine(
-            MoveForecast.describe(new MoveForecast(speakers).obstacle(List.of(moving), node)));
-      }
       return SUCCESS;
     }
     printLine(

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -233,10 +234,13 @@ public final class HeraldClient implements AutoCloseable {
             .toList());
   }
 
-  /** Returns the number of connections through a speaker's node, or empty if it is unknown. */
-  public OptionalLong connections(SpeakerPod pod) {
+  /**
+   * Returns the number of connections through a speaker's node, apart from those to the {@code
+   * ignored} addresses. It is empty if the number is unknown.
+   */
+  public OptionalLong connections(SpeakerPod pod, Set<String> ignored) {
     try {
-      return client.connections(pod);
+      return client.connections(pod, ignored);
     } catch (AccessException | IllegalArgumentException e) {
       return OptionalLong.empty();
     }

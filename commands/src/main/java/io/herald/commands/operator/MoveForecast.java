@@ -1,11 +1,12 @@
 package io.herald.commands.operator;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.IpFamily;
 import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.LinkSelection;
 import io.herald.actors.plan.Plan;
-import io.herald.actors.state.StateDocument;
+import io.herald.actors.plan.RingReport;
 import io.herald.bootstrap.survey.SpeakerView;
 import io.herald.bootstrap.survey.Speakers;
 import java.util.List;
@@ -55,16 +56,14 @@ public final class MoveForecast {
 
   private boolean isPassed(Assignment planned, String from, String to) {
     LinkSelection links = planned.candidate(to).map(Candidate::links).orElse(LinkSelection.ALL);
-    List<StateDocument.Ring> rings =
+    IpFamily family = planned.address().family();
+    List<RingReport> rings =
         speakers.on(to).stream()
             .flatMap(view -> view.document().rings().segments().stream())
-            .filter(
-                ring ->
-                    links.includes(ring.link())
-                        && ring.family().equals(planned.address().family().toString()))
+            .filter(ring -> ring.family().equals(family.toString()))
+            .map(ring -> new RingReport(ring.link(), family, ring.nodes()))
             .toList();
-    return rings.size() >= Math.max(1, links.names().size())
-        && rings.stream().allMatch(ring -> ring.nodes().contains(from));
+    return RingReport.allReach(rings, links, family, from);
   }
 
   private boolean isSpread(Assignment planned, String node) {

@@ -17,6 +17,10 @@ import java.util.stream.Collectors;
  * Reads what speakers and Services say about skipped pods, virtual MAC addresses and ping. Pure.
  */
 public final class RulesStatus {
+  private static final String RULES_ARE_OFF =
+      "Note: the node rules are off, so every move of an address cuts its connections, even after a short silence."
+          + " Turn them on with bin/install --node-rules, or the Helm value speaker.nodeRules.enabled.";
+
   private RulesStatus() {}
 
   /** Describes in sentences what applies to a Service. */
@@ -53,7 +57,7 @@ public final class RulesStatus {
     return lines;
   }
 
-  /** Returns a note if the node rules are on by default, but do not work. */
+  /** Returns a note if the node rules are off, or if they are on by default but do not work. */
   public static Optional<String> note(Speakers speakers) {
     return speakers.answering().stream()
         .filter(RulesStatus::lacksOptionalRules)
@@ -61,7 +65,15 @@ public final class RulesStatus {
         .map(
             view ->
                 "Note: moving an address cuts its connections, because the node rules do not work on %s: %s."
-                    .formatted(view.node(), view.document().rings().problem()));
+                    .formatted(view.node(), view.document().rings().problem()))
+        .or(() -> areOff(speakers) ? Optional.of(RULES_ARE_OFF) : Optional.empty());
+  }
+
+  /** Speakers before 0.4.0 have the node rules only with spreading, and report no rings. */
+  private static boolean areOff(Speakers speakers) {
+    return speakers.answering().size() > 1
+        && speakers.answering().stream()
+            .noneMatch(view -> view.document().rings().enabled() || view.state().has("spread"));
   }
 
   /**

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -57,11 +58,23 @@ final class SpeakerClient {
     return Tree.parse(get(pod, "/state"));
   }
 
-  /** Returns the number of connections to the node's addresses, or empty if it is unknown. */
-  OptionalLong connections(SpeakerPod pod) throws AccessException {
-    Tree answer = Tree.parse(get(pod, "/state?section=connections"));
-    return answer.has("connections")
-        ? OptionalLong.of(answer.number("connections"))
+  /**
+   * Returns the number of connections through the node, or empty if it cannot count them. A speaker
+   * before 0.5.0 reports only the total, which then includes the {@code ignored} addresses.
+   */
+  OptionalLong connections(SpeakerPod pod, Set<String> ignored) throws AccessException {
+    Tree answer = Tree.parse(get(pod, "/state?section=connectionsByAddress"));
+    if (answer.has("connectionsByAddress")) {
+      Tree counts = answer.at("connectionsByAddress");
+      return OptionalLong.of(
+          counts.json().keySet().stream()
+              .filter(address -> !ignored.contains(address))
+              .mapToLong(counts::number)
+              .sum());
+    }
+    Tree total = Tree.parse(get(pod, "/state?section=connections"));
+    return total.has("connections")
+        ? OptionalLong.of(total.number("connections"))
         : OptionalLong.empty();
   }
 
