@@ -15,8 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -25,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests what open connections notice when a node is interrupted or an address moves, with both IP
@@ -46,6 +52,9 @@ class InterruptionsIT {
    * On a busy machine, a reset can miss the retransmission after 6.4 s. The next comes after 13 s.
    */
   private static final Duration RESET_LIMIT = Duration.ofSeconds(16);
+
+  /** A dead node's pods are given 20 s, and the next retransmission comes after 26 s. */
+  private static final Duration DEAD_POD_LIMIT = Duration.ofSeconds(30);
 
   /** A node sends to a Service only from its own address, unless it passes a packet on. */
   private static final String DROP_PASSED =
@@ -80,7 +89,10 @@ class InterruptionsIT {
       if (!node.host().powered()) {
         node.powerOn();
       }
+      setPorts("up", node);
+      node.namespace().run("nft", "delete table inet test");
     }
+    herald.kubectl("uncordon " + String.join(" ", workload.nodeNames()));
     if (!herald
         .kubectl("-n herald-system delete configmap herald-settings --ignore-not-found")
         .isBlank()) {
@@ -99,6 +111,151 @@ class InterruptionsIT {
     }
     assertSurvive("the announcing node loses its carrier for 3 s", () -> unplug(a, 3000));
     assertThat(herald.awaitAnnouncer(ADDRESS)).isNotSameAs(a);
+  }
+
+  @Test
+  @Order(0)
+  @Tag("gate")
+  void announcingNodeIsDrainedAndPoweredOff_noTransferBreaks() {
+    installAsTheReadmeSays();
+    removeUdpPorts();
+    settle();
+    OpenConnections later;
+    try (var earlier = open()) {
+      herald.kubectl(
+          "drain "
+              + a
+              + " --ignore-daemonsets --skip-wait-for-delete-timeout=1 --pod-selector=app=server");
+      awaitNothingOn(a);
+      later = open();
+      assertThat(earlier.end(RECOVERY)).noneMatch(Outcome::broken);
+    }
+    try (later) {
+      assertThat(herald.kubectl("get events --field-selector=reason=NodeCordoned"))
+          .contains(a + ", which is cordoned");
+      assertThat(command("explain cluster")).contains(a + ", which is cordoned");
+      a.powerOff();
+      pause(1000);
+      assertThat(later.end(RECOVERY)).noneMatch(Outcome::broken);
+    }
+  }
+
+  @Test
+  @Order(0)
+  void cordon_movesOnlyWhatKeepsItsConnections_andUncordoningMovesNothing() {
+    installAsTheReadmeSays();
+    assertCordonMovesNothing("a cordon with a UDP port");
+    removeUdpPorts();
+    herald.kubectl("annotate service --all herald.io/preferred-node=" + a);
+    assertCordonMovesNothing("a cordon of the preferred node");
+    herald.kubectl("annotate service --all herald.io/preferred-node-");
+    assertSurvive(
+        "all nodes are cordoned and uncordoned",
+        () -> {
+          herald.kubectl("cordon %s %s %s".formatted(b, c, a));
+          pause(3000);
+          herald.kubectl("uncordon %s %s".formatted(b, c));
+          assertStaysOn(a);
+          herald.kubectl("uncordon " + a);
+        });
+
+    onSwitch(DROP_PASSED);
+    await()
+        .untilAsserted(
+            () -> assertThat(command("doctor")).contains("NodeRulesBlocked", "fq_codel"));
+    assertCordonMovesNothing("a cordon while the switch drops passed packets");
+  }
+
+  /** Under policy Local, the node in the middle of the ring has no pod that could send a reset. */
+  @Test
+  @Order(1)
+  void firewallDropsPassedPackets_butNotTheProbes_connectionsAreResetInsteadOfHanging() {
+    installAsTheReadmeSays();
+    settle();
+    cluster.nodes().forEach(InterruptionsIT::dropOutputToEchoPort);
+    assertReset(
+        "all nodes drop their output to the port", a, () -> workload.announceFrom(b, targets));
+    repair();
+
+    settle();
+    herald.kubectl("drain " + c + " --ignore-daemonsets --pod-selector=app=server");
+    dropOutputToEchoPort(c);
+    assertReset(
+        "a node without a pod drops its output to the port",
+        a,
+        () -> workload.announceFrom(b, targets));
+  }
+
+  @Test
+  @Order(1)
+  void nodeInTheMiddleOfTheRing_losesItsRules_noConnectionBreaks() {
+    installAsTheReadmeSays();
+    settle();
+    try (var connections = open()) {
+      workload.announceFrom(b, targets);
+      c.namespace().run("nft", "flush ruleset").orThrow("nft");
+      await().until(() -> Workload.hasRules(c));
+      assertThat(connections.end(RECOVERY))
+          .filteredOn(outcome -> !outcome.greeting().dependsOn(c))
+          .isNotEmpty()
+          .noneMatch(Outcome::broken);
+    } finally {
+      cluster.machine(c).restart(Machine.KUBE_PROXY);
+    }
+  }
+
+  @Test
+  @Order(2)
+  void anotherNodeIsSilentForLessThanTheWait_orOnlyWithTheSwitch_noConnectionBreaks() {
+    installAsTheReadmeSays();
+    assertSurvive(
+        "another node is silent for 12 s, twice",
+        () -> {
+          silence(c, 12_000);
+          pause(2000);
+          silence(c, 12_000);
+        });
+    assertSurvive(
+        "the switch restarts for 40 s, just after a node was declared dead",
+        () -> {
+          setPorts("down", c);
+          pause(3000);
+          setPorts("down", a, b);
+          pause(40_000);
+          setPorts("up", a, b, c);
+        });
+  }
+
+  /**
+   * The slice of one Service names a pod of a live node as if it were on the silent node, and
+   * corrects that during the wait, as when a new pod gets a dead pod's address.
+   */
+  @Test
+  @Order(2)
+  void anotherNodeIsSilentForLong_connectionsToALastPodOrAReusedAddressSurvive() {
+    installAsTheReadmeSays();
+    targets =
+        ORDINARY.stream()
+            .filter(target -> target.policy() == Target.Policy.Cluster && !target.ipv6())
+            .toList();
+    herald.kubectl(
+        "patch service cluster --type=json -p [{\"op\":\"remove\",\"path\":\"/spec/selector\"}]");
+    herald.kubectl(
+        "delete endpoints,endpointslices --ignore-not-found -l kubernetes.io/service-name=cluster");
+    herald.kubectl("delete endpoints cluster --ignore-not-found");
+
+    listEndpoints(Map.of(c, c));
+    assertSurvive("the node of the last pod is silent for 30 s", () -> silence(c, 30_000));
+
+    listEndpoints(Map.of(a, a, b, c));
+    assertSurvive(
+        "a dead pod's address is reused",
+        () -> {
+          c.powerOff();
+          pause(5000);
+          listEndpoints(Map.of(a, a, b, b));
+          pause(22_000);
+        });
   }
 
   @Test
@@ -177,12 +334,53 @@ class InterruptionsIT {
     settle();
     onSwitch("iifname \"k8s-*\" ip daddr " + ADDRESS + " tcp dport 81 counter");
 
-    sendStrays(100);
+    sendStrays(100, 0);
     assertThat(framesBetweenNodes()).isEqualTo(300);
 
-    sendStrays(200_000);
+    sendStrays(200_000, 0);
     assertThat(framesBetweenNodes()).isLessThan(200_000);
     workload.awaitServing(targets, Set.of());
+  }
+
+  /** The kernel reassembles each of these packets, as a network card merges segments. */
+  @Test
+  @Order(5)
+  void floodOfFewButLargePackets_isNotMultiplied() {
+    installAsTheReadmeSays();
+    settle();
+    onSwitch("iifname \"k8s-*\" ip daddr " + ADDRESS + " tcp dport 81 counter");
+
+    sendStrays(2000, 60_000);
+
+    assertThat(framesBetweenNodes())
+        .as("three for each packet without a limit")
+        .isBetween(300L, 4000L);
+  }
+
+  /** Calico's eBPF data plane translates only the connections that it has seen begin. */
+  @Test
+  @Order(6)
+  void nothingTranslatesAnUnknownPacket_aDeadNodesConnectionsAreStillReset() {
+    installAsTheReadmeSays();
+    targets = ORDINARY.stream().filter(target -> !target.ipv6()).toList();
+    settle();
+    Consumer<String> iptables =
+        verb ->
+            Stream.of(b, c)
+                .forEach(
+                    node ->
+                        node.namespace()
+                            .run(
+                                "sh",
+                                "-c",
+                                "iptables -t nat " + verb + " PREROUTING -p tcp ! --syn -j ACCEPT")
+                            .orThrow("iptables"));
+    iptables.accept("-I");
+    try {
+      assertReset("nothing translates the packets of a dead node's clients", a, a::powerOff);
+    } finally {
+      iptables.accept("-D");
+    }
   }
 
   @Test
@@ -243,6 +441,55 @@ class InterruptionsIT {
     workload.awaitRings();
     settle();
     assertReset("with spreading, the node stays dead", a, a::powerOff);
+  }
+
+  /** Without the API server the dead pods stay in their Services, and with it they are removed. */
+  @ParameterizedTest
+  @Order(9)
+  @ValueSource(booleans = {true, false})
+  void anotherNodeDies_onlyTheConnectionsThatDependOnItAreReset(boolean withApiServer) {
+    targets = Target.ON_LAN;
+    herald.useSpreadOverlay();
+    serve();
+    workload.awaitRings();
+    settle();
+    var api = cluster.lan().host(HostNames.API);
+    try (var connections = open()) {
+      if (!withApiServer) {
+        api.isolate();
+      }
+      c.powerOff();
+      long begun = System.nanoTime();
+      pause(25_000);
+      var outcomes = connections.end(DEAD_POD_LIMIT);
+
+      var affected = outcomes.stream().filter(outcome -> outcome.greeting().dependsOn(c)).toList();
+      assertThat(affected).isNotEmpty().allMatch(outcome -> outcome.resetAt().isPresent());
+      assertThat(outcomes).filteredOn(Outcome::broken).isEqualTo(affected);
+      printResets(
+          "another node dies " + (withApiServer ? "with" : "without") + " the API server",
+          affected,
+          begun);
+    } finally {
+      api.join();
+    }
+  }
+
+  @Test
+  @Order(10)
+  void turningTheRulesOff_removesThemAtOnce_andACordonThenMovesNothing() {
+    installAsTheReadmeSays();
+
+    terminal.succeed("bin/install --no-node-rules");
+
+    assertThat(cluster.nodes())
+        .allSatisfy(
+            node ->
+                assertThat(node.namespace().run("nft", "list tables").orThrow("nft"))
+                    .doesNotContain("herald"));
+    assertThat(command("doctor")).contains("the node rules are off");
+    removeUdpPorts();
+    assertCordonMovesNothing("a cordon without the node rules");
   }
 
   @Test
@@ -355,7 +602,10 @@ class InterruptionsIT {
     }
   }
 
-  /** A connection through another node to a dead pod is left to kube-proxy, and is not checked. */
+  /**
+   * Checks only the connections that enter through one node, since those to a dead pod are reset
+   * later.
+   */
   private void assertReset(String what, Node forwarder, Runnable event) {
     try (var connections = open()) {
       event.run();
@@ -365,13 +615,87 @@ class InterruptionsIT {
               .filter(one -> one.greeting().entry(cluster.nodes()).equals(forwarder.name()))
               .toList();
       assertThat(outcomes).as(what).isNotEmpty().allMatch(one -> one.resetAt().isPresent());
-      long last =
-          outcomes.stream().mapToLong(one -> one.resetAt().getAsLong() - begun).max().orElseThrow();
-      Figures.print(
-          what,
-          "%d connections were reset within %s"
-              .formatted(outcomes.size(), Figures.seconds(Duration.ofNanos(Math.max(0, last)))));
+      printResets(what, outcomes, begun);
     }
+  }
+
+  private static void printResets(String what, List<Outcome> outcomes, long begun) {
+    long last =
+        outcomes.stream()
+            .mapToLong(outcome -> outcome.resetAt().getAsLong() - begun)
+            .max()
+            .orElseThrow();
+    Figures.print(
+        what,
+        "%d connections were reset within %s"
+            .formatted(outcomes.size(), Figures.seconds(Duration.ofNanos(Math.max(0, last)))));
+  }
+
+  private void assertCordonMovesNothing(String what) {
+    assertSurvive(
+        what,
+        () -> {
+          herald.kubectl("cordon " + a);
+          assertStaysOn(a);
+          herald.kubectl("uncordon " + a);
+        });
+  }
+
+  private void assertStaysOn(Node node) {
+    await().during(Duration.ofSeconds(3)).until(() -> announcers().equals(Set.of(node)));
+  }
+
+  private void awaitNothingOn(Node node) {
+    await().until(() -> !announcers().contains(node));
+  }
+
+  private Set<Node> announcers() {
+    return targets.stream()
+        .map(target -> herald.awaitAnnouncer(target.address()))
+        .collect(Collectors.toSet());
+  }
+
+  /** A cordon moves an ordinary address only if its Services have no UDP port. */
+  private void removeUdpPorts() {
+    herald.kubectl(
+        "patch service local cluster --type=json -p [{\"op\":\"remove\",\"path\":\"/spec/ports/4\"}]");
+  }
+
+  /**
+   * Replaces the endpoints of the Service "cluster" by the pods of some nodes, each with a stated
+   * node.
+   */
+  private void listEndpoints(Map<Node, Node> statedNodes) {
+    var endpoints = new StringJoiner(", ");
+    statedNodes.forEach(
+        (node, stated) ->
+            endpoints.add(
+                "{addresses: [%s], nodeName: %s}"
+                    .formatted(
+                        herald.kubectl(
+                            "get pods -l app=server -o jsonpath={.items[0].status.podIP} --field-selector=spec.nodeName="
+                                + node),
+                        stated)));
+    var slice =
+        """
+        apiVersion: discovery.k8s.io/v1
+        kind: EndpointSlice
+        metadata: {name: cluster, labels: {kubernetes.io/service-name: cluster}}
+        addressType: IPv4
+        ports: [{name: tcp-7, port: 7}]
+        endpoints: [%s]
+        """;
+    cluster
+        .kubectlWithInput(slice.formatted(endpoints), "apply", "-f", "-")
+        .orThrow("kubectl apply");
+  }
+
+  private static void dropOutputToEchoPort(Node node) {
+    node.namespace()
+        .run(
+            "nft",
+            "add table inet test; add chain inet test out { type filter hook output priority 0; }; add rule inet test out tcp dport 7 drop")
+        .orThrow("nft");
   }
 
   private void assertOnlyAnswerer(Node node, long since) {
@@ -413,6 +737,12 @@ class InterruptionsIT {
     interrupt("ip link set " + node + " down", millis, "ip link set " + node + " up");
   }
 
+  private void setPorts(String state, Node... nodes) {
+    for (var node : nodes) {
+      cluster.lan().namespace().run("ip", "link", "set", node.name(), state).orThrow("ip link set");
+    }
+  }
+
   /** All ports go down for 10 s, and return 1 s apart. */
   private void restartSwitch(int rotation) {
     var ports = new ArrayList<>(cluster.nodes().stream().map(Node::name).toList());
@@ -441,13 +771,13 @@ class InterruptionsIT {
   }
 
   /** Sends TCP resets that belong to no connection. */
-  private void sendStrays(int count) {
+  private void sendStrays(int count, int payload) {
     var script =
-        "socket(S, AF_INET, SOCK_RAW, 6) or die; send(S, pack('nnNNnnN', 999, 81, 1, 0, 0x5004, 0, 0), 0, sockaddr_in(0, inet_aton('%s'))) for 1..%d";
+        "socket(S, AF_INET, SOCK_RAW, 6) or die; send(S, pack('nnNNnnN', 999, 81, 1, 0, 0x5004, 0, 0) . 'x' x %d, 0, sockaddr_in(0, inet_aton('%s'))) for 1..%d";
     cluster
         .clientHost()
         .namespace()
-        .run("perl", "-MSocket", "-e", script.formatted(ADDRESS, count))
+        .run("perl", "-MSocket", "-e", script.formatted(payload, ADDRESS, count))
         .orThrow("perl");
   }
 
