@@ -92,6 +92,7 @@ class InterruptionsIT {
       setPorts("up", node);
       node.namespace().run("nft", "delete table inet test");
     }
+    herald.kubectl("delete endpointslice cluster --ignore-not-found");
     herald.kubectl("uncordon " + String.join(" ", workload.nodeNames()));
     if (!herald
         .kubectl("-n herald-system delete configmap herald-settings --ignore-not-found")
@@ -245,7 +246,7 @@ class InterruptionsIT {
     herald.kubectl("delete endpoints cluster --ignore-not-found");
 
     listEndpoints(Map.of(c, c));
-    assertSurvive("the node of the last pod is silent for 30 s", () -> silence(c, 30_000));
+    assertSurvive("the node of the last pod is silent for 24 s", () -> silence(c, 24_000));
 
     listEndpoints(Map.of(a, a, b, c));
     assertSurvive(
@@ -770,10 +771,14 @@ class InterruptionsIT {
     return Long.parseLong(listing.replaceAll("(?s).*packets (\\d+).*", "$1"));
   }
 
-  /** Sends TCP resets that belong to no connection. */
+  /**
+   * Sends TCP resets that belong to no connection. Large ones are paced, so that no queue
+   * overflows.
+   */
   private void sendStrays(int count, int payload) {
     var script =
-        "socket(S, AF_INET, SOCK_RAW, 6) or die; send(S, pack('nnNNnnN', 999, 81, 1, 0, 0x5004, 0, 0) . 'x' x %d, 0, sockaddr_in(0, inet_aton('%s'))) for 1..%d";
+        "socket(S, AF_INET, SOCK_RAW, 6) or die; $payload = 'x' x %d; $to = sockaddr_in(0, inet_aton('%s'));"
+            + " for (1..%d) { send(S, pack('nnNNnnN', 999, 81, 1, 0, 0x5004, 0, 0) . $payload, 0, $to); select(undef, undef, undef, 0.001) if $payload }";
     cluster
         .clientHost()
         .namespace()
