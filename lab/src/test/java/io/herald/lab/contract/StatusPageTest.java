@@ -8,6 +8,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,10 +32,11 @@ class StatusPageTest {
         .contains(Stream.of(Cause.values()).map(Cause::toString).toArray(String[]::new));
   }
 
-  private static String code() throws IOException {
+  static String code() throws IOException {
     var code = new StringBuilder();
     for (var module :
         List.of(
+            "actors",
             "allocator",
             "announcer",
             "bgp",
@@ -60,10 +65,19 @@ class StatusPageTest {
   }
 
   @Test
-  void problem_everyCode_isExplained() throws IOException {
-    var created = Pattern.compile("\\bProblem\\.(?:error|degraded|warning)\\(\\s*\"(\\w+)\"");
-    var codes = created.matcher(code()).results().map(found -> '`' + found.group(1) + '`').toList();
-    assertThat(codes).hasSizeGreaterThan(30);
-    assertThat(Files.readString(Checkout.file("docs/troubleshooting.md"))).contains(codes);
+  void problem_everyCode_isExplained_withItsSeverity() throws IOException {
+    var created = Pattern.compile("\\bProblem\\.(error|degraded|warning)\\(\\s*\"(\\w+)\"");
+    Map<String, Set<String>> severities = new TreeMap<>();
+    created
+        .matcher(code())
+        .results()
+        .forEach(
+            found ->
+                severities
+                    .computeIfAbsent(found.group(2), unused -> new TreeSet<>())
+                    .add(found.group(1)));
+
+    assertThat(severities).hasSizeGreaterThan(30);
+    assertThat(ProblemTable.severities()).containsAllEntriesOf(severities);
   }
 }
