@@ -1,9 +1,7 @@
 package io.herald.bootstrap;
 
-import com.google.gson.JsonObject;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.NodeView;
-import io.herald.actors.problem.Problem;
 import io.herald.actors.spread.SpreadAddress;
 import io.herald.actors.state.ClusterState;
 import io.herald.allocator.AllocatorHealth;
@@ -31,10 +29,7 @@ import io.herald.bootstrap.metrics.SpeakerState;
 import io.herald.bootstrap.metrics.SpreadMetrics;
 import io.herald.bootstrap.metrics.WireMetrics;
 import io.herald.bootstrap.settings.Settings;
-import io.herald.bootstrap.survey.ClusterProblems;
-import io.herald.bootstrap.survey.SpeakerPod;
-import io.herald.bootstrap.survey.SpeakerView;
-import io.herald.bootstrap.survey.Speakers;
+import io.herald.bootstrap.survey.ReplacedSpeakers;
 import io.herald.datapath.DataPath;
 import io.herald.datapath.Nft;
 import io.herald.datapath.Shares;
@@ -46,7 +41,6 @@ import io.herald.health.hello.HelloSettings;
 import io.herald.health.peers.HelloKeys;
 import io.herald.health.peers.HelloPort;
 import io.herald.health.peers.PeerViews;
-import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -56,7 +50,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -79,6 +72,7 @@ public final class ProcessParts implements AutoCloseable {
   final DhcpMetrics dhcpMetrics = new DhcpMetrics();
   final AllocatorHealth allocatorHealth = new AllocatorHealth();
   final WithdrawnPods deadNodes = new WithdrawnPods();
+  private final ReplacedSpeakers replacedSpeakers = new ReplacedSpeakers(System::nanoTime);
   private final LabWire labWire = new LabWire();
   private @Nullable Wire wire;
   private @Nullable HelloPort hello;
@@ -145,6 +139,7 @@ public final class ProcessParts implements AutoCloseable {
     var node = context.settings().node();
     StateSections.registerProblems(context.state(), node.name(), speakerState, wire(), peers);
     StateSections.register(context.state(), deadNodes);
+    StateSections.register(context.state(), replacedSpeakers);
     dataPath().ifPresent(path -> registerSpreadStatus(context, path));
     StateSections.register(context.state(), context.settings());
     bgp()
@@ -201,7 +196,12 @@ public final class ProcessParts implements AutoCloseable {
     AllocatorMetrics.register(registrar, speakerState);
     AnnouncementMetrics.register(registrar, speakerState, context.settings().node().name());
     watchTakeovers(registrar, context);
-    ProblemMetrics.register(registrar, () -> problems(context));
+    new ProblemMetrics(
+            context.settings().node().name(),
+            context.state()::problems,
+            context.state()::state,
+            clusterState)
+        .register(registrar);
     apiTraffic.register(registrar);
     dhcpMetrics.register(registrar);
     HelloMetrics.register(registrar, hello().service()::stats, peers);
@@ -214,22 +214,6 @@ public final class ProcessParts implements AutoCloseable {
     registrar.value(Catalogue.ALLOCATOR_FAILURES, allocatorHealth::failures);
     registrar.value(Catalogue.WITHDRAWN_PODS, deadNodes::pods);
     registrar.perKey(Catalogue.ERRORS, closeOnExit(ErrorCount.begin())::errors);
-  }
-
-  /** Adds what this speaker sees of the other nodes to the problems of its parts. */
-  private static List<Problem> problems(SpeakerContext context) {
-    JsonObject sections = new JsonObject();
-    context
-        .state()
-        .state(Set.of("downNodes", "failedNodes", "deadNodes", "standsInFor"))
-        .forEach(sections::add);
-    var own =
-        new SpeakerView(
-            SpeakerPod.running(context.settings().node().name(), true), Tree.of(sections), "");
-    return Stream.concat(
-            context.state().problems().stream(),
-            ClusterProblems.ofNodes(new Speakers(List.of(own))).stream())
-        .toList();
   }
 
   private void openDataPath(Wire open, Settings settings) {
@@ -329,6 +313,7 @@ public final class ProcessParts implements AutoCloseable {
 
   /** Passes the view of the other nodes to the components. It does not block. */
   void updateNodes(NodeView view) {
+    replacedSpeakers.update(view);
     clusterState.updateNodes(view);
     dataPath().ifPresent(path -> path.updateNodes(view));
   }

@@ -4,6 +4,7 @@ import io.herald.actors.problem.Problem;
 import io.herald.allocator.explain.AllocatorProblems;
 import io.herald.bootstrap.survey.Attendance;
 import io.herald.bootstrap.survey.ReportedChecks;
+import io.herald.bootstrap.survey.SpeakerUpdate;
 import io.herald.bootstrap.survey.Speakers;
 import io.herald.commands.operator.ApiServerAddress;
 import io.herald.commands.operator.DeadEndpointsCheck;
@@ -35,8 +36,8 @@ import picocli.CommandLine.Mixin;
       "It changes nothing, and connects only to the API server."
     },
     exitCodeList = {
-      "0:no errors; there may be warnings",
-      "1:errors were found",
+      "0:no errors; there may be other problems",
+      "1:errors were found; with --strict, any problem was found",
       OperatorCommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
@@ -49,6 +50,7 @@ final class DoctorCommand extends OperatorCommand {
       List.of(DAEMON_SETS, "/apis/apps/v1/deployments", "/api/v1/namespaces/kube-system/pods");
 
   @Mixin private Output output = new Output();
+  @Mixin private Strictness strictness = new Strictness();
 
   @Override
   int run(HeraldClient client, ProgressLine progress) throws IOException {
@@ -59,10 +61,17 @@ final class DoctorCommand extends OperatorCommand {
             .map(node -> node.at("metadata").text("name"))
             .collect(Collectors.toSet());
     List<Tree> workloads = workloads(client, progress);
-    List<Problem> findings = new ArrayList<>(settings(client, progress, workloads));
+    Optional<Problem> refusal = client.refusedPods(speakers, progress::note);
+    List<Problem> findings = new ArrayList<>(refusal.stream().toList());
+    findings.addAll(settings(client, progress, workloads));
     findings.addAll(
         DoctorChecks.findings(
             new DoctorChecks.Evidence(speakers, nodes, client.metrics(speakers), workloads)));
+    // A refusal explains why nodes have no speaker.
+    findings.removeIf(
+        problem -> refusal.isPresent() && problem.code().equals("NodeWithoutSpeaker"));
+    Optional<String> update =
+        new SpeakerUpdate(speakers).note().filter(unused -> refusal.isEmpty());
     deadEndpointPermissions(client, progress, workloads)
         .flatMap(
             DeadEndpointsCheck.isEnabled(speakers)
@@ -92,6 +101,7 @@ final class DoctorCommand extends OperatorCommand {
       recorded.print(out());
       checks.note().ifPresent(this::printLine);
       notes.forEach(this::printLine);
+      update.ifPresent(this::printLine);
     } else {
       output.print(
           out(),
@@ -102,21 +112,23 @@ final class DoctorCommand extends OperatorCommand {
                   "replies",
                   notes,
                   "forwardingUnknown",
-                  checks.unknown())));
+                  checks.unknown(),
+                  "notes",
+                  update.stream().toList())));
     }
-    if (findings.stream().anyMatch(Problem::isError)) {
-      return PROBLEMS;
-    }
-    return attendance.unknown().isEmpty() ? SUCCESS : UNKNOWN;
+    return strictness.exitStatus(findings, Problem.Severity.ERROR);
   }
 
   /** The other checks are still useful if the configuration cannot be read. */
   private static List<String> replies(
       HeraldClient client, ProgressLine progress, Speakers speakers) {
+    if (speakers.answering().isEmpty()) {
+      return List.of();
+    }
     try {
       return ReplyPaths.notes(client.allocator(speakers, progress::note).placement(""), speakers);
     } catch (IOException e) {
-      progress.note("not checked: the way of the replies; " + e.getMessage());
+      progress.note("not checked: the return paths of the replies; " + e.getMessage());
       return List.of();
     }
   }

@@ -12,7 +12,6 @@ import picocli.CommandLine.Option;
 /** The base class of the commands that query a running Herald. */
 abstract class OperatorCommand extends Subcommand {
 
-  static final String OK = "0:done, and nothing is wrong";
   static final String NO_ANSWER =
       "2:invalid arguments, a missing permission, or the cluster or its speakers cannot be reached";
 

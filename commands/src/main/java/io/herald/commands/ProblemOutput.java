@@ -24,13 +24,18 @@ final class ProblemOutput {
     out.flush();
   }
 
-  /** Scripts expect these names, and one of two severities. */
+  /**
+   * Returns a problem for JSON and YAML. Scripts expect one of two values in {@code severity}, so
+   * {@code level} has the severity that the text and the metric show.
+   */
   static Map<String, Object> row(Problem one) {
     return Output.row(
         "code",
         one.code(),
         "severity",
         one.isError() ? "error" : "warning",
+        "level",
+        one.severity().toString(),
         "about",
         one.subject(),
         "reason",

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,11 +50,8 @@ final class RebalanceCommand extends OperatorCommand {
   @Override
   int run(HeraldClient client, ProgressLine progress) throws IOException {
     Speakers speakers = client.speakers().requireAnswer();
-    SortedMap<IpAddress, Set<String>> bestRanked = new TreeMap<>();
-    client
-        .allocator(speakers, progress::note)
-        .placement("")
-        .forEach((address, situation) -> bestRanked.put(address, Set.copyOf(situation.best())));
+    SortedMap<IpAddress, Set<String>> bestRanked =
+        Rebalancer.bestRanked(client.allocator(speakers, progress::note).placement(""));
     List<Move> moves = Rebalancer.moves(speakers.plan(), bestRanked);
     List<Map<String, Object>> rows = new ArrayList<>();
     boolean complete = !dryRun;

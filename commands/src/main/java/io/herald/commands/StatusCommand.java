@@ -1,18 +1,24 @@
 package io.herald.commands;
 
+import io.herald.actors.plan.Plan;
 import io.herald.actors.problem.Problem;
 import io.herald.actors.state.FailedNode;
 import io.herald.bootstrap.survey.Attendance;
 import io.herald.bootstrap.survey.ClusterProblems;
 import io.herald.bootstrap.survey.DepartingNodes;
 import io.herald.bootstrap.survey.ReportedChecks;
+import io.herald.bootstrap.survey.SpeakerUpdate;
 import io.herald.bootstrap.survey.SpeakerView;
 import io.herald.bootstrap.survey.Speakers;
 import io.herald.commands.operator.HeraldClient;
+import io.herald.commands.operator.Rebalancer;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -26,20 +32,27 @@ import picocli.CommandLine.Mixin;
       "It asks the speakers through the API server, so you need the permission to get pods/proxy."
     },
     exitCodeList = {
-      OperatorCommand.OK,
-      "1:something is wrong",
+      "0:nothing is wrong; there may be warnings",
+      "1:there is an error or something is degraded; with --strict, there is any problem",
       OperatorCommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
 final class StatusCommand extends OperatorCommand {
 
   @Mixin private Output output = new Output();
+  @Mixin private Strictness strictness = new Strictness();
 
   @Override
   int run(HeraldClient client, ProgressLine progress) throws IOException {
     Speakers speakers = client.speakersAndNodes();
     Attendance attendance = speakers.attendance();
-    List<Problem> problems = ClusterProblems.of(speakers);
+    List<Problem> problems = new ArrayList<>();
+    client.refusedPods(speakers, progress::note).ifPresent(problems::add);
+    Optional<String> update =
+        new SpeakerUpdate(speakers).note().filter(unused -> problems.isEmpty());
+    problems.addAll(ClusterProblems.of(speakers));
+    List<String> notes =
+        update.or(() -> rebalanceHint(client, progress, speakers)).stream().toList();
     List<Map<String, Object>> nodes =
         speakers.all().stream()
             .map(view -> node(view, speakers, attendance.status(view), problems))
@@ -60,7 +73,8 @@ final class StatusCommand extends OperatorCommand {
         ProblemOutput.print(out(), problems);
       }
       recorded.print(out());
-      checks.note().ifPresent(note -> out().printf("%n%s%n", note));
+      Stream.concat(checks.note().stream(), notes.stream())
+          .forEach(note -> out().printf("%n%s%n", Terminal.line(note)));
     } else {
       Map<String, Object> document =
           Output.row(
@@ -85,16 +99,29 @@ final class StatusCommand extends OperatorCommand {
               "forwardingUnknown",
               checks.unknown(),
               "problems",
-              problems.stream().map(ProblemOutput::row).toList());
+              problems.stream().map(ProblemOutput::row).toList(),
+              "notes",
+              notes);
       if (attendance.isAllUnknown()) {
         document.remove("addresses");
       }
       output.print(out(), recorded.addTo(document));
     }
-    if (problems.stream().anyMatch(one -> one.severity() != Problem.Severity.WARNING)) {
-      return PROBLEMS;
-    }
-    return attendance.unknown().isEmpty() ? SUCCESS : UNKNOWN;
+    return strictness.exitStatus(problems, Problem.Severity.DEGRADED);
+  }
+
+  /** Asks the allocator only if the numbers suggest it, because that places all addresses again. */
+  private static Optional<String> rebalanceHint(
+      HeraldClient client, ProgressLine progress, Speakers speakers) {
+    Plan plan = speakers.plan();
+    return Rebalancer.looksUneven(
+            plan, speakers.answering().stream().map(SpeakerView::node).toList())
+        ? client
+            .allocator(speakers, progress::note)
+            .reportedPlacement("")
+            .flatMap(
+                placement -> Rebalancer.hint(plan, Rebalancer.bestRanked(placement.byAddress())))
+        : Optional.empty();
   }
 
   private static String summary(String namespace, Speakers speakers, Attendance attendance) {

@@ -108,6 +108,7 @@ class OperatorIT {
     assertThat(terminal.run("kubectl herald doctor").exit())
         .as("it finds something or not")
         .isLessThan(2);
+    assertAllocatorAnswers();
 
     type(terminal, "## move");
     assertThat(herald.awaitAnnouncer(WEB).name()).isEqualTo("k8s-node");
@@ -129,6 +130,18 @@ class OperatorIT {
             "speakers/k8s-node/metrics.txt",
             "speakers/k8s-node/log.txt",
             "objects/services.yaml");
+  }
+
+  /** The commands estimate what {@code /herald/decision} does not answer, and say so. */
+  private void assertAllocatorAnswers() {
+    for (var command : List.of("explain default/web", "rebalance --dry-run")) {
+      TestCluster.poll(
+          "the allocator's own answer to " + command,
+          () ->
+              Optional.of(operator(command))
+                  .filter(
+                      result -> result.exit() < 2 && !result.output().contains("are estimated")));
+    }
   }
 
   /** The roles are bound with the commands of docs/security.md. */

@@ -23,7 +23,7 @@ public record Problem(String code, Severity severity, String subject, String mes
   /** More problems of one kind are counted, but not listed. */
   private static final int MAX_LISTED = 25;
 
-  /** A severity that this release does not know reads as the first. */
+  /** The severities, the worst first. One that this release does not know reads as the first. */
   public enum Severity {
     /** Clients are affected, or would be by the next failure. */
     @SerializedName("error")

@@ -49,7 +49,7 @@ public final class NodeProblems {
               "RulesFailed",
               node,
               "it cannot spread addresses: " + spreadProblem,
-              "see docs/spreading.md for the requirements"));
+              "remove that cause on the node (docs/spreading.md has the requirements), or turn spreading off"));
     }
     if (rings.problem().isEmpty() || !spreadProblem.isEmpty()) {
       rules
@@ -61,7 +61,7 @@ public final class NodeProblems {
                           "RulesFailed",
                           node,
                           "it cannot " + one.purpose() + ": " + one.error(),
-                          "see docs/failover.md for the requirements")));
+                          "give the node the kernel version and the modules that docs/failover.md#the-node-rules lists")));
     }
     for (GatewayStatus one : rules.gateways()) {
       if (!one.problem().isEmpty()) {

@@ -10,6 +10,7 @@ import java.util.List;
  *
  * @param speakers every speaker's report, as this speaker has it
  * @param standsInFor the nodes whose speaker is down and that this one answers for
+ * @param replacedSpeakers those of these nodes whose speaker seems to be in an update
  * @param downNodes the nodes that have not answered since their heartbeats stopped
  * @param wire what prevents this node from announcing
  * @param problems what the parts of this speaker report
@@ -21,6 +22,7 @@ public record StateDocument(
     List<ReportEntry> speakers,
     List<Peer> peers,
     List<String> standsInFor,
+    List<String> replacedSpeakers,
     List<String> downNodes,
     List<FailedNode> failedNodes,
     List<DeadNode> deadNodes,

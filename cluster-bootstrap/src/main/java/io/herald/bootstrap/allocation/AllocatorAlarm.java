@@ -50,7 +50,7 @@ final class AllocatorAlarm {
                             "AllocatorFailed",
                             settings.node().name(),
                             text,
-                            "read the log of its speaker"))
+                            "read the error in the log of the speaker's pod on that node, and delete the pod to restart it"))
                 .toList());
   }
 

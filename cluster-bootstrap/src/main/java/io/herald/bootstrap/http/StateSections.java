@@ -35,6 +35,7 @@ import io.herald.announcer.wire.WireProblem;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.bootstrap.metrics.SpeakerState;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.bootstrap.survey.ReplacedSpeakers;
 import io.herald.datapath.RingStatus;
 import io.herald.datapath.Shares;
 import io.herald.datapath.served.AddressRules;
@@ -147,6 +148,10 @@ public final class StateSections {
                 spreadProblem.get()));
     state.problems(
         "rings", () -> NodeProblems.ofBlockedRings(node, rules.spreading().rings().blocked()));
+  }
+
+  public static void register(StateRegistry state, ReplacedSpeakers replaced) {
+    state.section("replacedSpeakers", () -> write(replaced.nodes()));
   }
 
   public static void register(StateRegistry state, WithdrawnPods withdrawnPods) {

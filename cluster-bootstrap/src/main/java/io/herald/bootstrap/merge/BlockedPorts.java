@@ -85,7 +85,7 @@ final class BlockedPorts {
           "PortBlocked",
           host,
           "TCP port %d is blocked there".formatted(open.mesh() ? managementPort : meshPort),
-          "open it between the nodes");
+          "allow that port between the nodes in the firewalls");
     }
     String ports = "TCP ports %d and %d".formatted(meshPort, managementPort);
     return open.mesh()
@@ -98,7 +98,7 @@ final class BlockedPorts {
             "PortBlocked",
             host,
             ports + " do not answer there",
-            "if their pods are running, open both between the nodes");
+            "if their pods are running, allow both ports between the nodes in the firewalls");
   }
 
   private static String names(List<String> hosts) {

@@ -253,9 +253,15 @@ public final class Catalogue {
   public static final Metric LISTED_PROBLEMS =
       ANNOUNCING.gauge(
           "herald_problems",
-          "Problems that this speaker knows of, by the codes that the commands show",
+          "Problems that this speaker knows of, by code and severity: error, degraded or warning",
           "code",
           "severity");
+  public static final Metric MISSING_SPEAKERS =
+      ANNOUNCING.gauge(
+          "herald_speaker_missing",
+          "1 for each other node whose speaker is missing, by cause: node (it is down), speaker (it has failed) or update",
+          "failed_node",
+          "cause");
   public static final Metric TAKEOVER_SECONDS =
       ANNOUNCING.histogram(
           "herald_takeover_seconds",

@@ -152,7 +152,7 @@ public final class SpeakerState implements AnnouncerListener {
         "AddressConflict",
         node,
         "another host, with MAC %s, answers for %s as well".formatted(mac, address),
-        "find it, and give it another address or take this one out of the pool. This error ends 150 s after the host's last answer");
+        "look up that MAC address in your switch or DHCP server, and give the host another address, or remove this one from spec.addresses of its IPAddressPool. This error ends 150 s after the host's last answer");
   }
 
   PoolTrend trend() {

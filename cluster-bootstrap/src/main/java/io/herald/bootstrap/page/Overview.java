@@ -51,6 +51,7 @@ final class Overview {
           "downNodes",
           "failedNodes",
           "standsInFor",
+          "replacedSpeakers",
           "deadNodes",
           "peers",
           "cluster",
@@ -121,13 +122,13 @@ final class Overview {
             all -> {
               JsonObject cluster = sections(SHARED);
               cluster.add("members", Json.array(answers, CompletableFuture::join));
-              addVerdicts(cluster);
+              addVerdicts(cluster, network.managementPort());
               return cluster;
             });
   }
 
   /** Adds the problems and the nodes' states, as the commands derive them. */
-  static void addVerdicts(JsonObject cluster) {
+  static void addVerdicts(JsonObject cluster, int managementPort) {
     Map<String, String> names = new HashMap<>();
     Json.objects(cluster, "speakers")
         .forEach(
@@ -144,7 +145,7 @@ final class Overview {
       member.addProperty("node", node);
       views.add(
           new SpeakerView(
-              SpeakerPod.running(node, !Json.text(state, "ready").equals("false")),
+              SpeakerPod.running(node, managementPort, !Json.text(state, "ready").equals("false")),
               abridge(state, cluster),
               Json.text(member, "silence")));
     }

@@ -7,13 +7,14 @@ import io.herald.actors.problem.Problem;
 import io.herald.actors.state.FailedNode;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The list of problems that the commands and the page show: what each speaker reports, and what
@@ -25,61 +26,66 @@ public final class ClusterProblems {
   private static final Set<String> SYMPTOMS =
       Set.of("NodeDown", "SpeakerDown", "SpeakerUnknown", "NodeCheckFailed", "PortBlocked");
 
+  private static final String DESCRIBE_DAEMON_SET =
+      "kubectl describe daemonset -A -l app.kubernetes.io/name=herald";
+
   private final Speakers speakers;
   private final Attendance attendance;
   private final List<Problem> findings = new ArrayList<>();
 
-  /** The nodes whose speaker is being replaced. Between its two pods, a node has none. */
-  private final Set<String> replaced;
+  private final SpeakerUpdate rollout;
 
   private ClusterProblems(Speakers speakers) {
     this.speakers = speakers;
     attendance = speakers.attendance();
-    replaced = new HashSet<>(speakers.standIns().keySet());
-    replaced.removeIf(node -> speakers.on(node).isPresent() || attendance.down().containsKey(node));
-    speakers.all().stream()
-        .filter(view -> view.pod().beingReplaced())
-        .forEach(view -> replaced.add(view.node()));
+    rollout = new SpeakerUpdate(speakers);
   }
 
-  /** Returns all problems, the worst first. What a rollout explains is only a warning. */
+  /** Returns all problems, the worst first, except those that a {@link SpeakerUpdate} explains. */
   public static List<Problem> of(Speakers speakers) {
     ClusterProblems all = new ClusterProblems(speakers);
     all.nodes();
+    all.findings.addAll(new ReportedChecks(speakers).kubeProxies());
     all.absentSpeakers();
     all.heartbeats();
     all.unreachableMembers();
     all.allocator();
     all.clusters();
-    all.hardwareAddresses();
-    all.findings.replaceAll(one -> one.warningIf(all.isDueToRollout(one)));
+    all.hardwareAddresses(speakers.reports());
     all.findings.addAll(all.attendance.unknownFindings());
-    speakers.answering().forEach(view -> all.findings.addAll(view.problems()));
+    List<Problem> found =
+        Stream.concat(all.judged(), speakers.answering().stream().flatMap(all.rollout::problemsOf))
+            .toList();
     Set<String> explained =
-        all.findings.stream()
-            .filter(one -> one.code().equals("NodeAddressChanged"))
+        found.stream()
+            .filter(problem -> problem.code().equals("NodeAddressChanged"))
             .map(Problem::subject)
             .collect(Collectors.toSet());
-    return all.findings.stream()
-        .filter(one -> !(explained.contains(one.subject()) && SYMPTOMS.contains(one.code())))
+    return found.stream()
+        .filter(
+            problem ->
+                !(explained.contains(problem.subject()) && SYMPTOMS.contains(problem.code())))
         .distinct()
         .sorted(Comparator.comparing(Problem::severity))
         .toList();
   }
 
-  /** Returns the problems of other nodes that show in a single speaker's state. */
-  public static List<Problem> ofNodes(Speakers speakers) {
-    ClusterProblems all = new ClusterProblems(speakers);
+  /**
+   * Returns the problems of the nodes that a single speaker can see.
+   *
+   * @param reports the reports of the speakers that it considers to be running
+   */
+  public static List<Problem> seenBy(SpeakerView view, List<SpeakerReport> reports) {
+    ClusterProblems all = new ClusterProblems(new Speakers(List.of(view)));
     all.nodes();
+    all.findings.addAll(new ReportedChecks(reports).kubeProxies());
     all.absentSpeakers();
-    return all.findings.stream().map(one -> one.warningIf(all.isDueToRollout(one))).toList();
+    all.hardwareAddresses(reports);
+    return all.judged().toList();
   }
 
-  private boolean isDueToRollout(Problem problem) {
-    return !speakers.answering().isEmpty()
-        && (problem.subject().equals(Problem.CLUSTER)
-            ? !replaced.isEmpty()
-            : replaced.contains(problem.subject()));
+  private Stream<Problem> judged() {
+    return findings.stream().flatMap(problem -> rollout.judge(problem).stream());
   }
 
   private void nodes() {
@@ -95,11 +101,11 @@ public final class ClusterProblems {
                 findings.add(
                     Problem.error(
                         "NodeCheckFailed", failed.node(), failed.message(), failed.fix())));
-    findings.addAll(new ReportedChecks(speakers).kubeProxies());
   }
 
   private void absentSpeakers() {
     Map<String, String> absent = DepartingNodes.describeStandIns(speakers);
+    absent.keySet().removeIf(this::isBack);
     for (SpeakerView view : speakers.all()) {
       if (attendance.status(view) == Attendance.Status.SILENT) {
         String what =
@@ -111,38 +117,63 @@ public final class ClusterProblems {
             what + view.error(),
             (standIns, silence) -> standIns + " (" + view.error() + ")");
       }
+      if (view.pod().history().outOfMemory() && !attendance.down().containsKey(view.node())) {
+        absent.merge(
+            view.node(), describeKill(view.pod()), (absence, kill) -> kill + "; " + absence);
+      }
     }
     absent.forEach(
         (node, message) ->
-            findings.add(
-                Problem.error(
-                    "SpeakerDown",
-                    node,
-                    message,
-                    speakers
-                        .on(node)
-                        .map(SpeakerView::pod)
-                        .filter(pod -> !pod.namespace().isEmpty())
-                        .map(
-                            pod ->
-                                "kubectl -n %s describe pod %s, and its logs"
-                                    .formatted(pod.namespace(), pod.name()))
-                        .orElse("look at the speaker's pod on that node, and at its logs"))));
+            findings.add(Problem.error("SpeakerDown", node, message, fixForSpeaker(node))));
+  }
+
+  /** The others keep standing in for a few seconds after a speaker has returned. */
+  private boolean isBack(String node) {
+    return speakers.on(node).filter(view -> view.answers() && view.pod().ready()).isPresent()
+        && speakers.answering().stream()
+            .filter(view -> view.document().standsInFor().contains(node))
+            .allMatch(view -> view.hears(node));
+  }
+
+  private static String describeKill(SpeakerPod pod) {
+    String limit = pod.history().memoryLimit();
+    return "its speaker ran out of memory (OOMKilled) in the last 10 minutes, with "
+        + (limit.isEmpty() ? "no memory limit" : "a memory limit of " + limit);
+  }
+
+  private String fixForSpeaker(String node) {
+    Optional<SpeakerPod> found =
+        speakers.on(node).map(SpeakerView::pod).filter(SpeakerPod::isKnown);
+    if (found.isEmpty()) {
+      return "read the logs of the speaker's pod on that node. If there is no pod, check the nodeSelector, the tolerations and the events of the DaemonSet: "
+          + DESCRIBE_DAEMON_SET;
+    }
+    SpeakerPod pod = found.get();
+    if (!pod.history().outOfMemory()) {
+      return "run kubectl -n %s describe pod %s, and read that pod's logs"
+          .formatted(pod.namespace(), pod.name());
+    }
+    return pod.history().memoryLimit().isEmpty()
+        ? "free memory on that node, and raise resources.requests.memory in the DaemonSet %s/speaker"
+            .formatted(pod.namespace())
+        : "raise resources.limits.memory in the DaemonSet %s/speaker, or in the Helm value speaker.resources; a speaker needs at least 320Mi"
+            .formatted(pod.namespace());
   }
 
   private void heartbeats() {
     for (SpeakerView view : speakers.answering()) {
       for (SpeakerView other : speakers.answering()) {
-        if (view.misses(other.node()) && !replaced.contains(other.node())) {
+        if (view.misses(other.node()) && !rollout.mayAffect(other.node())) {
           findings.add(
               Problem.error(
                   "PortBlocked",
                   view.node(),
-                  "it does not hear the speaker of %s, which %s"
-                      .formatted(
-                          other.node(),
-                          other.misses(view.node()) ? "does not hear it either" : "hears it"),
-                  "let UDP 7946 through from %s to %s".formatted(other.node(), view.node())));
+                  (other.misses(view.node())
+                          ? "it receives no heartbeats from %1$s, and %1$s receives none from it"
+                          : "it receives no heartbeats from %1$s, although %1$s receives them from it")
+                      .formatted(other.node()),
+                  "allow UDP %s from %s to %s in the firewalls"
+                      .formatted(speakers.meshPort(), other.node(), view.node())));
         }
       }
     }
@@ -166,7 +197,8 @@ public final class ClusterProblems {
                     node,
                     "the speakers' cluster cannot reach it, according to "
                         + String.join(", ", others),
-                    "let TCP 7946 through between all nodes")));
+                    "allow TCP %s between all nodes in the firewalls"
+                        .formatted(speakers.meshPort()))));
   }
 
   private void allocator() {
@@ -176,14 +208,15 @@ public final class ClusterProblems {
               "SpeakerDown",
               Problem.CLUSTER,
               "no speaker is running",
-              "install Herald, or look at its DaemonSet \"speaker\""));
+              "install Herald, or check the nodeSelector, the tolerations and the events of its DaemonSet: "
+                  + DESCRIBE_DAEMON_SET));
     } else if (attendance.lacksAllocator()) {
       findings.add(
           Problem.error(
               "NoAllocator",
               Problem.CLUSTER,
               "no speaker allocates: new Services get no address",
-              "if that lasts longer than 20 s, see in the speakers' logs whether they can write to the API server"));
+              "if that lasts longer than 20 s, read in the speakers' logs why they cannot write their Lease to the API server"));
     }
   }
 
@@ -206,8 +239,8 @@ public final class ClusterProblems {
                   + clusters.values().stream()
                       .map(nodes -> String.join(", ", nodes))
                       .collect(Collectors.joining(" | ")),
-              "let TCP 7946, UDP 7946 and TCP 8558 through between all nodes; the clusters then"
-                  + " join by themselves"));
+              "allow TCP %1$s, UDP %1$s and TCP %2$d between all nodes in the firewalls; the clusters then merge by themselves"
+                  .formatted(speakers.meshPort(), speakers.all().get(0).pod().port())));
     }
   }
 
@@ -222,9 +255,9 @@ public final class ClusterProblems {
         .orElse(host);
   }
 
-  private void hardwareAddresses() {
+  private void hardwareAddresses(List<SpeakerReport> reports) {
     Map<MacAddress, Set<String>> owners = new TreeMap<>();
-    for (SpeakerReport report : speakers.reports()) {
+    for (SpeakerReport report : reports) {
       for (Link link : report.links()) {
         link.macs()
             .filter(mac -> !mac.equals(MacAddress.ZERO))
@@ -240,7 +273,7 @@ public final class ClusterProblems {
                     "DuplicateMAC",
                     String.join(", ", nodes),
                     "they have the same hardware address " + mac + ", as cloned machines do",
-                    "give each machine its own: switches send the traffic of one to the other"));
+                    "give each of these interfaces its own MAC address, because switches send the traffic of one node to the other"));
           }
         });
   }

@@ -3,6 +3,7 @@ package io.herald.bootstrap.survey;
 import io.herald.actors.plan.CheckReport;
 import io.herald.actors.plan.CheckReport.KubeProxy;
 import io.herald.actors.plan.CheckReport.Result;
+import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.problem.Problem;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,10 @@ public final class ReportedChecks {
           .filter(report -> report.node().equals(view.node()))
           .forEach(report -> reports.put(view.node(), report.checks()));
     }
+  }
+
+  ReportedChecks(List<SpeakerReport> current) {
+    current.forEach(report -> reports.put(report.node(), report.checks()));
   }
 
   /** The nodes for which the forwarding check has the result unknown. */
@@ -57,7 +62,7 @@ public final class ReportedChecks {
                         "KubeProxyDown",
                         node,
                         "its kube-proxy is not healthy, so it gets no new addresses",
-                        "check kube-proxy on that node, and its health port 10256"))
+                        "read the logs of kube-proxy on that node, and check that it serves /healthz on TCP port 10256"))
             .toList();
   }
 

@@ -3,6 +3,7 @@ package io.herald.bootstrap.survey;
 import io.herald.kubernetes.access.Tree;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
  * @param port the management port
  * @param notRunningReason why it is not running, such as {@code CrashLoopBackOff}; empty if it is
  * @param beingReplaced whether it is stopping or starting, as in a rollout
+ * @param history what has happened to the pod
  */
 public record SpeakerPod(
     String namespace,
@@ -21,7 +23,18 @@ public record SpeakerPod(
     boolean ready,
     String notRunningReason,
     String image,
-    boolean beingReplaced) {
+    boolean beingReplaced,
+    History history) {
+
+  /**
+   * The past of a pod.
+   *
+   * @param outOfMemory whether the kernel has recently killed its speaker for lack of memory
+   * @param memoryLimit the speaker's memory limit; empty if it has none
+   */
+  public record History(Instant created, boolean outOfMemory, String memoryLimit) {
+    static final History UNKNOWN = new History(Instant.EPOCH, false, "");
+  }
 
   /** Selects the speakers' pods. */
   public static final String LABELS =
@@ -31,11 +44,39 @@ public record SpeakerPod(
   private static final String CONTAINER = "speaker";
 
   /** A new pod that is not ready after this time is stuck. */
-  private static final Duration START_TIME = Duration.ofMinutes(2);
+  static final Duration START_TIME = Duration.ofMinutes(2);
+
+  /** The kubelet, too, forgets a container's crashes after this time. */
+  private static final Duration CRASH_MEMORY = Duration.ofMinutes(10);
+
+  /** The kubelet's reasons for a container that it cannot create or start. */
+  private static final Pattern STUCK = Pattern.compile(".*BackOff|Err[A-Z].*|.+Error|Invalid.*");
+
+  /** Creates a pod whose history is unknown. */
+  public SpeakerPod(
+      String namespace,
+      String name,
+      String node,
+      long port,
+      boolean ready,
+      String notRunningReason,
+      String image,
+      boolean beingReplaced) {
+    this(
+        namespace,
+        name,
+        node,
+        port,
+        ready,
+        notRunningReason,
+        image,
+        beingReplaced,
+        History.UNKNOWN);
+  }
 
   /** Stands for the pod of a cluster member, where the API server is not asked. */
-  public static SpeakerPod running(String node, boolean ready) {
-    return new SpeakerPod("", node, node, MANAGEMENT_PORT, ready, "", "", false);
+  public static SpeakerPod running(String node, long port, boolean ready) {
+    return new SpeakerPod("", node, node, port, ready, "", "", false);
   }
 
   /** Parses a Pod object. */
@@ -47,6 +88,13 @@ public record SpeakerPod(
     boolean ready =
         status.objects("conditions").stream()
             .anyMatch(c -> c.text("type").equals("Ready") && c.text("status").equals("True"));
+    Instant created = time(pod.at("metadata"), "creationTimestamp");
+    boolean outOfMemory =
+        Stream.of(running.at("state", "terminated"), running.at("lastState", "terminated"))
+            .anyMatch(
+                end ->
+                    end.text("reason").equals("OOMKilled")
+                        && isWithin(time(end, "finishedAt"), CRASH_MEMORY));
     return new SpeakerPod(
         pod.at("metadata").text("namespace"),
         pod.at("metadata").text("name"),
@@ -55,15 +103,35 @@ public record SpeakerPod(
         ready,
         running.at("state").has("running") ? "" : notRunningReason(status, running),
         container.text("image"),
-        isRecent(pod, "deletionTimestamp")
+        isWithin(time(pod.at("metadata"), "deletionTimestamp"), START_TIME)
             || (!ready
                 && running.number("restartCount") == 0
-                && isRecent(pod, "creationTimestamp")));
+                && !outOfMemory
+                && isWithin(created, START_TIME)),
+        new History(created, outOfMemory, container.at("resources", "limits").text("memory")));
   }
 
-  private static boolean isRecent(Tree pod, String field) {
-    String time = pod.at("metadata").text(field);
-    return !time.isEmpty() && Instant.parse(time).plus(START_TIME).isAfter(Instant.now());
+  /** Returns a time of a Kubernetes object, or the epoch if the field is missing. */
+  public static Instant time(Tree object, String field) {
+    String time = object.text(field);
+    return time.isEmpty() ? Instant.EPOCH : Instant.parse(time);
+  }
+
+  private static boolean isWithin(Instant time, Duration age) {
+    return time.plus(age).isAfter(Instant.now());
+  }
+
+  /** Returns whether the pod was read from the API server. */
+  boolean isKnown() {
+    return !namespace.isEmpty();
+  }
+
+  boolean isStuck() {
+    return STUCK.matcher(notRunningReason).matches();
+  }
+
+  public boolean isYoungerThan(Duration age) {
+    return isWithin(history.created(), age);
   }
 
   private static Tree named(Stream<Tree> objects, String name) {

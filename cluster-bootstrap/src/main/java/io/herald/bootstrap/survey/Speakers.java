@@ -218,6 +218,16 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
     return List.copyOf(reports.values());
   }
 
+  /**
+   * Returns the number of the port between the speakers, or the setting's name if it is unknown.
+   */
+  public String meshPort() {
+    return allReports()
+        .findFirst()
+        .map(report -> String.valueOf(report.lane().port()))
+        .orElse("HERALD_NETWORK_MESH_PORT");
+  }
+
   /** Returns every speaker's copy of every report, including those of speakers that are gone. */
   public Stream<SpeakerReport> allReports() {
     return answering().stream().flatMap(Speakers::reportsOf);

@@ -33,6 +33,13 @@ public final class AllocatorClient {
 
   private static final int ATTEMPTS = 8;
 
+  /**
+   * The result of one request.
+   *
+   * @param undecided whether the allocator has not seen the Service yet, or has made no decision
+   */
+  private record Reply<R>(Optional<R> answer, boolean undecided) {}
+
   private final SpeakerClient client;
   private final Speakers speakers;
   private final Kubeconfig kubeconfig;
@@ -58,13 +65,12 @@ public final class AllocatorClient {
    */
   public ServiceAnswer service(ServiceKey key, Predicate<String> isCurrent) throws IOException {
     String query = "namespace=" + key.namespace() + "&service=" + key.name();
-    Optional<ServiceAnswer> answer = ask(query, ServiceAnswer.class);
-    for (int i = 1;
-        i < ATTEMPTS && answer.filter(one -> !isCurrent.test(one.version())).isPresent();
-        i++) {
+    Reply<ServiceAnswer> reply = ask(query, ServiceAnswer.class);
+    for (int i = 1; i < ATTEMPTS && isBehind(reply, isCurrent); i++) {
       LockSupport.parkNanos(PAUSE.toNanos());
-      answer = ask(query, ServiceAnswer.class);
+      reply = ask(query, ServiceAnswer.class);
     }
+    Optional<ServiceAnswer> answer = reply.answer();
     return answer.isPresent()
         ? answer.get()
         : ServiceExplainer.explain(estimate(), key)
@@ -76,21 +82,39 @@ public final class AllocatorClient {
    */
   public SortedMap<IpAddress, PlacementAnswer.Situation> placement(String without)
       throws IOException {
-    Optional<PlacementAnswer> answer = ask("without=" + without, PlacementAnswer.class);
+    Optional<PlacementAnswer> answer = reportedPlacement(without);
     return (answer.isPresent() ? answer.get() : PlacementAnswer.of(estimate(), without))
         .byAddress();
   }
 
-  private <R extends Record> Optional<R> ask(String query, Class<R> type) {
+  /** Works like {@link #placement}, but does not estimate. */
+  public Optional<PlacementAnswer> reportedPlacement(String without) {
+    return ask("without=" + without, PlacementAnswer.class).answer();
+  }
+
+  private static boolean isBehind(Reply<ServiceAnswer> reply, Predicate<String> isCurrent) {
+    return reply.undecided()
+        || reply.answer().filter(answer -> !isCurrent.test(answer.version())).isPresent();
+  }
+
+  private <R extends Record> Reply<R> ask(String query, Class<R> type) {
     Optional<SpeakerView> allocator = speakers.allocator();
+    if (allocator.isEmpty()) {
+      return new Reply<>(Optional.empty(), false);
+    }
     try {
-      Tree answer =
-          allocator.isPresent() ? client.decision(allocator.get().pod(), query) : Tree.EMPTY;
-      return answer.has("decision")
-          ? Optional.of(Records.read(answer.at("decision").fields(), type))
-          : Optional.empty();
-    } catch (AccessException | IllegalArgumentException e) {
-      return Optional.empty();
+      Tree answer = client.decision(allocator.get().pod(), query);
+      return new Reply<>(
+          answer.has("decision")
+              ? Optional.of(Records.read(answer.at("decision").fields(), type))
+              : Optional.empty(),
+          false);
+    } catch (AccessException e) {
+      // A speaker before 0.4.0 has neither the route nor the section "problems".
+      return new Reply<>(
+          Optional.empty(), e.isNotFound() && allocator.get().state().has("problems"));
+    } catch (IllegalArgumentException e) {
+      return new Reply<>(Optional.empty(), false);
     }
   }
 

@@ -8,9 +8,11 @@ import io.herald.actors.problem.Problem;
 import io.herald.bootstrap.metrics.SpeakerState;
 import io.herald.bootstrap.survey.Attendance;
 import io.herald.bootstrap.survey.ClusterProblems;
+import io.herald.bootstrap.survey.SpeakerUpdate;
 import io.herald.bootstrap.survey.SpeakerView;
 import io.herald.bootstrap.survey.Speakers;
 import io.herald.kubernetes.access.Tree;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +35,13 @@ public final class DoctorChecks {
 
   public static final int MAX_NODES = 100;
 
+  /** A rolling update that creates no pod for this long is stuck. */
+  private static final Duration UPDATE_STEP = Duration.ofMinutes(3);
+
   private final Evidence evidence;
   private final Speakers speakers;
   private final Attendance attendance;
+  private final SpeakerUpdate rollout;
   private final List<Problem> findings = new ArrayList<>();
 
   /**
@@ -52,6 +58,7 @@ public final class DoctorChecks {
     this.evidence = evidence;
     speakers = evidence.speakers();
     attendance = speakers.attendance();
+    rollout = new SpeakerUpdate(speakers);
   }
 
   /** Runs all checks. */
@@ -73,6 +80,7 @@ public final class DoctorChecks {
     Set<String> without = new TreeSet<>(evidence.nodes());
     speakers.all().forEach(view -> without.remove(view.node()));
     without.removeAll(attendance.down().keySet());
+    without.removeAll(rollout.nodes());
     if (!speakers.all().isEmpty() && !without.isEmpty()) {
       boolean one = without.size() == 1;
       findings.add(
@@ -83,7 +91,9 @@ public final class DoctorChecks {
                   + ": such a node announces nothing, so its pods get no traffic from Services with"
                   + " externalTrafficPolicy Local",
               "if that is not intended, check the DaemonSet's nodeSelector and tolerations. Otherwise"
-                  + " keep TCP 7946 open to such nodes, so that their pods are withdrawn if they die"));
+                  + " keep TCP "
+                  + speakers.meshPort()
+                  + " open to such nodes, so that their pods are withdrawn if they die"));
     }
   }
 
@@ -92,7 +102,11 @@ public final class DoctorChecks {
     for (SpeakerView view : speakers.all()) {
       versions.computeIfAbsent(speakers.version(view), unused -> new TreeSet<>()).add(view.node());
     }
-    if (versions.size() > 1) {
+    boolean updating =
+        speakers.all().stream()
+            .map(SpeakerView::pod)
+            .anyMatch(pod -> pod.beingReplaced() || pod.isYoungerThan(UPDATE_STEP));
+    if (versions.size() > 1 && !updating && rollout.nodes().isEmpty()) {
       findings.add(
           Problem.warning(
               "MixedVersions",
@@ -101,7 +115,7 @@ public final class DoctorChecks {
                   + versions.entrySet().stream()
                       .map(entry -> entry.getKey() + " on " + String.join(", ", entry.getValue()))
                       .collect(Collectors.joining("; ")),
-              "kubectl -n %s rollout status daemonset/speaker shows whether an update is stuck"
+              "run kubectl -n %s rollout status daemonset/speaker to see where the update is stuck, and then repair or undo it"
                   .formatted(speakers.all().get(0).pod().namespace())));
     }
   }
@@ -145,7 +159,7 @@ public final class DoctorChecks {
                               "its interface %s has received no ARP or NDP, unlike that of %s"
                                   .formatted(link.name(), other.node()),
                               "check the switch, the VLAN and the hypervisor's port security; if that"
-                                  + " drops broadcasts, set herald.network.promiscuous")));
+                                  + " drops broadcasts, set HERALD_NETWORK_PROMISCUOUS=true in the ConfigMap herald-settings")));
         }
       }
     }
@@ -205,8 +219,8 @@ public final class DoctorChecks {
               "AddressConflict",
               node,
               "%s answers for %s as well".formatted(speaker.get(), address),
-              "if that lasts, the speakers do not hear each other: open port 7946, TCP and UDP,"
-                  + " between the two nodes"));
+              "if that lasts, the speakers do not hear each other, so allow TCP and UDP %s between the two nodes in the firewalls"
+                  .formatted(speakers.meshPort())));
     }
   }
 

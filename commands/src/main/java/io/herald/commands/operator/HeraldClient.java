@@ -1,5 +1,6 @@
 package io.herald.commands.operator;
 
+import io.herald.actors.problem.Problem;
 import io.herald.actors.watchdog.Threads;
 import io.herald.bootstrap.survey.Attendance;
 import io.herald.bootstrap.survey.SpeakerPod;
@@ -11,6 +12,7 @@ import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds Herald in a cluster, and queries its speakers and the API server. */
 public final class HeraldClient implements AutoCloseable {
@@ -65,7 +68,7 @@ public final class HeraldClient implements AutoCloseable {
     this.cluster = cluster;
     client = new SpeakerClient(cluster);
     discoveredPods = given.isPresent() ? List.of() : podsInAllNamespaces();
-    namespace = given.orElseGet(() -> namespaceOf(discoveredPods));
+    namespace = given.or(() -> namespaceOf(discoveredPods)).orElseGet(this::namespaceOfDaemonSet);
     threads = Executors.newFixedThreadPool(THREADS, task -> Threads.daemon("survey", task));
     scatterGather = new ScatterGather(threads, SpeakerClient.REQUEST_TIMEOUT, LINGER);
   }
@@ -118,14 +121,70 @@ public final class HeraldClient implements AutoCloseable {
   }
 
   /** Returns the namespace with the most speakers. */
-  private static String namespaceOf(List<SpeakerPod> pods) {
+  private static Optional<String> namespaceOf(List<SpeakerPod> pods) {
     return pods.stream()
         .collect(Collectors.groupingBy(SpeakerPod::namespace, Collectors.counting()))
         .entrySet()
         .stream()
         .max(Map.Entry.<String, Long>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
-        .map(Map.Entry::getKey)
+        .map(Map.Entry::getKey);
+  }
+
+  /** Finds an installation that has no pods. A viewer may search only the usual namespaces. */
+  private String namespaceOfDaemonSet() {
+    return Stream.concat(Stream.of(""), DEFAULT_NAMESPACES.stream())
+        .flatMap(candidate -> visibleDaemonSets(candidate).stream())
+        .map(daemonSet -> daemonSet.at("metadata").text("namespace"))
+        .findFirst()
         .orElse(DEFAULT_NAMESPACES.get(0));
+  }
+
+  private List<Tree> visibleDaemonSets(String where) {
+    try {
+      return daemonSets(where);
+    } catch (AccessException e) {
+      // The caller has a default, and refusedPods() tells the user what it cannot read.
+      return List.of();
+    }
+  }
+
+  /** Lists the speakers' DaemonSets in a namespace, or in all if the name is empty. */
+  private List<Tree> daemonSets(String where) throws AccessException {
+    return cluster.list(
+        "/apis/apps/v1" + (where.isEmpty() ? "" : "/namespaces/" + where) + "/daemonsets",
+        Map.of("labelSelector", SpeakerPod.LABELS));
+  }
+
+  /**
+   * Returns why the DaemonSet cannot create its pods, if that is so. {@code note} is told if a
+   * speaker is missing and the reason cannot be read.
+   */
+  public Optional<Problem> refusedPods(Speakers speakers, Consumer<String> note) {
+    boolean missing =
+        speakers.all().isEmpty()
+            || speakers.standIns().keySet().stream().anyMatch(node -> speakers.on(node).isEmpty());
+    try {
+      Optional<Tree> daemonSet =
+          daemonSets(namespace).stream()
+              .filter(found -> RefusedPods.mayLackPods(found, speakers))
+              .findFirst();
+      if (daemonSet.isEmpty()) {
+        return Optional.empty();
+      }
+      missing = true;
+      List<Tree> events =
+          cluster.list(
+              "/api/v1/namespaces/" + namespace + "/events",
+              Map.of("fieldSelector", "involvedObject.kind=DaemonSet"));
+      return RefusedPods.finding(daemonSet.get(), events, speakers, Instant.now());
+    } catch (AccessException e) {
+      if (missing) {
+        note.accept(
+            "not checked: why speaker pods are missing; that needs the permission to list DaemonSets and events in namespace %s (%s)"
+                .formatted(namespace, e.reason()));
+      }
+      return Optional.empty();
+    }
   }
 
   private List<SpeakerPod> pods() throws AccessException {

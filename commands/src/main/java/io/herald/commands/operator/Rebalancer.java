@@ -5,11 +5,13 @@ import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.Candidate;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.snapshot.ServiceKey;
+import io.herald.allocator.explain.PlacementAnswer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,11 +38,7 @@ public final class Rebalancer {
    */
   public static List<Move> moves(Plan plan, SortedMap<IpAddress, Set<String>> bestRanked) {
     List<Group> groups = new ArrayList<>(groups(plan.assignments().values(), bestRanked));
-    SortedMap<String, Integer> load = new TreeMap<>();
-    bestRanked.values().forEach(nodes -> nodes.forEach(node -> load.putIfAbsent(node, 0)));
-    plan.assignments().values().stream()
-        .flatMap(assignment -> assignment.owner().stream())
-        .forEach(owner -> load.merge(owner.node(), 1, Integer::sum));
+    Map<String, Integer> load = load(plan);
     List<Move> moves = new ArrayList<>();
     for (Optional<Move> next = next(groups, load); next.isPresent(); next = next(groups, load)) {
       Move move = next.get();
@@ -53,6 +51,56 @@ public final class Rebalancer {
   }
 
   /**
+   * Returns whether a node has so many addresses that another, eligible or not, should get some.
+   */
+  public static boolean looksUneven(Plan plan, Collection<String> nodes) {
+    Map<String, Integer> load = load(plan);
+    IntSummaryStatistics range =
+        nodes.stream().mapToInt(node -> load.getOrDefault(node, 0)).summaryStatistics();
+    return !nodes.isEmpty() && isVeryUneven(range.getMax(), range.getMin());
+  }
+
+  /** Returns a hint if one of the {@link #moves} is between very unevenly loaded nodes. */
+  public static Optional<String> hint(Plan plan, SortedMap<IpAddress, Set<String>> bestRanked) {
+    Map<String, Integer> load = load(plan);
+    return moves(plan, bestRanked).stream()
+        .filter(
+            move ->
+                isVeryUneven(load.getOrDefault(move.from(), 0), load.getOrDefault(move.to(), 0)))
+        .findFirst()
+        .map(
+            move ->
+                "Note: %s announces %d addresses, and %s announces %d. To even that out, run kubectl herald rebalance."
+                    .formatted(
+                        move.from(),
+                        load.getOrDefault(move.from(), 0),
+                        move.to(),
+                        load.getOrDefault(move.to(), 0)));
+  }
+
+  /** Returns the best-ranked nodes for each address. */
+  public static SortedMap<IpAddress, Set<String>> bestRanked(
+      Map<IpAddress, PlacementAnswer.Situation> placement) {
+    SortedMap<IpAddress, Set<String>> bestRanked = new TreeMap<>();
+    placement.forEach(
+        (address, situation) -> bestRanked.put(address, Set.copyOf(situation.best())));
+    return bestRanked;
+  }
+
+  private static boolean isVeryUneven(int most, int fewest) {
+    return most > 1 && most > 2 * fewest;
+  }
+
+  /** Returns the number of addresses of each node that has any. */
+  private static Map<String, Integer> load(Plan plan) {
+    Map<String, Integer> load = new HashMap<>();
+    plan.assignments().values().stream()
+        .flatMap(assignment -> assignment.owner().stream())
+        .forEach(owner -> load.merge(owner.node(), 1, Integer::sum));
+    return load;
+  }
+
+  /**
    * Distributes the addresses of a node over the others, with one move per new owner.
    *
    * @param targets the eligible nodes for each address that has to move
@@ -61,10 +109,7 @@ public final class Rebalancer {
       String node, Plan plan, Map<IpAddress, Set<String>> targets) {
     List<Assignment> owned =
         plan.assignments().values().stream().filter(one -> one.isOwnedBy(node)).toList();
-    Map<String, Integer> load = new HashMap<>();
-    plan.assignments().values().stream()
-        .flatMap(assignment -> assignment.owner().stream())
-        .forEach(owner -> load.merge(owner.node(), 1, Integer::sum));
+    Map<String, Integer> load = load(plan);
     SortedMap<String, Move> byTarget = new TreeMap<>();
     for (Group group : groups(owned, targets)) {
       Optional<String> target =

@@ -98,7 +98,7 @@ public final class SettingsCheck {
             name ->
                 error(
                     name + " is not a Herald variable",
-                    "docs/settings.md has the variable of each setting"));
+                    "remove it, or rename it to the variable that docs/settings.md gives for the setting"));
   }
 
   private void values() {

@@ -90,8 +90,8 @@ class DoctorChecksTest {
             evidence(
                 Scene.view("n1", ALLOCATES + HEARS.formatted("n2", "suspected")),
                 Scene.view("n2", "\"wire\": []" + HEARS.formatted("n1", "alive"))),
-            "does not hear the speaker of n2, which hears it",
-            "UDP 7946 through from n2 to n1"),
+            "no heartbeats from n2, although n2 receives them",
+            "UDP 7946 from n2 to n1"),
         Arguments.of(
             evidence(
                 Scene.view(
@@ -113,7 +113,9 @@ class DoctorChecksTest {
             "several versions: 0.9 on n2; 1.0 on n1",
             "kubectl -n herald-system rollout"),
         Arguments.of(
-            heard(0, 500), "eth0 has received no ARP or NDP, unlike that of n2", "promiscuous"),
+            heard(0, 500),
+            "eth0 has received no ARP or NDP, unlike that of n2",
+            "HERALD_NETWORK_PROMISCUOUS"),
         Arguments.of(beside("quay.io/metallb/speaker:v0.14", ""), "MetalLB runs as well", "remove"),
         Arguments.of(beside("rancher/klipper-lb:v1", ""), "ServiceLB", "--disable=servicelb"),
         Arguments.of(
@@ -182,6 +184,33 @@ class DoctorChecksTest {
 
     assertThat(DoctorChecks.findings(evidence))
         .noneMatch(trouble -> trouble.message().contains("no ARP"));
+  }
+
+  @Test
+  void fixes_nameThePortsInUse() {
+    String state =
+        """
+        {"speakers": [{"node": "n%1$d", "lane": "192.168.1.%1$d:7000#1"}], "cluster": {"identity": "%1$d"},
+         "allocator": {"holding": true}, "unreachable": [{"node": "akka://herald@192.168.1.%2$d:7000"}],
+         "peers": [{"node": "n%2$d", "status": "suspected", "watched": true, "listed": true}]}
+        """;
+    List<SpeakerView> views =
+        IntStream.of(1, 2)
+            .mapToObj(
+                i ->
+                    new SpeakerView(
+                        SpeakerPod.running("n" + i, 9000, true),
+                        Tree.parse(state.formatted(i, 3 - i)),
+                        ""))
+            .toList();
+
+    assertThat(
+            DoctorChecks.findings(
+                new DoctorChecks.Evidence(
+                    new Speakers(views), Set.of("n1", "n2", "n3"), Map.of(), List.of())))
+        .hasSize(6)
+        .allSatisfy(
+            problem -> assertThat(problem.fix()).contains("7000").doesNotContain("7946", "8558"));
   }
 
   @Test

@@ -154,22 +154,43 @@ class ProblemListTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"10, 0, warning", "600, 0, error", "10, 1, error"})
-  void allocatorsPodIsNew_isOnlyAWarning_unlessItIsStuck(int age, int restarts, String severity) {
+  @CsvSource({
+    "10, 0, ContainerCreating, ''",
+    "10, 0, ErrImagePull, warning",
+    "600, 0, ContainerCreating, error",
+    "10, 1, CrashLoopBackOff, error"
+  })
+  void allocatorsPodIsNew_isNoProblem_unlessItIsStuck(
+      int age, int restarts, String reason, String severity) {
     SpeakerPod pod =
         SpeakerPod.of(
             Tree.parse(
                 """
-        {"metadata": {"creationTimestamp": "%s"}, "spec": {"nodeName": "n2"},
-         "status": {"containerStatuses": [{"name": "speaker", "restartCount": %d}]}}
-        """
-                    .formatted(Instant.now().minusSeconds(age), restarts)));
+                {"metadata": {"namespace": "herald-system", "creationTimestamp": "%s"}, "spec": {"nodeName": "n2"},
+                 "status": {"containerStatuses": [{"name": "speaker", "restartCount": %d, "state": {"waiting": {"reason": "%s"}}}]}}
+                """
+                    .formatted(Instant.now().minusSeconds(age), restarts, reason)));
 
     assertThat(
             list(
                 Scene.view("n1", "\"standsInFor\": [\"n2\"]"),
-                new SpeakerView(pod, Tree.EMPTY, "not started")))
-        .containsExactly(severity + " SpeakerDown n2", severity + " NoAllocator cluster");
+                new SpeakerView(pod, Tree.EMPTY, reason)))
+        .isEqualTo(
+            severity.isEmpty()
+                ? List.of()
+                : List.of(severity + " SpeakerDown n2", severity + " NoAllocator cluster"));
+  }
+
+  /** The page knows no pods, and a crashed speaker soon leaves the list of members. */
+  @ParameterizedTest
+  @CsvSource({"n2, ''", "other, error SpeakerDown n2"})
+  void withoutPods_theSpeakersTellAnUpdateFromAFailure(String replaced, String expected) {
+    String state =
+        "{%s, \"standsInFor\": [\"n2\"], \"replacedSpeakers\": [\"%s\"]}"
+            .formatted(ALLOCATES, replaced);
+    SpeakerView view = new SpeakerView(SpeakerPod.running("n1", 8558, true), Tree.parse(state), "");
+
+    assertThat(String.join(", ", list(view))).isEqualTo(expected);
   }
 
   @Test

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RebalancerTest {
 
@@ -68,5 +71,27 @@ class RebalancerTest {
     assertThat(moves()).as("b would have two then").isEmpty();
     has("10.0.0.2", "a", "s2", "a").has("10.0.0.3", "a", "s3", "a");
     assertThat(moves()).containsExactly("[10.0.0.1, fd00::1] a b");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2, 0, b, true",
+    "1, 0, b, false",
+    "4, 2, b, false",
+    "5, 2, b, true",
+    "5, 0, a, false"
+  })
+  void hint_needsVeryUnevenNumbers_andAMove(int onA, int onB, String alsoEligible, boolean hinted) {
+    for (int i = 1; i <= onA + onB; i++) {
+      has(
+          "10.0.0." + i,
+          i <= onA ? "a" : "b",
+          "s" + i,
+          Stream.of("a", alsoEligible).distinct().toArray(String[]::new));
+    }
+    assertThat(
+            Rebalancer.hint(Plan.of(new PlanVersion(1, 1), assignments, List.of()), bestRanked)
+                .isPresent())
+        .isEqualTo(hinted);
   }
 }
