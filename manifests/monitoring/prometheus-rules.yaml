@@ -150,3 +150,48 @@ groups:
         annotations:
           summary: No speaker holds the Lease of the allocator
           description: Addresses are announced as before; new Services get none.
+      - alert: HeraldNoSpeaker
+        # Every other rule on Herald's metrics needs a running speaker.
+        expr: absent(herald_build_info)
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: No speaker of Herald runs, or Prometheus reaches none
+          description: No address is announced without a speaker. kubectl herald doctor says why none runs.
+      - alert: HeraldSpeakerDown
+        # An update of one speaker, or a single crash, ends sooner. The range bridges the times in which a crashing speaker runs.
+        expr: >-
+          max by (failed_node) (herald_speaker_missing{cause="update"} or max_over_time(herald_speaker_missing{cause="speaker"}[2m]))
+        for: 4m
+        labels:
+          severity: warning
+        annotations:
+          summary: The speaker on {{ $labels.failed_node }} is down, or keeps crashing
+          description: Other nodes answer for its addresses, if they are eligible. kubectl herald doctor says why it is down.
+      - alert: HeraldNodeDown
+        expr: max by (failed_node) (herald_speaker_missing{cause="node"})
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.failed_node }} is down
+          description: Its addresses have moved to other nodes, if any are eligible. Check the node's power and network.
+      - alert: HeraldSpeakerUnreachable
+        # The speakers forget a missing one after ten minutes. In a job of another name, the target's earlier metrics identify it.
+        expr: up{job="herald"} == 0 or (up == 0 and on (job, instance) max_over_time(herald_build_info[1d]))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus cannot reach the speaker {{ $labels.instance }}
+          description: The speaker or its node is down, or a firewall blocks its port. Run kubectl herald doctor.
+      - alert: HeraldProblem
+        # Every speaker reports the excluded codes, and their own alerts name the node.
+        expr: max by (instance, code) (herald_problems{severity="error", code!~"NodeDown|SpeakerDown|NodeCheckFailed"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} reports the error {{ $labels.code }}"
+          description: kubectl herald status names the object and the fix.

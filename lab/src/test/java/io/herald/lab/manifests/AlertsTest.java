@@ -1,0 +1,204 @@
+package io.herald.lab.manifests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.contract.ProblemTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the shipped alerts in Prometheus' own tool, on series with one sample a minute. */
+@Tag("io")
+@Tag("tools")
+final class AlertsTest {
+  private static final int MINUTES = 30;
+  private static final String ALWAYS = "1x" + MINUTES;
+
+  /** The codes that have an alert of their own. */
+  private static final Set<String> NODE_CODES =
+      Set.of("NodeDown", "SpeakerDown", "NodeCheckFailed");
+
+  /** The series of one test. */
+  private static final class Scenario {
+    final String name;
+    final List<Map<String, String>> series = new ArrayList<>();
+
+    Scenario(String name) {
+      this.name = name;
+    }
+
+    Scenario with(String selector, String values) {
+      series.add(Map.of("series", selector, "values", values));
+      return this;
+    }
+
+    /** Adds a speaker that runs in the minutes for which {@code runs} holds. */
+    Scenario speaker(String job, String node, IntPredicate runs) {
+      String labels = "{job=\"%s\", instance=\"%s\"}".formatted(job, node);
+      return with("up" + labels, during(runs).replace("stale", "0"))
+          .with("herald_build_info" + labels, during(runs));
+    }
+
+    Scenario missing(String node, String cause, IntPredicate when) {
+      return with(
+          "herald_speaker_missing{instance=\"n1\", failed_node=\"%s\", cause=\"%s\"}"
+              .formatted(node, cause),
+          during(when));
+    }
+
+    Scenario problem(String code, String severity, IntPredicate when) {
+      return with(
+          "herald_problems{instance=\"n1\", code=\"%s\", severity=\"%s\"}"
+              .formatted(code, severity),
+          during(when));
+    }
+
+    /** Returns a test that exactly these alerts fire in each minute, starting with {@code from}. */
+    Map<String, Object> fires(int from, String... alerts) {
+      List<Map<String, Object>> samples =
+          Stream.of(alerts)
+              .map(
+                  alert ->
+                      Map.<String, Object>of("labels", "{alertname=\"" + alert + "\"}", "value", 1))
+              .toList();
+      return Map.of(
+          "name",
+          name,
+          "interval",
+          "1m",
+          "input_series",
+          series,
+          "promql_expr_test",
+          IntStream.rangeClosed(from, MINUTES)
+              .mapToObj(
+                  minute ->
+                      Map.of(
+                          "expr",
+                          "group by (alertname) (ALERTS{alertstate=\"firing\"})",
+                          "eval_time",
+                          minute + "m",
+                          "exp_samples",
+                          samples))
+              .toList());
+    }
+  }
+
+  private static String during(IntPredicate when) {
+    return IntStream.rangeClosed(0, MINUTES)
+        .mapToObj(minute -> when.test(minute) ? "1" : "stale")
+        .collect(Collectors.joining(" "));
+  }
+
+  private static Scenario running(String name) {
+    return new Scenario(name)
+        .speaker("herald", "n1", minute -> true)
+        .with("herald_allocator_holding{instance=\"n1\"}", ALWAYS);
+  }
+
+  private static List<Map<String, Object>> quiet() {
+    Scenario update = running("a rolling update in which some speaker is always missing");
+    for (int i = 0; i < MINUTES / 2; i++) {
+      int step = i;
+      IntPredicate replaced = minute -> minute / 2 == step;
+      update.speaker("herald", "m" + i, replaced.negate()).missing("m" + i, "update", replaced);
+    }
+    return List.of(
+        running("healthy, beside another program that is down")
+            .with("up{job=\"other\", instance=\"x\"}", "0x" + MINUTES)
+            .fires(0),
+        update.fires(0),
+        new Scenario("an update of a single speaker")
+            .speaker("herald", "n1", minute -> minute / 2 != 3)
+            .fires(0),
+        running("a drain")
+            .problem("NoEndpoints", "warning", minute -> true)
+            .problem("NotAnnounced", "error", minute -> minute / 2 == 3)
+            .with("herald_allocator_addresses_without_node{reason=\"NoEndpoints\"}", ALWAYS)
+            .with("herald_address_answerers{ip=\"a\"}", "1x5 2x2 1x25")
+            .fires(0),
+        running("a single crash").missing("n2", "speaker", minute -> minute == 5).fires(0));
+  }
+
+  private static List<Map<String, Object>> failures() {
+    return List.of(
+        new Scenario("no speaker was ever created").fires(3, "HeraldNoSpeaker"),
+        new Scenario("all pods are gone")
+            .with("herald_build_info", during(minute -> minute < 5))
+            .fires(8, "HeraldNoSpeaker"),
+        running("an update is stuck")
+            .missing("n2", "update", minute -> minute < 2)
+            .missing("n2", "speaker", minute -> minute >= 2)
+            .fires(4, "HeraldSpeakerDown"),
+        running("a crash loop")
+            .missing("n2", "speaker", minute -> minute % 2 == 0)
+            .fires(4, "HeraldSpeakerDown"),
+        running("a node is down")
+            .missing("n2", "node", minute -> true)
+            .problem("NodeDown", "error", minute -> true)
+            .fires(2, "HeraldNodeDown"),
+        running("a node fails a check")
+            .with("herald_node_check_failed{failed_node=\"n2\", check=\"kubelet\"}", ALWAYS)
+            .fires(1, "HeraldNodeCheckFailed"),
+        running("a speaker never started")
+            .speaker("herald", "n2", minute -> false)
+            .fires(5, "HeraldSpeakerUnreachable"),
+        running("a speaker in a shared job is down")
+            .speaker("pods", "n2", minute -> minute < 2)
+            .fires(7, "HeraldSpeakerUnreachable"));
+  }
+
+  private static Stream<Map<String, Object>> errors() throws IOException {
+    return ProblemTable.severities().entrySet().stream()
+        .filter(row -> row.getValue().contains("error") && !NODE_CODES.contains(row.getKey()))
+        .map(
+            row ->
+                running(row.getKey())
+                    .problem(row.getKey(), "error", minute -> true)
+                    .fires(MINUTES, "HeraldProblem"));
+  }
+
+  @Test
+  void alerts_fireForFailures_andNotForUpdatesOrDrains(@TempDir Path folder) throws Exception {
+    Optional<Path> promtool =
+        Stream.of(System.getenv("PATH").split(":"))
+            .map(directory -> Path.of(directory, "promtool"))
+            .filter(Files::isExecutable)
+            .findFirst();
+    assumeTrue(promtool.isPresent(), "no promtool on the PATH");
+    List<Map<String, Object>> tests = new ArrayList<>(quiet());
+    tests.addAll(failures());
+    errors().forEach(tests::add);
+    Path rules = ManifestFiles.ROOT.resolve("monitoring/prometheus-rules.yaml").toAbsolutePath();
+    Path file = folder.resolve("tests.json");
+    Json.MAPPER.writeValue(
+        file.toFile(), Map.of("rule_files", List.of(rules.toString()), "tests", tests));
+    Path output = folder.resolve("output");
+
+    Process process =
+        new ProcessBuilder(promtool.get().toString(), "test", "rules", file.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(process.waitFor(2, TimeUnit.MINUTES)).isTrue();
+      assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}
