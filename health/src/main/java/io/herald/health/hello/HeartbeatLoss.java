@@ -16,6 +16,7 @@ final class HeartbeatLoss {
   private static final int MAX_PERCENT = 75;
 
   private long lastSent;
+  private long sender;
   private long lastReceived;
   private int received;
   private int gaps;
@@ -28,8 +29,19 @@ final class HeartbeatLoss {
     return lastSent;
   }
 
-  /** A run of lost hellos counts once, so that one interruption does not look like a bad link. */
-  void received(long sequence) {
+  /**
+   * Counts a heartbeat. A run of lost ones counts once, so that one interruption does not look like
+   * a bad link. Each process of the peer is measured separately, because the previous one may have
+   * been of a release that does not count.
+   */
+  void received(long incarnation, long sequence) {
+    if (incarnation != sender) {
+      sender = incarnation;
+      lastReceived = sequence - 1;
+      received = 0;
+      gaps = 0;
+      percent = 0;
+    }
     gaps += Math.floorMod(sequence - lastReceived, COUNTER_RANGE) == 1 ? 0 : 1;
     lastReceived = sequence;
     if (++received == WINDOW) {

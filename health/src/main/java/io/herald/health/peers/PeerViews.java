@@ -52,7 +52,8 @@ public final class PeerViews implements Supplier<List<PeerView>> {
                         .formatted(
                             peer.lossPercent(),
                             names.apply(peer.peer().getAddress().getHostAddress())),
-                    "check the cables and switch ports of both nodes, and drain the one with the bad link"))
+                    "check the cables and switch ports of both nodes, and whatever filters UDP %d between them; until that is repaired, run kubectl herald drain for the node with the bad link"
+                        .formatted(peer.peer().getPort())))
         .toList();
   }
 }

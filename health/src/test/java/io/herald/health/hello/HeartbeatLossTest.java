@@ -21,10 +21,27 @@ class HeartbeatLossTest {
       long sequence = counts ? sender.nextSequence(time) : time;
       assertThat(sequence).isBetween(time, time + 15);
       if (random.nextDouble() >= loss) {
-        receiver.received(sequence);
+        receiver.received(1, sequence);
       }
     }
 
     assertThat(receiver.percent()).isBetween(min, max);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 30", "false, 150", "false, 380", "true, 1", "true, 299"})
+  void peerIsReplaced_noWindowShowsALoss(boolean earlierCounts, int earlierHeartbeats) {
+    Random random = new Random(1);
+    HeartbeatLoss receiver = new HeartbeatLoss();
+    for (int incarnation = 1; incarnation <= 20; incarnation++) {
+      HeartbeatLoss sender = new HeartbeatLoss();
+      boolean last = incarnation == 20;
+      long time = random.nextInt(500_000);
+      for (int i = 0; i < (last ? 2 * HeartbeatLoss.WINDOW : earlierHeartbeats); i++) {
+        time += 50_000 + random.nextInt(1000);
+        receiver.received(incarnation, last || earlierCounts ? sender.nextSequence(time) : time);
+        assertThat(receiver.percent()).isZero();
+      }
+    }
   }
 }
