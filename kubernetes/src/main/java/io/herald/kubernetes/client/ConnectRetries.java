@@ -5,6 +5,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.Proxy;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -46,13 +47,15 @@ final class ConnectRetries implements Interceptor {
     return chain.proceed(chain.request());
   }
 
+  /** Behind a SOCKS proxy, the JDK reports a timeout as a plain {@link SocketException}. */
   private static boolean isConnectFailure(IOException e, Phase phase) {
     return e instanceof ConnectException
         || e instanceof NoRouteToHostException
-        || (e instanceof SocketTimeoutException && phase.connecting);
+        || (phase.connecting
+            && (e instanceof SocketTimeoutException || e instanceof SocketException));
   }
 
-  /** Tells a connect timeout from a read timeout, which has the same type. */
+  /** Tells a failure to connect from a later failure, which can have the same type. */
   private static final class Phase extends EventListener {
     private volatile boolean connecting;
 

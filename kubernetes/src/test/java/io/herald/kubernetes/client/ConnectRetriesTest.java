@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -37,6 +38,7 @@ class ConnectRetriesTest {
   private final List<AutoCloseable> opened = new ArrayList<>();
   private final Queue<SocketAddress> firstTargets = new ArrayDeque<>();
   private final List<Integer> timeouts = new ArrayList<>();
+  private int proxyDelayMillis;
 
   @BeforeEach
   void start() throws IOException {
@@ -67,6 +69,15 @@ class ConnectRetriesTest {
 
     assertThat(post(TIMEOUT)).isEqualTo(200);
     assertThat(timeouts).containsExactly(100, 100, 100, 100, 100, 1000, 1000, 10_000);
+  }
+
+  @Test
+  void distantSocksProxy_isReachedWithALongerTimeout() throws IOException {
+    proxyDelayMillis = 150;
+    live.enqueue(new MockResponse.Builder().build());
+
+    assertThat(post(TIMEOUT)).isEqualTo(200);
+    assertThat(timeouts).containsExactly(100, 100, 100, 100, 100, 1000);
   }
 
   @Test
@@ -123,6 +134,10 @@ class ConnectRetriesTest {
         @Override
         public void connect(SocketAddress address, int timeout) throws IOException {
           timeouts.add(timeout);
+          if (timeout < proxyDelayMillis) {
+            // The JDK's SOCKS client turns a timeout into this exception.
+            throw new SocketException("Connect timed out");
+          }
           if (firstTargets.isEmpty()) {
             // A pause of this machine must not make the live server look dead.
             super.connect(address, (int) TIMEOUT.toMillis());
