@@ -128,7 +128,8 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
 
   /**
    * Returns the extras that new ones cannot overwrite. FRR would append an unnumbered entry to the
-   * old ones of its list, and keep the old lines of a route map entry whose action changes.
+   * old ones of its list, and keep the old lines of a route map entry whose action changes. A new
+   * session would also open with an old graceful restart time.
    */
   private static List<Part> obstacles(
       Map<String, Part> present, Map<String, Part> wanted, Set<String> changed) {
@@ -140,7 +141,9 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
               String subject = ExtraConfiguration.subject(part);
               return wanted.containsKey(part.key())
                   ? lists.contains(subject) && changed.contains(part.key())
-                  : lists.contains(subject) || blocks.contains(subject);
+                  : lists.contains(subject)
+                      || blocks.contains(subject)
+                      || ExtraConfiguration.isRestartTime(part);
             })
         .toList();
   }

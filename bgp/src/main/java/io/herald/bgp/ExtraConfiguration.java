@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,6 +35,9 @@ final class ExtraConfiguration {
   /** Matches lines that turn BFD on as a side effect, which their negation does not undo. */
   private static final Pattern BFD_OPTION = Pattern.compile("(neighbor \\S+ bfd) .*");
 
+  private static final Pattern RESTART_TIME =
+      Pattern.compile("(no )?bgp graceful-restart restart-time( .*)?");
+
   private static final Pattern SEPARATOR = Pattern.compile("!.*|#.*|");
 
   private static final String PATH_SEPARATOR = " >> ";
@@ -47,7 +51,11 @@ final class ExtraConfiguration {
   private final List<String> unit = new ArrayList<>();
   private final Map<String, Part> byKey = new LinkedHashMap<>();
 
-  ExtraConfiguration(String text) {
+  private final boolean faultyPrefixIndex;
+
+  /** See {@link Frr#hasFaultyPrefixIndex} for the second parameter. */
+  ExtraConfiguration(String text, boolean faultyPrefixIndex) {
+    this.faultyPrefixIndex = faultyPrefixIndex;
     boolean indented = false;
     for (String raw : text.lines().toList()) {
       String line = raw.strip();
@@ -89,6 +97,25 @@ final class ExtraConfiguration {
 
   static boolean entersContext(String line) {
     return CONTAINER.matcher(line).matches() || UNIT.matcher(line).matches();
+  }
+
+  /**
+   * Whether a part sets the graceful restart time. FRR sends it only when a session opens, so it
+   * has to be in place before the neighbors are created.
+   */
+  static boolean isRestartTime(Part part) {
+    return !part.path().isEmpty()
+        && RESTART_TIME.matcher(ConfigLines.normalize(part.firstLine())).matches();
+  }
+
+  /** Returns the line that decides an instance's graceful restart time, which is the last one. */
+  Optional<String> restartTime(String instance) {
+    return parts.stream()
+        .filter(
+            part ->
+                isRestartTime(part) && ConfigLines.normalize(part.path().get(0)).equals(instance))
+        .map(part -> ConfigLines.normalize(part.firstLine()))
+        .reduce((earlier, later) -> later);
   }
 
   static boolean isUnnumberedEntry(String line) {
@@ -156,8 +183,8 @@ final class ExtraConfiguration {
   private void leave(int depth) {
     if (!unit.isEmpty()) {
       add(path, unit);
-      if (unit.stream().anyMatch(line -> line.contains(" address prefix-list "))) {
-        // FRR 8.4 drops a prefix from a route map's index when any list entry with it is removed.
+      if (faultyPrefixIndex
+          && unit.stream().anyMatch(line -> line.contains(" address prefix-list "))) {
         add(path, List.of("no route-map " + unit.get(0).split(" +", -1)[1] + " optimization"));
       }
       unit.clear();

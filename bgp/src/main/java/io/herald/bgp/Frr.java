@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,8 @@ final class Frr implements AutoCloseable {
 
   private final Map<Daemon, VtyClient> daemons = new EnumMap<>(Daemon.class);
   private final AppliedParts applied;
+
+  private static final Pattern UP_TO_8_4 = Pattern.compile("frr version (7|8\\.[0-4])\\b.*");
 
   /** A line can undo others, which the next round restores. */
   private static final int MAX_ROUNDS = 4;
@@ -108,6 +111,15 @@ final class Frr implements AutoCloseable {
   /** Returns whether FRR has no BGP configuration, perhaps because it is still starting. */
   boolean isBlank() {
     return others().isEmpty() && applied.all().isEmpty();
+  }
+
+  /**
+   * Returns whether FRR drops a prefix from a route map's index when any list entry with it is
+   * removed, as it does up to version 8.4. The index must be turned off only there, because FRR 10
+   * then denies every route.
+   */
+  boolean hasFaultyPrefixIndex() {
+    return applied.shown().in(List.of()).stream().anyMatch(UP_TO_8_4.asMatchPredicate());
   }
 
   /** Returns what would have to change, as of the last read. */

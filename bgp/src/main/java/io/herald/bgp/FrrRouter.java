@@ -216,7 +216,12 @@ public final class FrrRouter implements Router {
   }
 
   private Rendering render(NodeRouting desired, Frr frr) {
-    return Rendering.of(desired, frr.others(), settings.routerId().get(), settings.exclusive());
+    return Rendering.of(
+        desired,
+        frr.others(),
+        settings.routerId().get(),
+        settings.exclusive(),
+        frr.hasFaultyPrefixIndex());
   }
 
   private void prepareZebra() {

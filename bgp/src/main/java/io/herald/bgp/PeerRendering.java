@@ -62,6 +62,11 @@ final class PeerRendering {
     families(peer).stream()
         .filter(family -> acceptsRoutes(peer, family, extra))
         .forEach(family -> session.add(family + " " + KEEP_RECEIVED));
+    if (peer.gracefulRestart()
+        || extra.overrides(
+            List.of(instance), "neighbor " + Pattern.quote(neighbor(peer)) + " graceful-restart")) {
+      extra.restartTime(instance).ifPresent(session::add);
+    }
     String checksum = Markers.checksum(String.join("\n", session));
     List<Part> parts = new ArrayList<>();
     parts.add(part(instance, neighbor(peer), unnumbered, lines, checksum, password));

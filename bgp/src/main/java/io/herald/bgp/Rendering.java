@@ -57,7 +57,7 @@ record Rendering(
   /** Renders for an FRR that only Herald uses. */
   static Rendering of(
       NodeRouting routing, Map<String, ForeignInstance> others, Optional<IpAddress> routerId) {
-    return of(routing, others, routerId, true);
+    return of(routing, others, routerId, true, false);
   }
 
   /**
@@ -66,12 +66,14 @@ record Rendering(
    * @param others the BGP instances that Herald does not own, by VRF
    * @param routerId the router ID to use if no peer sets one; empty to let FRR choose
    * @param exclusive whether only Herald uses this FRR
+   * @param faultyPrefixIndex the result of {@link Frr#hasFaultyPrefixIndex}
    */
   static Rendering of(
       NodeRouting routing,
       Map<String, ForeignInstance> others,
       Optional<IpAddress> routerId,
-      boolean exclusive) {
+      boolean exclusive,
+      boolean faultyPrefixIndex) {
     PeerSelection selection = new PeerSelection(routing, others);
     List<BgpPeer> peers = selection.chosen;
     List<String> problems = new ArrayList<>(selection.refusals());
@@ -92,11 +94,13 @@ record Rendering(
     parts.addAll(routeMaps.policies());
     // Without a neighbor, the extra lines would create an unwanted instance.
     ExtraConfiguration extra =
-        new ExtraConfiguration(peers.isEmpty() ? "" : routing.extraConfiguration());
+        new ExtraConfiguration(
+            peers.isEmpty() ? "" : routing.extraConfiguration(), faultyPrefixIndex);
     extra.parts.stream().filter(Rendering::isDefinition).forEach(parts::add);
     instances(peers, others, routerId, exclusive)
         .forEach(instance -> parts.add(withoutOverridden(instance, extra)));
     parts.addAll(extraInstances(extra, peers, others));
+    extra.parts.stream().filter(ExtraConfiguration::isRestartTime).forEach(parts::add);
     parts.addAll(routeMaps.networks());
     peers.forEach(peer -> parts.addAll(PeerRendering.render(peer, extra)));
     for (BgpPeer peer : peers) {
@@ -115,7 +119,7 @@ record Rendering(
         refusedExtras.add(
             "\"%s\": Herald knows its neighbors by their descriptions; remove the line"
                 .formatted(part.lines().get(0)));
-      } else if (!isDefinition(part)) {
+      } else if (!isDefinition(part) && !ExtraConfiguration.isRestartTime(part)) {
         parts.add(part);
       }
     }

@@ -1,14 +1,13 @@
 package io.herald.bgp;
 
 import io.herald.actors.config.BgpPeer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Predicts which sessions of a node an edit interrupts, from the parts that FRR would get. Pure.
@@ -17,7 +16,10 @@ public final class SessionResets {
   /** Matches the settings of an instance whose change makes FRR reset its sessions. */
   private static final Pattern FOR_ALL_SESSIONS =
       Pattern.compile(
-          "bgp ((router-id|cluster-id|confederation|shutdown).*|graceful-restart(-disable)?)");
+          "bgp ((router-id|cluster-id|confederation|shutdown|reject-as-sets).*|graceful-restart(-disable)?)");
+
+  /** Matches the settings of a neighbor for which FRR itself resets the session. */
+  private static final Pattern FOR_ONE_SESSION = Pattern.compile("neighbor \\S+ soo .*");
 
   /** What happens to a session. */
   public enum Effect {
@@ -54,10 +56,17 @@ public final class SessionResets {
   private static Set<String> session(BgpPeer peer, Rendering rendering) {
     String instance = Markers.instance(peer.myAsn(), peer.vrf());
     String key = PeerRendering.key(instance, PeerRendering.neighbor(peer));
-    return Stream.concat(
-            rendering.parts().stream().filter(part -> part.key().equals(key)).map(Part::identity),
-            ConfigLines.of(rendering.parts()).in(List.of(instance)).stream()
-                .filter(FOR_ALL_SESSIONS.asMatchPredicate()))
-        .collect(Collectors.toSet());
+    Set<String> settings = new HashSet<>(ConfigLines.of(rendering.parts()).in(List.of(instance)));
+    settings.removeIf(FOR_ALL_SESSIONS.asMatchPredicate().negate());
+    Part neighbor =
+        rendering.parts().stream().filter(part -> part.key().equals(key)).findFirst().orElseThrow();
+    settings.add(neighbor.identity());
+    for (Part part : rendering.parts()) {
+      String line = ConfigLines.normalize(part.firstLine());
+      if (part.isWithin(neighbor) && FOR_ONE_SESSION.matcher(line).matches()) {
+        settings.add(ConfigLines.context(part.path()) + line);
+      }
+    }
+    return settings;
   }
 }

@@ -38,6 +38,7 @@ final class Zebra implements AutoCloseable {
   private final Path sockets;
   private final Duration timeout;
   private final Set<List<String>> sent = new HashSet<>();
+  private @Nullable Path socket;
   private @Nullable VtyClient client;
 
   Zebra(Path sockets, Duration timeout) {
@@ -50,8 +51,14 @@ final class Zebra implements AutoCloseable {
     Set<List<String>> desired =
         peers.stream().flatMap(Zebra::lines).collect(Collectors.toUnmodifiableSet());
     try {
-      if (client == null && !desired.isEmpty()) {
-        client = connect();
+      // The containers start in any order, so mgmtd can appear after zebra has rejected its lines.
+      Path preferred = preferredSocket();
+      if (!preferred.equals(socket)) {
+        close();
+        socket = preferred;
+      }
+      if (client == null && !desired.isEmpty() && Files.exists(preferred)) {
+        client = VtyClient.connect(preferred, timeout);
       }
       if (client == null) {
         return;
@@ -70,13 +77,9 @@ final class Zebra implements AutoCloseable {
     }
   }
 
-  private @Nullable VtyClient connect() throws IOException {
-    for (String daemon : List.of("mgmtd.vty", "zebra.vty")) {
-      if (Files.exists(sockets.resolve(daemon))) {
-        return VtyClient.connect(sockets.resolve(daemon), timeout);
-      }
-    }
-    return null;
+  private Path preferredSocket() {
+    Path manager = sockets.resolve("mgmtd.vty");
+    return Files.exists(manager) ? manager : sockets.resolve("zebra.vty");
   }
 
   private static Stream<List<String>> lines(BgpPeer peer) {

@@ -92,6 +92,22 @@ class EditsIT {
   }
 
   @Test
+  void restartTimeChanges_theRouterLearnsIt() {
+    tor.gracefulRestart = true;
+    apply("");
+    connection();
+
+    for (int seconds : List.of(10, 20, 120)) {
+      apply(
+          seconds == 120 ? "" : "router bgp 64512\n bgp graceful-restart restart-time " + seconds);
+      eventually(
+          () ->
+              assertThat(rack.bird.ask("show protocols all p_four"))
+                  .containsPattern("(?s)Neighbor capabilities.*Restart time: " + seconds + "\\b"));
+    }
+  }
+
+  @Test
   void bfdIsTurnedOn_theSessionStays() {
     apply("");
     String session = connection();

@@ -30,7 +30,7 @@ class ExtraConfigurationTest {
 
   /** Returns each part with its context and its undo command. */
   private static List<String> read(String text) {
-    return new ExtraConfiguration(text)
+    return new ExtraConfiguration(text, true)
         .parts.stream()
             .map(part -> part.path() + " " + part.lines() + " " + part.removal())
             .toList();
@@ -52,7 +52,7 @@ class ExtraConfigurationTest {
   @Test
   void passwords_areNotInTheDescriptionsThatFrrStores() {
     List<String> remembered =
-        new ExtraConfiguration(INDENTED)
+        new ExtraConfiguration(INDENTED, true)
             .parts.stream()
                 .flatMap(part -> Receipts.lines(part).stream())
                 .filter(line -> line.startsWith("description "))
@@ -62,7 +62,7 @@ class ExtraConfigurationTest {
 
   @Test
   void storedDescription_restoresTheSamePart() {
-    for (Part part : new ExtraConfiguration(INDENTED).parts) {
+    for (Part part : new ExtraConfiguration(INDENTED, true).parts) {
       for (String line : Receipts.lines(part)) {
         if (line.startsWith("description ")) {
           Part recalled =
@@ -75,7 +75,7 @@ class ExtraConfigurationTest {
 
   @Test
   void controlCharacters_areRefused() {
-    ExtraConfiguration extra = new ExtraConfiguration("router bgp 1\n neighbor \0 x\n");
+    ExtraConfiguration extra = new ExtraConfiguration("router bgp 1\n neighbor \0 x\n", true);
     assertThat(extra.parts).isEmpty();
     assertThat(extra.problems).singleElement().asString().contains("neighbor ? x");
   }
@@ -92,7 +92,7 @@ class ExtraConfigurationTest {
         "neighbor 10.0.0.1 password hunter2\u00fc"
       })
   void secret_isInNoMessage(String line) {
-    ExtraConfiguration extra = new ExtraConfiguration("router bgp 64512\n " + line);
+    ExtraConfiguration extra = new ExtraConfiguration("router bgp 64512\n " + line, true);
     assertThat(extra.problems).noneMatch(problem -> problem.contains("hunter2"));
     for (Part part : extra.parts) {
       assertThat(part.lines())

@@ -58,7 +58,7 @@ class RenderingTest {
   @Test
   void instance_inTheNodesOwnFrr_changesNothingForOtherNeighbors() {
     NodeRouting plain = RoutingCases.ALL.get("plain");
-    assertThat(text(Rendering.of(plain, Map.of(), Optional.empty(), false).parts()))
+    assertThat(text(Rendering.of(plain, Map.of(), Optional.empty(), false, false).parts()))
         .contains("router bgp 64512", Rendering.NO_IMPORT_CHECK)
         .doesNotContain("bgp default", "ebgp-requires-policy");
   }

@@ -1,5 +1,6 @@
 package io.herald.bgp.node;
 
+import io.herald.actors.config.BgpPeer;
 import io.herald.actors.problem.Problem;
 import io.herald.bgp.Session;
 import java.time.Duration;
@@ -39,7 +40,8 @@ public final class RouterProblems implements Supplier<List<Problem>> {
                         node,
                         session.neighbor(),
                         session.lastReset().isEmpty() ? "" : ": " + session.lastReset()),
-                "compare its address, AS numbers and password with the router's configuration, and open its TCP port"));
+                "compare its spec.peerAddress, myASN, peerASN and password with the router's configuration, and let %s reach the router's TCP port in spec.peerPort (%d by default)"
+                    .formatted(node, BgpPeer.DEFAULT_PORT)));
       }
     }
     boolean starting = System.nanoTime() - started < START_GRACE.toNanos();
@@ -52,6 +54,9 @@ public final class RouterProblems implements Supplier<List<Problem>> {
         ? Optional.empty()
         : Optional.of(
             Problem.error(
-                "RouterFailed", node, "its router: " + cause, "look at the logs of its FRR"));
+                "RouterFailed",
+                node,
+                "its router: " + cause,
+                "correct what the message names; FRR logs its reasons in the container bgpd of this node's speaker pod, or on the node if it runs there"));
   }
 }
