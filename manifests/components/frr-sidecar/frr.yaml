@@ -16,7 +16,7 @@ spec:
         - name: zebra
           image: herald-frr:0.4.0
           imagePullPolicy: IfNotPresent
-          command: [/usr/lib/frr/zebra, -u, root, -g, root, -f, /dev/null, -P, "0", --log, stdout, -K, "2000000000", -r]
+          command: [/usr/lib/frr/zebra, -u, root, -g, root, -f, /dev/null, -P, "0", --log, stdout, -K2000000000, -r]
           # The speaker beside it ends at the same time. If no other follows, it takes its routes away first.
           lifecycle:
             preStop:
@@ -74,7 +74,7 @@ spec:
               mountPath: /var/run/frr
             - name: frr-tmp
               mountPath: /var/tmp
-        # Watches the neighbors, where a BGPPeer names a BFDProfile: UDP 3784, 3785 and 4784.
+        # Watches the neighbors, where a BGPPeer names a BFDProfile: UDP 3784, 3785 and 4784. It also binds 7784.
         - name: bfdd
           image: herald-frr:0.4.0
           imagePullPolicy: IfNotPresent
@@ -104,6 +104,35 @@ spec:
               mountPath: /var/run/frr
             - name: frr-tmp
               mountPath: /var/tmp
+        # Passes Herald's settings on to zebra, such as the one that keeps hosts from taking the node for their router.
+        - name: mgmtd
+          image: herald-frr:0.4.0
+          imagePullPolicy: IfNotPresent
+          command: [/usr/lib/frr/mgmtd, -u, root, -g, root, -P, "0", --log, stdout]
+          resources:
+            requests:
+              cpu: 10m
+              memory: 16Mi
+            limits:
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            runAsUser: 0
+            capabilities:
+              drop: [ALL]
+              # It does not start without any of these.
+              add: [NET_BIND_SERVICE, NET_ADMIN, NET_RAW, SYS_ADMIN]
+            seccompProfile:
+              type: RuntimeDefault
+          volumeMounts:
+            - name: frr
+              mountPath: /var/run/frr
+            - name: frr-tmp
+              mountPath: /var/tmp
+            # It records its last ten changes here.
+            - name: frr-tmp
+              mountPath: /var/lib/frr
       volumes:
         - name: frr
           emptyDir:
