@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.assertj.core.api.AbstractStringAssert;
 import org.junit.jupiter.api.AfterAll;
@@ -99,6 +100,24 @@ class InstallIT {
           + workload("controller", "image: quay.io/metallb/controller")
           + workload("vip", "image: kube-vip, env: [{name: svc_enable, value: 'true'}]")
           + workload("control-plane-only", "image: kube-vip");
+
+  private static final String NO_HOST_NETWORK =
+      """
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingAdmissionPolicy
+      metadata: {name: no-host-network}
+      spec:
+        matchConstraints:
+          resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
+        validations:
+        - expression: "!has(object.spec.hostNetwork) || !object.spec.hostNetwork"
+          message: the host network is not allowed
+      ---
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingAdmissionPolicyBinding
+      metadata: {name: no-host-network}
+      spec: {policyName: no-host-network, validationActions: [Deny]}
+      """;
 
   @TempDir static Path folder;
   private static Optional<RealCluster> started = Optional.empty();
@@ -289,6 +308,64 @@ class InstallIT {
     } finally {
       kubectl("delete -f-", definition);
     }
+  }
+
+  @Test
+  @Order(2)
+  void check_withAPolicyAgainstThePods_quotesIt_althoughTheNamespaceIsMissing() {
+    kubectl("create -f-", NO_HOST_NETWORK);
+    try {
+      awaitDryRun(said -> said.contains("no-host-network"));
+
+      assertThat(fail(1, "bin/install --check"))
+          .contains("the host network is not allowed", "exempt namespace herald-system");
+    } finally {
+      kubectl("delete -f-", NO_HOST_NETWORK);
+    }
+    awaitDryRun(said -> !said.contains("no-host-network"));
+    assertThat(kubectl("get namespaces -o name")).doesNotContain("herald");
+  }
+
+  private static void awaitDryRun(Predicate<String> expected) {
+    var command =
+        "kubectl run test --image=none --dry-run=server --overrides='{\"spec\":{\"hostNetwork\":true}}'";
+    TestCluster.poll(
+        "the change of the policy to take effect",
+        () -> Optional.of(terminal.run(command).output()).filter(expected));
+  }
+
+  @ParameterizedTest
+  @Order(7)
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          LimitRange | {limits: [{type: Container, default: {cpu: 100m}}]} | cpu limit of 100m
+          ResourceQuota | {hard: {limits.cpu: "10"}} | quota
+          """)
+  void install_inANamespaceThatRefusesThePods_stopsWithTheReason(
+      String kind, String spec, String reason) {
+    var object =
+        "{apiVersion: v1, kind: %s, metadata: {name: strict, namespace: herald-system}, spec: %s}"
+            .formatted(kind, spec);
+    var before = kubectl(IMAGES);
+    kubectl("create -f-", object);
+    try {
+      TestCluster.poll(
+          "--check to notice the " + kind,
+          () ->
+              Optional.of(run(INSTALL_IMAGE + "--check").output())
+                  .filter(said -> said.contains(reason)));
+
+      assertThat(fail(1, "bin/install --image registry.invalid/herald:refused"))
+          .contains("refuses the speakers' pods", reason, "delete the " + kind);
+      assertThat(kubectl(IMAGES)).isEqualTo(before);
+    } finally {
+      kubectl("delete -f-", object);
+    }
+    TestCluster.poll(
+        "--check to pass again",
+        () -> Optional.of(run(INSTALL_IMAGE + "--check")).filter(ProgramResult::succeeded));
   }
 
   @Test
