@@ -11,7 +11,8 @@ spec:
     matchLabels:
       app.kubernetes.io/name: herald
       app.kubernetes.io/component: speaker
-  # One node after the other, and the next one only when the last is a ready member again.
+  # Speakers are replaced one at a time. An updated speaker reports that it is ready only after it has worked for 40 s,
+  # so a bad update stops at the first node. minReadySeconds would also delay a first installation.
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:

@@ -25,6 +25,7 @@ numbers:
   HERALD_NETWORK_MESH_PORT: {min: "1", max: "65535"}
 durations:
   HERALD_ALLOCATOR_LEASE_DURATION: {min: 1s, max: 5m}
+  HERALD_CLUSTER_UPDATE_TRIAL: {min: 0s, max: 4m}
   HERALD_ALLOCATOR_LEASE_RENEW_DEADLINE: {min: 500ms, max: 5m}
   HERALD_ALLOCATOR_LEASE_RETRY_PERIOD: {min: 100ms, max: 5m}
   HERALD_ANNOUNCING_REFRESH_INTERVAL: {min: 1s, max: 1h, zero: true}

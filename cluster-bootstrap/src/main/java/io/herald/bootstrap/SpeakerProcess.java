@@ -119,6 +119,7 @@ public final class SpeakerProcess implements SpeakerControl {
     PortCheck.check(context.settings());
     context.keys().open(this::isStopping);
     PodDiscovery.listEarly(context.settings(), context.knownSpeakers());
+    UpdateTrial.start(context.settings(), context.state());
     try (var parts = ProcessParts.open(context)) {
       boolean first = true;
       while (startNext(parts, first)) {

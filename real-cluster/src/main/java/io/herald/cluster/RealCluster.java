@@ -303,6 +303,18 @@ public final class RealCluster implements Rig, AutoCloseable {
     for (var part : List.of(folder, "dead-endpoints/policy", "dead-endpoints/right")) {
       kubectl("apply", "-k", "manifests/" + part).orThrow("installing " + part);
     }
+    skipUpdateTrials();
+  }
+
+  /** Makes new speakers ready without their trial, which adds 40 s to an update for each node. */
+  public void skipUpdateTrials() {
+    var settings =
+        """
+        {"apiVersion": "v1", "kind": "ConfigMap",
+         "metadata": {"name": "herald-settings", "namespace": "herald-system"},
+         "data": {"HERALD_CLUSTER_UPDATE_TRIAL": "0s"}}
+        """;
+    kubectlWithInput(settings, "apply", "-f", "-").orThrow("turning the update trial off");
   }
 
   /** Runs kubectl as an administrator, in the checkout's folder. */

@@ -185,6 +185,6 @@ class ChartIT {
   }
 
   private String helm(String command, String options) {
-    return terminal.succeed(registry.adapt(command).strip() + " --wait --timeout 3m " + options);
+    return terminal.succeed(registry.adapt(command).strip() + " --wait --timeout 5m " + options);
   }
 }

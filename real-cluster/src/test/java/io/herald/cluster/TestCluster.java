@@ -389,7 +389,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Waits until every speaker is ready. */
   public void awaitSpeakers() {
-    kubectl("-n herald-system rollout status daemonset/speaker --timeout=180s");
+    kubectl("-n herald-system rollout status daemonset/speaker --timeout=300s");
   }
 
   /** Restarts all speakers at once, for tests that do not check the update itself. */

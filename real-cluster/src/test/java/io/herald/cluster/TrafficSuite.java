@@ -17,6 +17,7 @@ import org.junit.platform.suite.api.Suite;
   RecoveryIT.class,
   InterruptionsIT.class,
   MistakesIT.class,
+  BadUpdateIT.class,
   OverlayIT.class,
   GatewayIT.class,
   // This class removes Herald.

@@ -55,6 +55,8 @@ class UpgradeIT {
           .toList();
 
   private static final int SERVICES = 30;
+  private static final String SETTINGS =
+      "/api/v1/namespaces/herald-system/configmaps/herald-settings";
 
   /** The directories with the speakers' manifests, and with the admission policy. */
   private record Manifests(Path speakers, Path policy) {}
@@ -75,6 +77,7 @@ class UpgradeIT {
   @AfterEach
   void removeSpeakers() {
     herald.cluster().writes().repair();
+    herald.api().delete(SETTINGS);
     herald.kubectl("-n herald-system delete daemonset speaker --cascade=foreground");
     herald.kubectl("-n herald-system delete secret herald-speakers --ignore-not-found");
     TestCluster.poll(
@@ -282,8 +285,11 @@ class UpgradeIT {
   private void use(Manifests manifests, String variant) {
     var speakers = manifests.speakers().resolve(variant).toString();
     if (manifests.equals(THIS_VERSION)) {
+      herald.cluster().skipUpdateTrials();
       herald.applyManifests(speakers);
     } else {
+      // Earlier releases do not know that setting.
+      herald.api().delete(SETTINGS);
       herald.kubectl("apply -k " + speakers);
     }
     herald.kubectl("apply -k " + manifests.policy().resolve("dead-endpoints/policy"));

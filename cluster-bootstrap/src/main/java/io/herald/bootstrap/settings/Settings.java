@@ -78,6 +78,7 @@ public record Settings(
       Duration mergeAfter,
       Duration outsiderCheckInterval,
       Duration leaveTimeout,
+      Duration updateTrial,
       String stateFolder) {}
 
   /** The Secret or the folder with the speakers' keys; both may be empty. */
@@ -253,6 +254,7 @@ public record Settings(
         section.duration("merge-after", Duration.ofMillis(100), minute),
         section.duration("outsider-check-interval", Duration.ofMillis(100), Duration.ofHours(1)),
         section.duration("leave-timeout", Duration.ofMillis(100), Duration.ofMinutes(5)),
+        section.duration("update-trial", Duration.ZERO, Duration.ofMinutes(4)),
         section.text("state-folder"));
   }
 

@@ -8,9 +8,12 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Asks the API server for the speakers' pods. */
@@ -33,6 +36,36 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
   public List<String> addresses(Predicate<String> answers) throws IOException {
     Set<String> addresses = new TreeSet<>();
     Set<String> deleted = new TreeSet<>();
+    forEachPod(
+        pod -> {
+          String address = Json.text(Json.child(pod, "status"), "podIP");
+          if (!address.isEmpty()) {
+            (isTerminating(pod) ? deleted : addresses).add(address);
+          }
+        });
+    deleted.removeAll(addresses);
+    deleted.removeIf(answers.negate());
+    addresses.addAll(deleted);
+    return List.copyOf(addresses);
+  }
+
+  /**
+   * Returns the update that this node's pod is part of. Terminating pods do not count, because it
+   * is too late to keep them. Blocks.
+   */
+  public Optional<PodUpdate> update(String node) throws IOException {
+    List<JsonObject> pods = new ArrayList<>();
+    forEachPod(pods::add);
+    pods.removeIf(SpeakerPods::isTerminating);
+    return PodUpdate.of(node, pods);
+  }
+
+  private static boolean isTerminating(JsonObject pod) {
+    return Json.child(pod, "metadata").has("deletionTimestamp");
+  }
+
+  /** Passes on every pod that has not terminated. */
+  private void forEachPod(Consumer<JsonObject> action) throws IOException {
     String next = "";
     int pages = 0;
     do {
@@ -40,14 +73,9 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
         throw new IOException(account.server() + " returned too many pages of pods");
       }
       JsonObject page = list(next);
-      addresses.addAll(read(page, false));
-      deleted.addAll(read(page, true));
+      read(page, action);
       next = Json.text(Json.child(page, "metadata"), "continue");
     } while (!next.isEmpty());
-    deleted.removeAll(addresses);
-    deleted.removeIf(answers.negate());
-    addresses.addAll(deleted);
-    return List.copyOf(addresses);
   }
 
   /** Returns the page for a continue token, or the first page for an empty token. */
@@ -80,24 +108,17 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
     };
   }
 
-  /** Returns the addresses of either the terminating pods or the others. */
-  private Set<String> read(JsonObject list, boolean deleted) throws IOException {
-    Set<String> pods = new TreeSet<>();
+  private void read(JsonObject list, Consumer<JsonObject> action) throws IOException {
     try {
       if (list.get("items") instanceof JsonNull) {
-        return pods;
+        return;
       }
-      for (JsonElement pod : list.get("items").getAsJsonArray()) {
-        JsonObject status = Json.child(pod.getAsJsonObject(), "status");
-        JsonObject metadata = Json.child(pod.getAsJsonObject(), "metadata");
-        boolean mayRun =
-            !TERMINAL_PHASES.contains(Json.text(status, "phase"))
-                && !Json.text(status, "podIP").isEmpty();
-        if (mayRun && metadata.has("deletionTimestamp") == deleted) {
-          pods.add(Json.text(status, "podIP"));
+      for (JsonElement item : list.get("items").getAsJsonArray()) {
+        JsonObject pod = item.getAsJsonObject();
+        if (!TERMINAL_PHASES.contains(Json.text(Json.child(pod, "status"), "phase"))) {
+          action.accept(pod);
         }
       }
-      return pods;
     } catch (RuntimeException e) {
       throw new IOException(account.server() + " did not return a list of pods", e);
     }

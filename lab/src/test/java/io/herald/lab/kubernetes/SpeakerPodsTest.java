@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.herald.kubernetes.pods.PodUpdate;
 import io.herald.kubernetes.pods.ServiceAccount;
 import io.herald.kubernetes.pods.SpeakerPods;
 import io.herald.lab.apiserver.ApiServer;
@@ -109,6 +110,40 @@ class SpeakerPodsTest {
 
       assertThat(addresses).containsExactly("10.0.0.1", "10.0.0.3");
       assertThat(asked).containsExactly("10.0.0.2", "10.0.0.3");
+    }
+  }
+
+  @Test
+  void update_lastsWhileAPodOfAnotherRevisionIsLeftToKeep() throws Exception {
+    try (var server = ApiServer.start(ApiServerOptions.local(folder))) {
+      var pod =
+          """
+          apiVersion: v1
+          kind: Pod
+          metadata:
+            name: %1$s
+            namespace: default
+            labels: {app.kubernetes.io/name: herald, component: speaker, controller-revision-hash: %2$s}
+            finalizers: [herald.io/test]
+          spec:
+            nodeName: %1$s
+            containers: [{name: bgpd, image: frr}, {name: speaker, image: herald, resources: {limits: {memory: 100Mi}}}]
+          status: {phase: %3$s, containerStatuses: [{name: bgpd, restartCount: 2}, {name: speaker, restartCount: 1}]}
+          """;
+      var pods =
+          new SpeakerPods(
+              new ServiceAccount(URI.create(server.url()), folder), "default", SELECTOR);
+      server.applyYaml(pod.formatted("a", "new", "Running"));
+      server.applyYaml(pod.formatted("b", "new", "Running"));
+      server.applyYaml(pod.formatted("evicted", "old", "Failed"));
+      assertThat(pods.update("a")).isEmpty();
+
+      server.applyYaml(pod.formatted("c", "old", "Running"));
+      assertThat(pods.update("a")).contains(new PodUpdate(3, "100Mi"));
+      assertThat(pods.update("unknown")).isEmpty();
+
+      server.delete("v1", "Pod", "default", "c");
+      assertThat(pods.update("a")).isEmpty();
     }
   }
 
