@@ -22,6 +22,9 @@ spec:
       labels:
         app.kubernetes.io/name: herald
         app.kubernetes.io/component: speaker
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "8558"
     spec:
       serviceAccountName: speaker
       priorityClassName: system-node-critical

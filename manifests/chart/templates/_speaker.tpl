@@ -12,7 +12,10 @@
 {{- $port := get $settings "HERALD_NETWORK_MANAGEMENT_PORT" | default "8558" }}
 {{- $_ := mustMerge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" $port) }}
 {{- end }}
-{{- $annotations = mustMergeOverwrite ($template.metadata.annotations | default dict) $annotations $values.podAnnotations }}
+{{- /* The manifests' annotations for Prometheus would scrape the pods a second time beside a PodMonitor. */}}
+{{- $inherited := omit ($template.metadata.annotations | default dict) "prometheus.io/scrape" "prometheus.io/port" }}
+{{- $annotations = mustMergeOverwrite $inherited $annotations $values.podAnnotations }}
+{{- $_ := unset $template.metadata "annotations" }}
 {{- if $annotations }}
 {{- $_ := set $template.metadata "annotations" $annotations }}
 {{- end }}

@@ -102,6 +102,9 @@ final class ChartTest {
         Json.child(object, "metadata", "annotations").put("helm.sh/resource-policy", "keep");
       } else if (Json.text(object, "kind").equals("DaemonSet")) {
         Json.child(object, "metadata", "annotations").put("herald.io/chart-dhcp", "disabled");
+        // The chart annotates the pods only with prometheus.scrapeAnnotations.
+        var pod = Json.child(object, "spec", "template", "metadata");
+        assertThat(pod.remove("annotations").path("prometheus.io/port").asText()).isEqualTo("8558");
       }
     }
 
