@@ -12,12 +12,14 @@ import java.util.Map;
  * @param servedElsewhere addresses of this node whose Services do not answer through it, each with
  *     a node through which they do
  * @param silentPaths the speaker's findings about other nodes
+ * @param refused the ports of Services whose pods keep refusing this speaker's probes
  */
 public record CheckReport(
     Result result,
     KubeProxy kubeProxy,
     Map<IpAddress, String> servedElsewhere,
-    List<SilentPath> silentPaths) {
+    List<SilentPath> silentPaths,
+    List<ProbeTarget> refused) {
 
   public static final CheckReport NONE =
       new CheckReport(Result.NOT_RUN, KubeProxy.UNKNOWN, Map.of(), List.of());
@@ -82,5 +84,15 @@ public record CheckReport(
   public CheckReport {
     servedElsewhere = Map.copyOf(servedElsewhere);
     silentPaths = List.copyOf(silentPaths);
+    refused = List.copyOf(refused);
+  }
+
+  /** Creates a report without refused probes. */
+  public CheckReport(
+      Result result,
+      KubeProxy kubeProxy,
+      Map<IpAddress, String> servedElsewhere,
+      List<SilentPath> silentPaths) {
+    this(result, kubeProxy, servedElsewhere, silentPaths, List.of());
   }
 }

@@ -78,6 +78,7 @@ final class CheckMapping {
         io.herald.actors.serialization.proto.CheckReport.newBuilder()
             .setResultValue(RESULTS.indexOf(report.result()))
             .setKubeProxyValue(KUBE_PROXY_STATES.indexOf(report.kubeProxy()))
+            .addAllRefused(report.refused().stream().map(CheckMapping::toProto).toList())
             .addAllSilentPaths(report.silentPaths().stream().map(CheckMapping::toProto).toList());
     new TreeMap<>(report.servedElsewhere())
         .forEach(
@@ -98,7 +99,8 @@ final class CheckMapping {
         numbered(RESULTS, report.getResultValue(), Result.UNKNOWN),
         numbered(KUBE_PROXY_STATES, report.getKubeProxyValue(), KubeProxy.UNKNOWN),
         servedElsewhere,
-        report.getSilentPathsList().stream().map(CheckMapping::fromProto).toList());
+        report.getSilentPathsList().stream().map(CheckMapping::fromProto).toList(),
+        report.getRefusedList().stream().map(CheckMapping::fromProto).toList());
   }
 
   private static <T> T numbered(List<T> values, int number, T unknown) {

@@ -129,7 +129,8 @@ class HeraldSerializerTest {
                     List.of(
                         new SilentPath(
                             "b", "eth0", V4, true, Optional.of("c"), Set.of(IpFamily.IPV6)),
-                        new SilentPath("c", "eth0", V6, false, Optional.empty(), Set.of())))),
+                        new SilentPath("c", "eth0", V6, false, Optional.empty(), Set.of())),
+                    List.of(new ProbeTarget(V6, 80, Set.of())))),
         new SpeakerReport("k8s-node", new Lane("192.168.1.12:7946#42"), List.of(), false, -5),
         new Claims(List.of(CLAIM.markedInDoubt(true))),
         new Announced(List.of(CLAIM, new Claim(V6, "k8s-node", 2, false))),

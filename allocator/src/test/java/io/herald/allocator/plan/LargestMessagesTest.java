@@ -186,7 +186,9 @@ class LargestMessagesTest {
             CheckReport.Result.PENDING,
             CheckReport.KubeProxy.UNKNOWN,
             Map.of(),
-            Collections.nCopies(2 * ProbeTargets.MAX_TARGETS, silent));
+            Collections.nCopies(2 * ProbeTargets.MAX_TARGETS, silent),
+            Collections.nCopies(
+                ProbeTargets.MAX_TARGETS, new ProbeTarget(ADDRESSES.get(0), 65_535, Set.of())));
 
     SpeakerReport report =
         new SpeakerReport(

@@ -2,7 +2,9 @@ package io.herald.health.forwarding;
 
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.IpFamily;
+import io.herald.actors.plan.Assignment;
 import io.herald.actors.plan.CheckReport.Result;
+import io.herald.actors.plan.ProbeTarget;
 import io.herald.actors.plan.SilentPath;
 import io.herald.actors.state.StateDocument.PodProbe;
 import io.herald.health.liveness.Forwarding;
@@ -86,9 +88,11 @@ final class Findings {
   }
 
   /** Records an answer; {@code forwarded} is whether the probed node provably passed it on. */
-  void answered(ProbeRoute route, long sentAt, boolean forwarded, boolean remote) {
+  void answered(
+      ProbeRoute route, long sentAt, boolean forwarded, boolean remote, boolean accepted) {
     if (histories.containsKey(route)) {
       histories.get(route).answered(sentAt, forwarded, remote);
+      histories.get(route).recordAcceptance(sentAt, accepted);
       if (route.apiServer()) {
         proven.add(NodeLink.of(route));
       }
@@ -145,6 +149,26 @@ final class Findings {
   /** The findings about other nodes. There are none while all is well. */
   List<SilentPath> silentPaths(long now) {
     return routes().flatMap(route -> finding(route, now).stream()).toList();
+  }
+
+  /**
+   * Returns the ports whose pods keep refusing the probes. If an address has an owner, only the
+   * probes through that node count, because clients reach no other.
+   */
+  List<ProbeTarget> refused() {
+    return routes()
+        .filter(route -> !route.apiServer() && histories.get(route).isRefusedFor(SERVICE_SILENCE))
+        .filter(
+            route ->
+                topology.announces(route.node(), route.address())
+                    || topology
+                        .plan()
+                        .assignment(route.address())
+                        .flatMap(Assignment::owner)
+                        .isEmpty())
+        .map(route -> new ProbeTarget(route.address(), route.port(), Set.of()))
+        .distinct()
+        .toList();
   }
 
   private Optional<SilentPath> finding(ProbeRoute route, long now) {

@@ -108,7 +108,11 @@ public final class ForwardingCheck {
   /** Everything else that the other speakers and the allocator need to know. */
   public CheckReport report(long now) {
     return new CheckReport(
-        verdict.result(now), kubeProxy, verdict.servedElsewhere(), findings.silentPaths(now));
+        verdict.result(now),
+        kubeProxy,
+        verdict.servedElsewhere(),
+        findings.silentPaths(now),
+        findings.refused());
   }
 
   /** The result for each probed node whose speaker is down. */

@@ -25,6 +25,9 @@ final class ProbeHistory {
    */
   private static final Duration MAX_GAP = Duration.ofSeconds(10);
 
+  /** Fewer resets in a row than this can come from one pod among several. */
+  private static final int MANY_REFUSALS = 5;
+
   private final ReachHistory pods = new ReachHistory();
 
   /** One bit for each probe, the latest one lowest. A set bit is a miss. */
@@ -35,6 +38,8 @@ final class ProbeHistory {
   private boolean erratic;
   private long silentSince;
   private long missedAt;
+  private int refusalsInARow;
+  private long refusedSince;
 
   /** The first answer after the last gap. */
   private long answeringSince;
@@ -68,6 +73,19 @@ final class ProbeHistory {
     answeredAt = Optional.of(at);
     firstAnsweredAt = firstAnsweredAt.or(() -> answeredAt);
     forwardedAt = forwarded ? answeredAt : forwardedAt;
+  }
+
+  /** Records whether an answer was a SYN-ACK or a reset. */
+  void recordAcceptance(long at, boolean accepted) {
+    refusedSince = refusalsInARow == 0 ? at : refusedSince;
+    refusalsInARow = accepted ? 0 : Math.min(refusalsInARow + 1, MANY_REFUSALS);
+  }
+
+  /** Whether the route still answers, and all answers for at least this time were resets. */
+  boolean isRefusedFor(Duration time) {
+    return refusalsInARow == MANY_REFUSALS
+        && wasAnsweredAfter(refusedSince + time.toNanos())
+        && !hasStoppedAnswering();
   }
 
   void missed(long at) {

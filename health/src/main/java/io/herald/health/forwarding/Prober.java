@@ -66,7 +66,7 @@ final class Prober {
       pending.remove(reply.id());
       overdue.remove(reply.id());
       boolean forwarded = reply.forwarded() && topology.hasMac(sent.route().node(), reply.from());
-      findings.answered(sent.route(), sent.at(), forwarded, reply.remote());
+      findings.answered(sent.route(), sent.at(), forwarded, reply.remote(), reply.accepted());
     }
   }
 

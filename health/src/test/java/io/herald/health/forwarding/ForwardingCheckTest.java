@@ -43,6 +43,42 @@ class ForwardingCheckTest {
   }
 
   @Nested
+  class RefusingPods {
+
+    private List<ProbeTarget> refused(SimulatedLan lan) {
+      return lan.reports().values().stream()
+          .flatMap(report -> report.checks().refused().stream())
+          .distinct()
+          .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 5})
+    void lastingResets_areReported_untilAPodAccepts_andMoveNothing(int nodes) {
+      SimulatedLan lan = SimulatedLan.settled(nodes);
+      lan.refusedWithReset.add(IPV4);
+      assertThat(refused(lan.run(12))).as("a pod may still be starting").isEmpty();
+      assertThat(refused(lan.run(8))).containsExactly(new ProbeTarget(IPV4, 80, Set.of()));
+
+      lan.refusedWithReset.clear();
+      assertThat(refused(lan.run(3))).isEmpty();
+      assertThat(lan.everFailed).isEmpty();
+      assertThat(lan.everMoved).isEmpty();
+    }
+
+    @Test
+    void resetsOfANodesOwnKernel_orOfAServiceThatHasFallenSilent_areNotReported() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.refusedWithReset.addAll(Set.of(IPV4, IPV6));
+      lan.answeredByKernel.add(IPV6);
+      assertThat(refused(lan.run(30))).map(ProbeTarget::address).containsExactly(IPV4);
+
+      lan.network = drops((via, address) -> address.equals(IPV4));
+      assertThat(refused(lan.run(6))).isEmpty();
+    }
+  }
+
+  @Nested
   class BrokenNode {
 
     @ParameterizedTest
