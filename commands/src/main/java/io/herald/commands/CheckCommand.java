@@ -6,6 +6,9 @@ import io.herald.kubernetes.documents.LiveCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,10 +65,29 @@ final class CheckCommand extends Subcommand {
     if (problems.isEmpty() && output.isTable()) {
       printLine("No problems found in " + count(checked.all().size(), "object") + ".");
     }
-    output.print(
-        out(),
-        "problems",
-        problems.stream().map(one -> ConfigurationChecks.row(one, checked)).toList());
+    List<Map<String, Object>> rows =
+        problems.stream().map(problem -> ConfigurationChecks.row(problem, checked)).toList();
+    if (output.isTable()) {
+      rows.forEach(this::print);
+    } else {
+      output.print(out(), "problems", rows);
+    }
     return problems.stream().anyMatch(ConfigurationProblem::isError) ? PROBLEMS : SUCCESS;
+  }
+
+  /** Prints a problem as {@link ProblemOutput} does, with its position in the place of a code. */
+  private void print(Map<String, Object> row) {
+    UnaryOperator<String> text = key -> String.valueOf(row.get(key));
+    printLine(
+        "%-8s %s: %s%s%s"
+            .formatted(
+                text.apply("severity").toUpperCase(Locale.ROOT),
+                text.apply("object"),
+                text.apply("field").isEmpty() ? "" : text.apply("field") + ": ",
+                text.apply("reason"),
+                files.isEmpty() || text.apply("source").isEmpty()
+                    ? ""
+                    : " [" + text.apply("source") + "]"));
+    printLine("         Fix: " + text.apply("fix"));
   }
 }

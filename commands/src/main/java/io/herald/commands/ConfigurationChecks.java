@@ -6,8 +6,11 @@ import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.actors.snapshot.Service;
+import io.herald.actors.snapshot.ServiceCondition;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Unassigned;
+import io.herald.allocator.explain.TargetPorts;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.Preview;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** Finds the problems of a cluster that was read from documents. */
@@ -56,6 +60,7 @@ final class ConfigurationChecks {
     problems.replaceAll(problem -> withFileHint(problem, documents));
     problems.addAll(likelyMistakes(documents.seenBy(namespace, configMap)));
     problems.addAll(LabelChecks.of(snapshot));
+    problems.addAll(SubnetChecks.of(snapshot, documents, namespace, configMap));
     problems.addAll(SpreadChecks.ofValues(snapshot));
     AllocatorDecisions decisions = new Preview(settings, moment.announcers()).decisions(snapshot);
     Map<BgpPeer, ObjectRef> peers = peers(documents.seenBy(namespace, configMap), snapshot);
@@ -67,7 +72,7 @@ final class ConfigurationChecks {
       MessageLimits.ofPools(pools, namespace).ifPresent(problems::add);
       problems.addAll(PrefixLimits.ofPools(pools, namespace));
       for (ServiceKey service : new TreeSet<>(snapshot.services().keySet())) {
-        problems.addAll(ofService(service, decisions));
+        problems.addAll(ofService(service, decisions, documents));
       }
       problems.addAll(SpreadChecks.ofSharing(decisions));
     }
@@ -216,7 +221,7 @@ final class ConfigurationChecks {
 
   /** Returns the problems that the allocator would report for a Service. */
   private static List<ConfigurationProblem> ofService(
-      ServiceKey key, AllocatorDecisions decisions) {
+      ServiceKey key, AllocatorDecisions decisions, Documents documents) {
     ObjectRef service = new ObjectRef("v1", "Service", key.namespace(), key.name(), "");
     List<ConfigurationProblem> problems = new ArrayList<>();
     ClusterSnapshot snapshot = decisions.facts().snapshot();
@@ -244,10 +249,43 @@ final class ConfigurationChecks {
         .map(
             why ->
                 ConfigurationProblem.warning(
-                    service, why.cause().field(), why.message(), why.cause().fix()))
+                    service, why.cause().field(), why.message(), why.fix()))
         .ifPresent(problems::add);
+    Service read = snapshot.services().get(key);
+    if (read != null && decisions.isOurs(read)) {
+      TargetPorts.of(read, snapshot.endpointsOf(key), Set.of()).problems().stream()
+          .map(
+              problem ->
+                  ConfigurationProblem.warning(
+                      service, "spec.ports", problem.message(), problem.fix()))
+          .forEach(problems::add);
+      if (decisions.unannounced(key).isEmpty()
+          && documents.find(service).filter(Document::asWritten).isEmpty()) {
+        ofSpeakers(service, read).ifPresent(problems::add);
+      }
+    }
     problems.addAll(decisions.unmet(key));
     return problems;
+  }
+
+  /**
+   * Returns what a running cluster has recorded about the nodes' interfaces and FRR. The objects do
+   * not show either, so the check otherwise assumes that they exist.
+   */
+  private static Optional<ConfigurationProblem> ofSpeakers(ObjectRef object, Service service) {
+    Set<String> causes =
+        Set.of(
+            Unannounced.Cause.NO_SUCH_INTERFACE.toString(), Unannounced.Cause.NO_ROUTER.toString());
+    return Optional.ofNullable(service.conditions().get(ServiceCondition.ANNOUNCED))
+        .filter(condition -> !condition.holds() && causes.contains(condition.reason()))
+        .map(ServiceCondition::message)
+        .filter(message -> message.contains("; "))
+        .map(
+            message -> {
+              int end = message.lastIndexOf("; ");
+              return ConfigurationProblem.warning(
+                  object, "", message.substring(0, end), message.substring(end + 2));
+            });
   }
 
   /** Builds an output row, with the position of the problem in its file. */

@@ -9,6 +9,7 @@ import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.bootstrap.survey.Speakers;
 import io.herald.commands.operator.AddressHistory;
+import io.herald.commands.operator.ConnectionHints;
 import io.herald.commands.operator.Diagnosis;
 import io.herald.commands.operator.HeraldClient;
 import io.herald.commands.operator.NodeEligibility;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Parameters;
     },
     exitCodeList = {
       "0:it is announced",
-      "1:it is not",
+      "1:it is not, or none of its ports leads to a pod",
       OperatorCommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
@@ -93,12 +94,16 @@ final class ExplainCommand extends OperatorCommand {
         SpreadStatus.shares(found, speakers).stream().map(ExplainCommand::share).toList();
     List<Map<String, Object>> leases = new NetworkRows(speakers.allocation()).leases(found);
     List<String> replies = ReplyPaths.explain(found, decision, speakers);
+    List<String> hints =
+        decision.ours() ? ConnectionHints.read(client.cluster(), object) : List.of();
     Recorded recorded =
         diagnosis.isUnknown()
             ? Recorded.read(client, progress, one -> one.service().equals(key.toString()))
             : Recorded.NONE;
     if (output.isTable()) {
       printLine(diagnosis.line());
+      ProblemOutput.print(out(), decision.problems());
+      hints.forEach(this::printLine);
       found
           .failure(ServiceCondition.SPREAD)
           .ifPresent(cause -> printLine("It is not spread: " + cause));
@@ -124,6 +129,10 @@ final class ExplainCommand extends OperatorCommand {
                   diagnosis.message(),
                   "fix",
                   diagnosis.fix(),
+                  "problems",
+                  decision.problems().stream().map(ProblemOutput::row).toList(),
+                  "hints",
+                  hints,
                   "addresses",
                   addresses,
                   "nodes",
@@ -146,7 +155,7 @@ final class ExplainCommand extends OperatorCommand {
     if (diagnosis.isUnknown()) {
       return UNKNOWN;
     }
-    return diagnosis.isAnnounced() ? SUCCESS : PROBLEMS;
+    return diagnosis.isAnnounced() && !decision.refusesConnections() ? SUCCESS : PROBLEMS;
   }
 
   private static Tree read(HeraldClient client, ServiceKey key) throws IOException {

@@ -124,6 +124,13 @@ final class PlanCommand extends Subcommand {
             ExtrasDocument.text(now, namespace).orElse(""),
             after.snapshot(),
             ExtrasDocument.text(all, namespace).orElse(""));
+    List<ConfigurationProblem> known =
+        SubnetChecks.of(before.snapshot(), now, namespace, cluster.configMap());
+    List<Map<String, Object>> warnings =
+        SubnetChecks.of(after.snapshot(), then, namespace, cluster.configMap()).stream()
+            .filter(problem -> !known.contains(problem))
+            .map(problem -> ConfigurationChecks.row(problem, all))
+            .toList();
     InterfacePatterns.of(given)
         .forEach(
             one ->
@@ -133,12 +140,19 @@ final class PlanCommand extends Subcommand {
     if (output.isTable()) {
       print(isInvalid, found, changes, after.snapshot().services().size());
       sessions.forEach(session -> PlanText.sessions(session).forEach(this::printLine));
+      if (!warnings.isEmpty()) {
+        out().println();
+        printLine("Warning: some clients may not reach these addresses.");
+        warnings.forEach(warning -> PlanText.problem(warning).forEach(this::printLine));
+      }
     } else {
       output.print(
           out(),
           Output.row(
               "problems",
               found,
+              "warnings",
+              warnings,
               "changes",
               changes.stream().map(PlanCommand::row).toList(),
               "sessions",

@@ -84,6 +84,7 @@ class CheckCommandTest {
           {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: w, annotations: {metallb.io/allow-shared-ip: 7}}} | error | 7 is not a string | put it in quotes
           {apiVersion: v1, kind: Service, metadata: {name: w}, spec: {ports: [{port: 80}], type: Loadbalancer}} | error | "Loadbalancer" is not a valid type | write LoadBalancer
           {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: w, annotations: {metallb.io/loadBalancerIP: 10.0.0.9}}} | warning | has no effect | write metallb.io/loadBalancerIPs, or
+          {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: w, annotations: {metallb.io/loadBalancerIPs: 10.0.0.9}}} | warning | spec.type is not LoadBalancer | set spec.type
           {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: w, annotations: {metallb.io/loadbalancerIPs: 10.0.0.9}}} | warning | has no effect | write metallb.io/loadBalancerIPs, or
           {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: w, annotations: {metallb.universe.tf/address-pools: a}}} | warning | has no effect | write metallb.universe.tf/address-pool, or
           {apiVersion: v1, kind: Service, spec: {ports: [{port: 80}]}, metadata: {name: w, annotations: {herald.io/prefered-node: a}}} | warning | has no effect | write herald.io/preferred-node, or
@@ -93,10 +94,10 @@ class CheckCommandTest {
   void check_misleadingWord_isReportedWithTheIntendedOne(
       String object, String severity, String reason, String fix) throws Exception {
     assertThat(check(IN_ORDER, object + "\n")).isEqualTo(severity.equals("error") ? 1 : 0);
-    assertThat(commands.out().lines().skip(1))
+    assertThat(commands.problems().lines())
         .singleElement()
         .asString()
-        .startsWith(severity)
+        .startsWithIgnoringCase(severity)
         .contains(reason, fix);
   }
 
@@ -324,7 +325,7 @@ class CheckCommandTest {
         status: {loadBalancer: {ingress: [{ip: 10.0.0.7}]}}
         """;
     assertThat(check(CLUSTER, service, POOL.formatted("a", "10.0.0.0/24"))).isZero();
-    assertThat(commands.out()).containsPattern("warning +Service default/other ");
+    assertThat(commands.out()).containsPattern("WARNING +Service default/other: ");
   }
 
   @ParameterizedTest

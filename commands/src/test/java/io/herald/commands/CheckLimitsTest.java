@@ -34,7 +34,7 @@ class CheckLimitsTest {
     Commands commands = new Commands(folder);
     int status = commands.herald("check", "-f", commands.file("a.yaml", documents));
     assertThat(status).as("%s%s", commands.out(), commands.err()).isZero();
-    return commands.out();
+    return commands.problems();
   }
 
   private static String times(int number, String separator, IntFunction<String> item) {
@@ -148,7 +148,7 @@ class CheckLimitsTest {
   void limit_causesAWarningOnlyOnceExceeded(String warning, String at, String beyond)
       throws IOException {
     assertThat(check(LAN, ALL, at)).doesNotContain(warning);
-    assertThat(check(LAN, ALL, beyond)).containsPattern("warning .*" + warning + ".*a.yaml:\\d+");
+    assertThat(check(LAN, ALL, beyond)).containsPattern("WARNING .*" + warning + ".*a.yaml:\\d+");
   }
 
   @ParameterizedTest
@@ -195,7 +195,7 @@ class CheckLimitsTest {
             "myASN: 1, peerAddress: 10.9.0.1, routerID: 1.1.1.1, nodeSelectors: [{matchLabels: {rack: a}}]");
     String selective = peer("b", spec + ", nodeSelectors: [{matchLabels: {row: b}}]");
 
-    assertThat(check(first, peer("b", spec))).containsPattern("metallb-system/b .*" + warning);
+    assertThat(check(first, peer("b", spec))).containsPattern("metallb-system/b: .*" + warning);
     assertThat(check(LAN, ALL, first, selective)).doesNotContain(warning);
     assertThat(check(LAN, ALL, first, selective, nodes(1))).contains(warning);
   }
@@ -251,7 +251,7 @@ class CheckLimitsTest {
     Commands commands = new Commands(folder);
     String file = commands.file("b.yaml", leased, ALL, services(3, ""));
     assertThat(commands.herald("check", "-f", file)).isOne();
-    assertThat(commands.out()).containsPattern("default/s3 .*raise spec.dhcp.maxLeases");
+    assertThat(commands.problems()).containsPattern("default/s3: .*raise spec.dhcp.maxLeases");
   }
 
   @ParameterizedTest
@@ -278,10 +278,10 @@ class CheckLimitsTest {
 
     assertThat(commands.herald("check", "-f", file)).as(commands.err()).isLessThan(2);
 
-    assertThat(commands.out().lines())
+    assertThat(commands.problems().lines())
         .filteredOn(line -> line.contains("when the prefix changes"))
         .hasSize(warns ? 1 : 0)
-        .allMatch(line -> line.matches(".*metallb.io/loadBalancerIPs .*the suffix ::1080.*"));
+        .allMatch(line -> line.matches(".*metallb.io/loadBalancerIPs: .*the suffix ::1080.*"));
   }
 
   @ParameterizedTest
@@ -299,6 +299,6 @@ class CheckLimitsTest {
     String first = pool("a", "ipv6Prefix: {suffixes: ['::1000-::1fff', '::1001']}");
     assertThat(check(first, pool("b", "ipv6Prefix: {" + second + "}"), ALL))
         .containsPattern(
-            warns ? "metallb-system/b .*overlaps with pool a.*a.yaml:" : "^No problems");
+            warns ? "metallb-system/b: .*overlaps with pool a.*a.yaml:" : "^No problems");
   }
 }

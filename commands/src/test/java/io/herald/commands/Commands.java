@@ -89,6 +89,11 @@ final class Commands {
     return out.toString();
   }
 
+  /** Returns the output of {@code check}, with each fix on the line of its problem. */
+  String problems() {
+    return out().replaceAll("\n +Fix: ", " Fix: ");
+  }
+
   /** Everything printed to standard error so far. */
   String err() {
     return err.toString();

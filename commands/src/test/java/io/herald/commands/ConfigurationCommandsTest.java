@@ -160,7 +160,7 @@ class ConfigurationCommandsTest {
 
     assertThat(check("-f", folder.resolve("pools").toString(), "-f", advertisement)).isEqualTo(1);
     assertThat(commands.out())
-        .startsWith("SEVERITY")
+        .matches("ERROR    IPAddressPool .* \\[.*b.yml:6]\n         Fix: .*\n")
         .contains("IPAddressPool metallb-system/b", "spec.addresses[0]", "overlaps", "b.yml:6");
   }
 
@@ -193,7 +193,7 @@ class ConfigurationCommandsTest {
   @Test
   void check_anUnannouncedPool_isOnlyAWarning() throws Exception {
     assertThat(check("-f", file("a.yaml", POOL.formatted("a", "10.0.0.0/24")))).isZero();
-    assertThat(commands.out()).contains("warning", "no advertisement covers this pool");
+    assertThat(commands.out()).contains("WARNING", "no advertisement covers this pool");
   }
 
   @Test
@@ -203,7 +203,7 @@ class ConfigurationCommandsTest {
     assertThat(check("-f", file("a.yaml", POOL.formatted("a", "10.0.0.0/24"), advertisement)))
         .isZero();
     assertThat(commands.out())
-        .contains("warning", "IPAddressPool metallb-system/a", "no BGP peer")
+        .contains("WARNING", "IPAddressPool metallb-system/a", "no BGP peer")
         .containsOnlyOnce("assigned, but not announced");
     assertThat(check("-f", file("b.yaml", CONFIG_MAP.formatted("bgp")))).isZero();
     assertThat(commands.out()).contains("address-pools[0].protocol", "give layer2");
@@ -219,7 +219,7 @@ class ConfigurationCommandsTest {
 
     assertThat(check("-f", file)).isZero();
     assertThat(commands.out())
-        .contains("warning", "L2Advertisement metallb-system/all", "no IPAddressPool \"b\"");
+        .contains("WARNING", "L2Advertisement metallb-system/all", "no IPAddressPool \"b\"");
   }
 
   @Test
@@ -258,7 +258,8 @@ class ConfigurationCommandsTest {
         .contains(
             "nobody announces IP \"192.168.1.210\"",
             "no matching L2Advertisement selects it",
-            "make one of the nodes eligible");
+            "correct spec.nodeSelectors of L2Advertisement all")
+        .doesNotContain("spec.type: nobody");
   }
 
   @Test

@@ -164,10 +164,10 @@ class FilesAsSavedTest {
                 "check", "-f", commands.file("odd.yaml", pool, ADVERTISEMENT.formatted("{}"))))
         .isEqualTo(1);
 
-    assertThat(commands.out().lines().skip(1))
+    assertThat(commands.problems().lines())
         .hasSize(4)
-        .allMatch(line -> line.startsWith("error") && line.contains("no Service can have it"))
-        .extracting(line -> line.replaceAll(".*(spec.addresses.[0-9].) .*", "$1"))
+        .allMatch(line -> line.startsWith("ERROR") && line.contains("no Service can have it"))
+        .extracting(line -> line.replaceAll(".*(spec.addresses.[0-9].): .*", "$1"))
         .containsExactly(
             "spec.addresses[0]", "spec.addresses[1]", "spec.addresses[2]", "spec.addresses[3]");
   }

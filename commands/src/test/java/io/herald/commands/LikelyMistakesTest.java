@@ -32,7 +32,7 @@ class LikelyMistakesTest {
   private String check(int status, String... documents) throws IOException {
     int actual = commands.herald("check", "-f", commands.file("objects.yaml", documents));
     assertThat(actual).as(commands.out() + commands.err()).isEqualTo(status);
-    return commands.out();
+    return commands.problems();
   }
 
   private static String service(String name, int port, String annotations, String spec) {
@@ -78,8 +78,8 @@ class LikelyMistakesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "true, false, 10.0.0.9, default/a .*herald.io/spread .* default/b shares 10.0.0.9 ",
-    "false, true, 10.0.0.9, default/b .*herald.io/spread .* default/a shares 10.0.0.9 ",
+    "true, false, 10.0.0.9, default/a: .*herald.io/spread: .* default/b shares 10.0.0.9 ",
+    "false, true, 10.0.0.9, default/b: .*herald.io/spread: .* default/a shares 10.0.0.9 ",
     "true, true, 10.0.0.9, " + NONE,
     "false, false, 10.0.0.9, " + NONE,
     "true, false, 10.0.0.8, " + NONE
@@ -95,8 +95,8 @@ class LikelyMistakesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "fd::/64, spec.addresses.0. +fd:: is neither a global",
-    "fd::10-fd::20, spec.addresses.0. +fd::10 is neither a global",
+    "fd::/64, spec.addresses.0.: fd:: is neither a global",
+    "fd::10-fd::20, spec.addresses.0.: fd::10 is neither a global",
     "201:db8::/64, is neither a global",
     "fd00::/64, " + NONE,
     "2a01:4f8::/64, " + NONE

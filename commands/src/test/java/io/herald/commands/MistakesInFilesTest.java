@@ -80,8 +80,8 @@ class MistakesInFilesTest {
 
     commands.herald("check", "-f", commands.file("objects.yaml", POOLS, service));
 
-    assertThat(commands.out().lines().skip(1)).as(commands.out() + commands.err()).hasSize(1);
-    assertThat(commands.out()).contains(" " + field + " ", reason, fix);
+    assertThat(commands.problems().lines()).as(commands.out() + commands.err()).hasSize(1);
+    assertThat(commands.out()).contains(" " + field + ": ", reason, fix);
   }
 
   @Test
@@ -272,10 +272,10 @@ class MistakesInFilesTest {
   void peerField_isReportedOnceWithItsFix(String field, String reason, String fix)
       throws Exception {
     assertThat(run("check", POOLS + "---\n" + PEER.formatted(field))).isEqualTo(1);
-    assertThat(commands.out().lines().skip(1))
+    assertThat(commands.problems().lines())
         .singleElement()
         .asString()
-        .contains(" spec." + field.split(":", 2)[0] + " ", reason, fix)
+        .contains(" spec." + field.split(":", 2)[0] + ": ", reason, fix)
         .doesNotContain("two words");
   }
 
@@ -299,7 +299,7 @@ class MistakesInFilesTest {
 
     assertThat(run("check", POOLS + "---\n" + PEER.formatted(password))).isEqualTo(status);
     assertThat(run("check", config.formatted(password))).isEqualTo(status);
-    assertThat(commands.out().contains(" peers[0].password ")).isEqualTo(status == 1);
+    assertThat(commands.out().contains(" peers[0].password:")).isEqualTo(status == 1);
     assertThat(commands.out()).doesNotContain("xxx");
   }
 
@@ -329,7 +329,7 @@ class MistakesInFilesTest {
                 "address-pools: [{name: a, protocol: layer2, addresses: [%s]}]".formatted(quoted)))
         .isEqualTo(status);
 
-    assertThat(commands.out().lines().filter(line -> !line.startsWith("SEVERITY")))
+    assertThat(commands.problems().lines())
         .hasSize(2)
         .allSatisfy(line -> assertThat(line).contains("addresses[0]", reason, fix));
   }

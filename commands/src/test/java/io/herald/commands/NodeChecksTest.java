@@ -294,4 +294,38 @@ class NodeChecksTest {
     assertThat(herald("explain", "default/web")).as(out).isZero();
     assertThat(out).startsWith("default/web is announced at 192.168.1.210; n1: " + standIn);
   }
+
+  @Test
+  void namedTargetPortThatNoPodHas_failsExplain_andIsAWarningOfCheck() throws IOException {
+    says("n1", PLAN.formatted("n2"));
+    says("n2", ALLOCATES, ANNOUNCES, PLAN.formatted("n2"));
+    cluster.put(
+        "endpointslices/web",
+        """
+        metadata: {name: web, namespace: default, labels: {kubernetes.io/service-name: web,
+          endpointslice.kubernetes.io/managed-by: endpointslice-controller.k8s.io}}
+        addressType: IPv4
+        endpoints: [{addresses: [10.244.1.2], nodeName: n1, conditions: {ready: true}}]
+        """);
+
+    assertThat(herald("explain", "default/web")).as(out).isEqualTo(1);
+    assertThat(out).contains("is announced", "[WrongTargetPort]", "Fix: set targetPort");
+    assertThat(herald("check")).as(out).isZero();
+    assertThat(out).contains("WARNING Service default/web: spec.ports: its port TCP/80");
+  }
+
+  @Test
+  void missingInterfaceThatTheSpeakersRecorded_isAWarningOfCheck() throws IOException {
+    cluster.put(
+        "services/web",
+        """
+        metadata: {name: web, namespace: default}
+        spec: {type: LoadBalancer, clusterIP: 10.96.0.1, ports: [{port: 80}]}
+        status: {loadBalancer: {ingress: [{ip: 192.168.1.210}]}, conditions: [
+          {type: Announced, status: "False", reason: NoSuchInterface, message: "a; no ens18; correct it"}]}
+        """);
+
+    assertThat(herald("check")).as(out).isZero();
+    assertThat(out).contains("Service default/web: a; no ens18\n Fix: correct it");
+  }
 }

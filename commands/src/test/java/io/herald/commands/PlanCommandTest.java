@@ -298,4 +298,40 @@ class PlanCommandTest {
     assertThat(commands.herald("check", "-f", wanted)).isZero();
     assertThat(commands.out()).contains("spec.interfaces[1]", "looks like a pattern");
   }
+
+  @ParameterizedTest
+  @CsvSource({"192.168.1.11, true", "192.168.2.11, false"})
+  void poolThatLosesLayer2_isAWarning_ifItIsInTheNodesSubnet(String node, boolean warns)
+      throws Exception {
+    String pool = POOL.formatted("home", "192.168.1.210-192.168.1.220");
+    String bgp =
+        """
+        apiVersion: metallb.io/v1beta2
+        kind: BGPPeer
+        metadata: {name: tor, namespace: metallb-system}
+        spec: {myASN: 64512, peerASN: 64513, peerAddress: 192.168.1.1}
+        ---
+        apiVersion: metallb.io/v1beta1
+        kind: BGPAdvertisement
+        metadata: {name: home, namespace: metallb-system}
+        """;
+    String objects =
+        CLUSTER.replace(
+            "{rack: a}}",
+            "{rack: a}}, status: {addresses: [{type: InternalIP, address: " + node + "}]}");
+    String cluster =
+        commands.file("cluster.yaml", objects, pool, bgp, ADVERTISEMENT.formatted("{}"));
+    String wanted = commands.file("new.yaml", pool, bgp);
+
+    assertThat(commands.herald("plan", "--prune", "-f", wanted, "--cluster", cluster)).isEqualTo(1);
+    assertThat(commands.out().contains("only BGP announces pool home"))
+        .as(commands.out())
+        .isEqualTo(warns);
+
+    assertThat(commands.herald("check", "-f", wanted, "-f", commands.file("nodes.yaml", objects)))
+        .isZero();
+    assertThat(
+            commands.out().contains("WARNING  IPAddressPool metallb-system/home: spec.addresses"))
+        .isEqualTo(warns);
+  }
 }

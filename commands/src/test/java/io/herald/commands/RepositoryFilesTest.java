@@ -56,14 +56,14 @@ class RepositoryFilesTest {
   @Test
   void partOfAConfiguration_stillHasItsOwnErrors() throws Exception {
     assertThat(check(PEER.replace("myASN: 1", "myASN: 1, password: two words"))).isEqualTo(1);
-    assertThat(commands.out()).containsPattern("error .* spec.password ");
+    assertThat(commands.out()).containsPattern("ERROR .* spec.password: ");
   }
 
   @Test
   void missingProfile_besideThePools_isAnError() throws Exception {
     assertThat(check(WHOLE, PEER)).isEqualTo(1);
     assertThat(commands.out())
-        .containsPattern("error .* there is no BFDProfile \"fast\" .* with -f");
+        .containsPattern("ERROR .* there is no BFDProfile \"fast\" .*\n.* with -f");
   }
 
   @Test

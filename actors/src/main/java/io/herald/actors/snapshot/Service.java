@@ -32,7 +32,7 @@ import java.util.Set;
  * @param externalIps empty unless the Service wants them announced
  * @param probePort its first TCP port; 0 if it has none, or if source ranges or session affinity
  *     make it unsuitable for the forwarding check
- * @param misspelt annotations that have no effect, each with the one that was probably meant
+ * @param ineffective a few of its annotations and labels that have no effect, by their paths
  * @param clientAffinity whether {@code spec.sessionAffinity} is {@code ClientIP}
  */
 public record Service(
@@ -60,7 +60,7 @@ public record Service(
     int probePort,
     boolean clientAffinity,
     Exposure exposure,
-    Map<String, String> misspelt) {
+    Map<String, IneffectiveField> ineffective) {
 
   /** The maximum number of a Service's {@code externalIPs} that are announced. */
   public static final int MAX_EXTERNAL_IPS = 16;
@@ -124,7 +124,7 @@ public record Service(
         probePort,
         clientAffinity,
         exposure,
-        misspelt);
+        ineffective);
   }
 
   /**

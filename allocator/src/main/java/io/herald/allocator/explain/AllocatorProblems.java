@@ -1,12 +1,15 @@
 package io.herald.allocator.explain;
 
+import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.NetworkState;
 import io.herald.actors.net.Cidr;
 import io.herald.actors.net.IpAddress;
 import io.herald.actors.plan.Assignment;
+import io.herald.actors.plan.ProbeTarget;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.problem.Problem;
+import io.herald.actors.snapshot.IneffectiveField;
 import io.herald.actors.snapshot.Node;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServiceCondition;
@@ -15,9 +18,11 @@ import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.placement.Unannounced;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,8 +31,13 @@ import java.util.stream.Stream;
  */
 public final class AllocatorProblems {
 
+  /** A class with one of these words was meant for Herald, or for the MetalLB that it replaces. */
+  private static final Pattern OWN_CLASSES = Pattern.compile("(?i)metallb|herald");
+
   private final DecisionPass pass;
   private final List<Cidr> subnets;
+  private final List<RoutedInsideSubnet> routedInside;
+  private final Set<ProbeTarget> refused;
 
   AllocatorProblems(DecisionPass pass) {
     this.pass = pass;
@@ -38,6 +48,16 @@ public final class AllocatorProblems {
             .map(subnet -> new Cidr(subnet.network(), subnet.prefixLength()))
             .distinct()
             .toList();
+    routedInside =
+        pass.snapshot()
+            .configuration()
+            .map(configuration -> RoutedInsideSubnet.find(configuration, subnets))
+            .orElse(List.of());
+    refused =
+        pass.input().speakers().stream()
+            .filter(report -> !report.unreachable())
+            .flatMap(report -> report.checks().refused().stream())
+            .collect(Collectors.toSet());
   }
 
   static Problem of(ConfigurationProblem found) {
@@ -106,7 +126,7 @@ public final class AllocatorProblems {
       // The condition stays true for a grace period, in which pods and speakers are replaced.
       ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
       problems.add(
-          Problem.error("NotAnnounced", name(service), why.message(), why.cause().fix())
+          Problem.error("NotAnnounced", name(service), why.message(), why.fix())
               .warningIf(shown != null && shown.holds()));
     }
     return problems;
@@ -115,13 +135,29 @@ public final class AllocatorProblems {
   /** Returns the problems that {@link ProblemEvents} publishes. */
   List<Problem> needingEvents(Service service) {
     if (!pass.isOurs(service)) {
-      return List.of();
+      return service.loadBalancer() ? ofOtherClass(service) : ofFields(service);
     }
-    List<Problem> problems = ofObject(service);
+    List<Problem> problems = ofConditions(service);
+    problems.addAll(despiteAnnouncement(service));
     Unannounced why = pass.unannounced().get(service.key());
     if (why != null && why.cause() == Unannounced.Cause.NO_ENDPOINTS) {
-      problems.add(Problem.warning("NoEndpoints", name(service), why.message(), why.cause().fix()));
+      problems.add(Problem.warning("NoEndpoints", name(service), why.message(), why.fix()));
     }
+    for (String cause : pass.leftOut().getOrDefault(service.key(), List.of())) {
+      problems.add(
+          Problem.warning(
+              "NotSpread",
+              name(service),
+              "a node is left out: " + cause,
+              "correct that on the node (see docs/spreading.md)"));
+    }
+    return problems;
+  }
+
+  /** Returns the problems that none of the Service's conditions shows. */
+  List<Problem> despiteAnnouncement(Service service) {
+    List<Problem> problems = new ArrayList<>(ofFields(service));
+    problems.addAll(targetPorts(service).problems());
     for (IpAddress address : service.ingress()) {
       if (isOutsideNetworks(address)) {
         problems.add(
@@ -129,30 +165,86 @@ public final class AllocatorProblems {
                 "OutsideNodeNetworks",
                 name(service),
                 "its address " + address + " is in no node's subnet, so clients may not reach it",
-                "give its pool addresses of the nodes' network, unless a router has this range on their link"));
+                "change spec.addresses of "
+                    + poolOf(address)
+                    + " to addresses of the nodes' network, unless a router has this range on their link"));
       }
-    }
-    for (String cause : pass.leftOut().getOrDefault(service.key(), List.of())) {
-      problems.add(
-          Problem.warning(
-              "NotSpread", name(service), "a node is left out: " + cause, "remove the cause"));
+      routedInside.stream()
+          .filter(
+              routed -> routed.contains(address) && !pass.unannounced().containsKey(service.key()))
+          .findFirst()
+          .map(
+              routed ->
+                  Problem.warning(
+                      "RoutedInsideNodeNetwork",
+                      name(service),
+                      "only BGP announces its address %s, so hosts in the nodes' subnet %s cannot reach it"
+                          .formatted(address, routed.subnet()),
+                      routed.fix()))
+          .ifPresent(problems::add);
     }
     return problems;
   }
 
+  TargetPorts targetPorts(Service service) {
+    return TargetPorts.of(service, pass.snapshot().endpointsOf(service.key()), refused);
+  }
+
+  /** Any other class is legitimate, and so is one whose Service has an address. */
+  private List<Problem> ofOtherClass(Service service) {
+    String fix =
+        pass.allocationSettings()
+            .loadBalancerClass()
+            .map(
+                served ->
+                    "delete the Service, and create it with spec.loadBalancerClass: " + served)
+            .orElse("delete the Service, and create it without spec.loadBalancerClass");
+    return service
+        .loadBalancerClass()
+        .filter(
+            name ->
+                service.ingress().isEmpty()
+                    && !service.foreignIngress()
+                    && OWN_CLASSES.matcher(name).find())
+        .map(
+            name ->
+                Problem.warning(
+                    "ServiceIgnored",
+                    name(service),
+                    "it has no address, and Herald does not serve its spec.loadBalancerClass "
+                        + name,
+                    fix))
+        .stream()
+        .toList();
+  }
+
+  private String poolOf(IpAddress address) {
+    return pass.snapshot().configuration().stream()
+        .flatMap(configuration -> configuration.pools().stream())
+        .filter(pool -> pool.contains(address))
+        .map(pool -> "IPAddressPool " + pool.name())
+        .findFirst()
+        .orElse("its pool");
+  }
+
   /** Returns the problems that show in the Service itself. */
   public static List<Problem> ofObject(Service service) {
+    return Stream.concat(ofFields(service).stream(), ofConditions(service).stream()).toList();
+  }
+
+  private static List<Problem> ofFields(Service service) {
+    String code = service.loadBalancer() ? "UnknownAnnotation" : "ServiceIgnored";
+    return service.ineffective().values().stream()
+        .sorted(Comparator.comparing(IneffectiveField::subject))
+        .map(
+            field ->
+                Problem.warning(
+                    code, name(service), field.subject() + " " + field.reason(), field.fix()))
+        .toList();
+  }
+
+  private static List<Problem> ofConditions(Service service) {
     List<Problem> problems = new ArrayList<>();
-    service
-        .misspelt()
-        .forEach(
-            (written, meant) ->
-                problems.add(
-                    Problem.warning(
-                        "UnknownAnnotation",
-                        name(service),
-                        "the annotation " + written + " has no effect",
-                        "write " + meant + ", or remove it")));
     service
         .failure(ServiceCondition.SPREAD)
         .ifPresent(
@@ -162,7 +254,8 @@ public final class AllocatorProblems {
                         "NotSpread",
                         name(service),
                         "not spread: " + cause,
-                        "remove the cause, or the annotation " + Annotations.SPREAD)));
+                        "correct that (see docs/spreading.md), or remove the annotation "
+                            + Annotations.SPREAD)));
     service
         .failure(ServiceCondition.VIRTUAL_MAC)
         .ifPresent(
@@ -172,7 +265,8 @@ public final class AllocatorProblems {
                         "NoVirtualMAC",
                         name(service),
                         "no virtual MAC address: " + cause,
-                        "remove the cause, or the annotation " + Annotations.VIRTUAL_MAC)));
+                        "correct that (see docs/failover.md), or remove the annotation "
+                            + Annotations.VIRTUAL_MAC)));
     return problems;
   }
 
@@ -186,7 +280,7 @@ public final class AllocatorProblems {
                     "LeaseNotRenewed",
                     lease.address().orElseThrow().toString(),
                     "its lease was not renewed: " + lease.attempt().problem(),
-                    "check the DHCP server"));
+                    "check the DHCP server: it must run, and answer on the nodes' network"));
   }
 
   private boolean isOutsideNetworks(IpAddress address) {
@@ -213,7 +307,10 @@ public final class AllocatorProblems {
                                 "the gateway "
                                     + pass.gatewayOf(planned.address())
                                     + " is not used: the speaker has no rules for it",
-                                "turn on the node rules")))
+                                "turn on the node rules with bin/install --node-rules or the Helm value speaker.nodeRules.enabled=true, or remove the annotation "
+                                    + AddressPool.GATEWAY
+                                    + " of "
+                                    + poolOf(planned.address()))))
         .distinct();
   }
 

@@ -1,6 +1,7 @@
 package io.herald.allocator.explain;
 
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.problem.Problem;
 import io.herald.actors.snapshot.Service;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,8 @@ import java.util.Optional;
  * @param readyNodes the nodes with a ready pod
  * @param nodes whether each node may announce it at layer 2; empty if it is only routed
  * @param leftOut why nodes get no share of it, if it is spread
+ * @param problems the problems that an announced Service can have too
+ * @param refusesConnections whether none of its ports leads to a pod
  */
 public record ServiceAnswer(
     String version,
@@ -33,7 +36,9 @@ public record ServiceAnswer(
     List<Address> addresses,
     List<Eligibility> nodes,
     List<Pool> pools,
-    List<String> leftOut) {
+    List<String> leftOut,
+    List<Problem> problems,
+    boolean refusesConnections) {
 
   /** Why something did not happen. The cause is empty if it did. */
   public record Reason(String cause, String message, String fix) {

@@ -2,7 +2,6 @@ package io.herald.allocator.explain;
 
 import io.herald.actors.json.Records;
 import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
 import io.herald.actors.snapshot.Node;
@@ -63,6 +62,7 @@ public final class ServiceExplainer {
 
   private ServiceAnswer answer() {
     ServiceKey key = service.key();
+    AllocatorProblems problems = new AllocatorProblems(pass);
     return new ServiceAnswer(
         service.resourceVersion(),
         pass.isOurs(service),
@@ -82,7 +82,9 @@ public final class ServiceExplainer {
             ? List.of()
             : pass.snapshot().nodes().values().stream().map(this::eligibility).toList(),
         pools(),
-        pass.leftOut().getOrDefault(key, List.of()));
+        pass.leftOut().getOrDefault(key, List.of()),
+        pass.isOurs(service) ? problems.despiteAnnouncement(service) : List.of(),
+        pass.isOurs(service) && problems.targetPorts(service).allWrong());
   }
 
   private Endpoints endpoints() {
@@ -153,26 +155,14 @@ public final class ServiceExplainer {
             .filter(unused -> why.cause() == Cause.NO_ELIGIBLE_NODE)
             .collect(Collectors.toSet());
     if (all.equals(Set.of(Refusal.NO_LOCAL_ENDPOINT))) {
-      boolean haveSpeakers =
-          pass.input().speakers().stream()
-              .map(SpeakerReport::node)
-              .toList()
-              .containsAll(endpoints().servingNodes());
-      return new Reason(
-          "NoLocalEndpoint",
-          message,
-          (haveSpeakers ? "" : "\"doctor\" finds what keeps that speaker from working; otherwise ")
-              + "run its pods on a node that may announce it, or set externalTrafficPolicy: Cluster");
+      return new Reason("NoLocalEndpoint", message, why.fix());
     } else if (all.equals(Set.of(Refusal.NOT_SELECTED))) {
-      return new Reason(
-          "NoNodeSelected",
-          message,
-          "correct spec.nodeSelectors of the L2Advertisement, or label a node accordingly");
+      return new Reason("NoNodeSelected", message, why.fix());
     } else if (all.equals(Set.of(Refusal.EXCLUDED))) {
       return new Reason(
           "NodesExcluded", message, "remove the label from a node: drain NODE --undo");
     }
-    return new Reason(why.cause().toString(), message, why.cause().fix());
+    return new Reason(why.cause().toString(), message, why.fix());
   }
 
   /** Returns the message for the address, if layer 2 is the whole reason. */

@@ -1,5 +1,6 @@
 package io.herald.allocator.placement;
 
+import io.herald.actors.config.L2Advertisement;
 import io.herald.actors.snapshot.Service;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,15 @@ record Demand(
     if (!withoutSpeaker.isEmpty()) {
       message += "; " + String.join(", ", withoutSpeaker) + ": " + Refusal.NO_SPEAKER;
     }
-    return Optional.of(new Unannounced(Unannounced.Cause.NO_ELIGIBLE_NODE, message));
+    return Optional.of(
+        new Unannounced(
+            Unannounced.Cause.NO_ELIGIBLE_NODE,
+            message,
+            Refusal.fixes(List.of(refusal), advertisements())));
+  }
+
+  /** Returns the advertisements that cover the address and the Service. */
+  List<L2Advertisement> advertisements() {
+    return requirements.advertisements().stream().map(SelectedNodes::advertisement).toList();
   }
 }

@@ -5,6 +5,7 @@ import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.L2Advertisement;
 import io.herald.actors.net.IpAddress;
+import io.herald.actors.net.Link;
 import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Endpoints;
@@ -80,7 +81,8 @@ final class Eligibility {
             .distinct()
             .collect(Collectors.joining("; "));
     if (announced.isEmpty()) {
-      return new Verdict(address, demands, Contenders.NONE, cause(demands), obstacles, List.of());
+      return new Verdict(
+          address, demands, Contenders.NONE, new Unannounced(cause(demands), obstacles), List.of());
     }
     List<Requirements> requirements = announced.stream().map(Demand::requirements).toList();
     Contenders contenders = liveNodes.contenders(address, requirements);
@@ -96,7 +98,8 @@ final class Eligibility {
         contenders.best().get(0).availability().isExcluded()
             ? excludedWarnings(address, announced)
             : List.of();
-    return new Verdict(address, demands, contenders, Cause.NO_ELIGIBLE_NODE, remark, warnings);
+    return new Verdict(
+        address, demands, contenders, new Unannounced(Cause.NO_ELIGIBLE_NODE, remark), warnings);
   }
 
   /** Returns the nodes that may announce an address at layer 2, and those that do over BGP. */
@@ -174,7 +177,7 @@ final class Eligibility {
   }
 
   /** Returns the reason why no node can announce the address for the Service, if there is one. */
-  private static Optional<Unannounced> obstacle(
+  private Optional<Unannounced> obstacle(
       Service service,
       Optional<AddressPool> pool,
       Endpoints endpoints,
@@ -186,10 +189,18 @@ final class Eligibility {
       return Optional.of(Unannounced.withoutEndpoints(service));
     }
     if (matching.isEmpty()) {
+      String message =
+          "no L2Advertisement covers pool " + pool.get().name() + " for " + service.key();
+      List<SelectedNodes> forOthers = covering(pool.get());
       return Optional.of(
-          new Unannounced(
-              Cause.NO_MATCHING_ADVERTISEMENT,
-              "no L2Advertisement covers pool " + pool.get().name() + " for " + service.key()));
+          forOthers.isEmpty()
+              ? new Unannounced(Cause.NO_MATCHING_ADVERTISEMENT, message)
+              : new Unannounced(
+                  Cause.NO_MATCHING_ADVERTISEMENT,
+                  message,
+                  "make spec.serviceSelectors of "
+                      + withServiceSelectors(forOthers)
+                      + " match the Service's labels, or create another advertisement"));
     }
     return isInSharingConflict(service, matching)
         ? Optional.of(
@@ -197,8 +208,18 @@ final class Eligibility {
                 Cause.SHARED_IP_WITH_SERVICE_SELECTOR,
                 service.key()
                     + " has the annotation metallb.io/allow-shared-ip, which excludes an"
-                    + " L2Advertisement with serviceSelectors"))
+                    + " L2Advertisement with serviceSelectors",
+                "remove the annotation or the serviceSelectors of "
+                    + withServiceSelectors(matching)))
         : Optional.empty();
+  }
+
+  private static String withServiceSelectors(List<SelectedNodes> advertisements) {
+    return Refusal.names(
+        advertisements.stream()
+            .map(SelectedNodes::advertisement)
+            .filter(advertisement -> !advertisement.serviceSelectors().isEmpty())
+            .toList());
   }
 
   /** Services that share an address cannot select nodes by Service, as each might select others. */
@@ -231,19 +252,61 @@ final class Eligibility {
         refusals.keySet().stream()
             .filter(node -> refusals.get(node) == Refusal.NO_SUCH_INTERFACE)
             .toList();
+    Cause cause = cause(refusals.values());
+    if (refusals.isEmpty()) {
+      return new Verdict(
+          address,
+          demands,
+          Contenders.NONE,
+          new Unannounced(cause, "no speaker is alive", Refusal.ASK_DOCTOR),
+          List.of());
+    }
+    List<L2Advertisement> covering =
+        demands.stream()
+            .filter(Demand::isAnnounced)
+            .flatMap(demand -> demand.advertisements().stream())
+            .toList();
+    String message = Unannounced.listed(reasons);
+    String fix = Refusal.fixes(reasons.values(), covering);
+    List<Event> warnings = List.of();
+    if (!withoutInterface.isEmpty()) {
+      String interfaces = compareInterfaces(address, covering, Set.copyOf(withoutInterface));
+      message += "; " + interfaces;
+      warnings = interfaceWarnings(address, demands, withoutInterface, interfaces + "; " + fix);
+    }
     return new Verdict(
-        address,
-        demands,
-        Contenders.NONE,
-        cause(refusals.values()),
-        refusals.isEmpty() ? "no speaker is alive" : Unannounced.listed(reasons),
-        withoutInterface.isEmpty()
-            ? List.of()
-            : interfaceWarnings(address, demands, withoutInterface));
+        address, demands, Contenders.NONE, new Unannounced(cause, message, fix), warnings);
   }
 
+  /** Names the interfaces that the advertisements ask for, and those that the nodes have. */
+  private String compareInterfaces(
+      IpAddress address, List<L2Advertisement> covering, Set<String> nodes) {
+    List<String> wanted =
+        covering.stream()
+            .flatMap(advertisement -> advertisement.interfaces().stream())
+            .sorted()
+            .distinct()
+            .toList();
+    List<String> present =
+        liveNodes.speakers().stream()
+            .filter(speaker -> nodes.contains(speaker.node()))
+            .flatMap(speaker -> speaker.links().stream())
+            .sorted(
+                Comparator.comparing((Link link) -> !link.isOnLink(address))
+                    .thenComparing(Link::name))
+            .map(Link::name)
+            .distinct()
+            .toList();
+    return "%s names %s, but the nodes have %s"
+        .formatted(
+            Refusal.names(covering),
+            Unannounced.names(wanted),
+            present.isEmpty() ? "no usable interface" : Unannounced.names(present));
+  }
+
+  /** The message begins with MetalLB's text, which alerts match on. */
   private List<Event> interfaceWarnings(
-      IpAddress address, List<Demand> demands, List<String> nodes) {
+      IpAddress address, List<Demand> demands, List<String> nodes, String advice) {
     String node =
         input
             .previous()
@@ -254,8 +317,8 @@ final class Eligibility {
             .orElse(nodes.get(0));
     String message =
         ("the interfaces specified by LB IP \"%s\" doesn't exist in assigned node \"%s\" with"
-                + " protocol \"layer2\"")
-            .formatted(address, node);
+                + " protocol \"layer2\"; %s")
+            .formatted(address, node, advice);
     return demands.stream()
         .filter(Demand::isAnnounced)
         .map(demand -> warning(demand, "announceFailed", message))

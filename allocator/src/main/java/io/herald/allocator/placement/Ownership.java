@@ -300,7 +300,7 @@ final class Ownership {
     Optional<Assignment> before = previous.assignment(verdict.address());
     Optional<Contender> owner = choice.map(Choice::owner);
     String reason = choice.map(Choice::reason).orElse("nobody");
-    String remark = verdict.explanation().isEmpty() ? "" : ": " + verdict.explanation();
+    String remark = verdict.reason().message().isEmpty() ? "" : ": " + verdict.reason().message();
     return new Placed(
         verdict, owner, epoch(verdict.address(), owner, before), reason + remark, before);
   }

@@ -49,8 +49,7 @@ record Placed(
             .map(why -> why.withPrefix("IP \"%s\" is not announced for this Service", address()))
             .ifPresent(why -> unannounced.put(service, why));
       } else {
-        Unannounced why =
-            demand.obstacle().orElse(new Unannounced(verdict.cause(), verdict.explanation()));
+        Unannounced why = demand.obstacle().orElse(verdict.reason());
         unannounced.put(service, why.withPrefix("nobody announces IP \"%s\"", address()));
       }
     }

@@ -139,8 +139,7 @@ public final class Placement {
     TreeMap<IpAddress, Unannounced> unannounced = new TreeMap<>();
     for (Placed placed : all) {
       if (placed.owner().isEmpty()) {
-        Verdict verdict = placed.verdict();
-        unannounced.put(placed.address(), new Unannounced(verdict.cause(), verdict.explanation()));
+        unannounced.put(placed.address(), placed.verdict().reason());
       }
     }
     return unannounced;

@@ -1,5 +1,10 @@
 package io.herald.allocator.placement;
 
+import io.herald.actors.config.L2Advertisement;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
 /** The reason why a node may not announce an address. */
 public enum Refusal {
   /** This comes first, because a long list of reasons is cut off. */
@@ -15,6 +20,9 @@ public enum Refusal {
   NO_USABLE_INTERFACE("no interface for the address is up, has a carrier and speaks its family"),
   NOT_ON_LINK("none of its interfaces has the address in its subnet");
 
+  static final String ASK_DOCTOR =
+      "run \"kubectl herald doctor\" to find out why a speaker does not work";
+
   private final String text;
 
   Refusal(String text) {
@@ -24,5 +32,44 @@ public enum Refusal {
   @Override
   public String toString() {
     return text;
+  }
+
+  /** Returns what makes the node eligible, given the advertisements that cover the address. */
+  private String fix(String advertisements) {
+    return switch (this) {
+      case NO_SPEAKER -> ASK_DOCTOR;
+      case NOT_SELECTED ->
+          "correct spec.nodeSelectors of "
+              + advertisements
+              + ", or give a node the labels that they select";
+      case ON_ANOTHER_NODE -> "ask for an address that no node has on an interface";
+      case NETWORK_UNAVAILABLE -> "repair the node's network plugin";
+      case NO_LOCAL_ENDPOINT ->
+          "run its pods on a node that may announce it, or set externalTrafficPolicy: Cluster";
+      case FAILS_CHECK -> "repair the node that fails the check";
+      case SERVES_FEWER -> "run the pods of the Services that share the address on the same nodes";
+      case EXCLUDED -> "remove that label from a node";
+      case NO_SUCH_INTERFACE -> "correct or remove spec.interfaces of " + advertisements;
+      case NO_USABLE_INTERFACE ->
+          "connect the node's interface, or read in its speaker's log why that is not used";
+      case NOT_ON_LINK -> "give the node an address in that subnet";
+    };
+  }
+
+  /** Returns the fixes for several reasons as alternatives. */
+  static String fixes(Collection<Refusal> refusals, List<L2Advertisement> advertisements) {
+    String names = names(advertisements);
+    return refusals.stream()
+        .sorted()
+        .distinct()
+        .map(refusal -> refusal.fix(names))
+        .collect(Collectors.joining(", or "));
+  }
+
+  /** Returns the kind and the names of the advertisements. */
+  static String names(List<L2Advertisement> advertisements) {
+    return "L2Advertisement "
+        + Unannounced.names(
+            advertisements.stream().map(L2Advertisement::name).sorted().distinct().toList());
   }
 }

@@ -10,7 +10,29 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The reason why an address or one of its Services is not announced or not served. */
-public record Unannounced(Cause cause, String message) {
+public record Unannounced(Cause cause, String message, String fix) {
+
+  /** The fix for nodes without FRR. */
+  public static final String ADD_FRR =
+      "add FRR to the speakers with bin/install --bgp, the Helm value speaker.frr.enabled=true or the overlay bgp (see docs/bgp.md)";
+
+  /** A longer list would push the fix out of a condition's message. */
+  private static final int MAX_NAMES = 10;
+
+  /** Creates a reason with the usual fix for its cause. */
+  public Unannounced(Cause cause, String message) {
+    this(cause, message, cause.fix);
+  }
+
+  /** Joins names with commas, and replaces the end of a long list by its length. */
+  public static String names(List<String> names) {
+    return names.size() <= MAX_NAMES
+        ? String.join(", ", names)
+        : String.join(", ", names.subList(0, MAX_NAMES))
+            + " and "
+            + (names.size() - MAX_NAMES)
+            + " more";
+  }
 
   /** Returns the reason for a Service without serving pods. */
   public static Unannounced withoutEndpoints(Service service) {
@@ -23,12 +45,12 @@ public record Unannounced(Cause cause, String message) {
     reasons.forEach(
         (node, reason) -> nodes.computeIfAbsent(reason, unused -> new ArrayList<>()).add(node));
     return nodes.entrySet().stream()
-        .map(entry -> String.join(", ", entry.getValue()) + ": " + entry.getKey())
+        .map(entry -> names(entry.getValue()) + ": " + entry.getKey())
         .collect(Collectors.joining("; "));
   }
 
   Unannounced withPrefix(String what, IpAddress address) {
-    return new Unannounced(cause, what.formatted(address) + ": " + message);
+    return new Unannounced(cause, what.formatted(address) + ": " + message, fix);
   }
 
   /** Rewords the reason for a Service whose address is announced but not served. */
@@ -39,54 +61,44 @@ public record Unannounced(Cause cause, String message) {
   /** Returns the message followed by the fix. */
   @Override
   public String toString() {
-    return message + "; " + cause.fix();
+    return message + "; " + fix;
   }
 
   /** The cause as a single word, which is the same as MetalLB's where MetalLB has one. */
   public enum Cause {
-    IP_NOT_ALLOWED("IPNotAllowed", "spec.type", "add the address to a pool"),
+    IP_NOT_ALLOWED("IPNotAllowed", "", "add the address to spec.addresses of an IPAddressPool"),
     NO_ENDPOINTS(
         "NoEndpoints",
         "spec.selector",
-        "look at its pods, and whether its selector matches their labels"),
+        "make its spec.selector match the labels of its pods, and check that one of them is ready"),
     NO_MATCHING_ADVERTISEMENT(
         "NoMatchingAdvertisement",
-        "spec.type",
-        "create an L2Advertisement or a BGPAdvertisement for the pool, or let the serviceSelectors"
-            + " of one match"),
+        "",
+        "create an L2Advertisement or a BGPAdvertisement with the pool in spec.ipAddressPools, or let spec.serviceSelectors of one match"),
     SHARED_IP_WITH_SERVICE_SELECTOR(
         "SharedIPWithServiceSelector",
         "metadata.annotations.metallb.io/allow-shared-ip",
         "remove the annotation or the serviceSelectors"),
     CONFLICTING_ADVERTISEMENTS(
         "ConflictingAdvertisements",
-        "metadata.labels",
+        "",
         "make spec.localPref equal, or give them different aggregation lengths, peers or"
             + " serviceSelectors"),
-    NO_PEER(
-        "NoPeer",
-        "spec.type",
-        "create a BGPPeer whose nodeSelectors match these nodes, or correct spec.peers of the"
-            + " BGPAdvertisement"),
-    NO_ROUTER(
-        "NoRouter",
-        "spec.type",
-        "install one of the overlays with BGP, or create an L2Advertisement for the pool"),
+    NO_PEER("NoPeer", "", "create a BGPPeer whose spec.nodeSelectors match these nodes"),
+    NO_ROUTER("NoRouter", "", ADD_FRR + ", or create an L2Advertisement for the pool"),
     NO_SESSION(
         "NoSession",
-        "spec.type",
-        "compare the BGPPeer's address, AS numbers and password with the router's"),
-    NO_SUCH_INTERFACE(
-        "NoSuchInterface", "spec.type", "correct spec.interfaces of the L2Advertisement"),
+        "",
+        "compare that BGPPeer's spec.peerAddress, spec.myASN, spec.peerASN and password with the router's configuration"),
+    NO_SUCH_INTERFACE("NoSuchInterface", "", "correct spec.interfaces of the L2Advertisement"),
     NO_USABLE_INTERFACE(
-        "NoUsableInterface", "spec.type", "run a speaker on a node whose network can announce it"),
+        "NoUsableInterface", "", "run a speaker on a node whose network can announce it"),
     NODE_CHECK_FAILED(
         "NodeCheckFailed",
-        "spec.type",
+        "",
         "repair the node, or make another one eligible, for example by running a pod there"),
-    NO_NODE_IN_SUBNET(
-        "NoNodeInSubnet", "spec.type", "bring back a node in that subnet, or its speaker"),
-    NO_ELIGIBLE_NODE("NoEligibleNode", "spec.type", "make one of the nodes eligible");
+    NO_NODE_IN_SUBNET("NoNodeInSubnet", "", "bring back a node in that subnet, or its speaker"),
+    NO_ELIGIBLE_NODE("NoEligibleNode", "", Refusal.ASK_DOCTOR);
 
     private final String text;
     private final String field;
@@ -98,13 +110,9 @@ public record Unannounced(Cause cause, String message) {
       this.fix = fix;
     }
 
-    /** Returns the path of the Service's field that cannot be satisfied. */
+    /** Returns the path of the Service's field that is at fault, or an empty string. */
     public String field() {
       return field;
-    }
-
-    public String fix() {
-      return fix;
     }
 
     @Override

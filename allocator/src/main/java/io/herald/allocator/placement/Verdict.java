@@ -9,15 +9,14 @@ import java.util.Optional;
  * The nodes that may announce one address.
  *
  * @param demands the Services that use it, sorted by name
- * @param cause the reason why no node may; meaningless unless {@code contenders} is empty
- * @param explanation the text for that reason, or for another problem; may be empty
+ * @param reason the reason why no node may, if {@code contenders} is empty. Otherwise only its
+ *     message counts, which describes another problem or is empty
  */
 record Verdict(
     IpAddress address,
     List<Demand> demands,
     Contenders contenders,
-    Unannounced.Cause cause,
-    String explanation,
+    Unannounced reason,
     List<Event> warnings) {
 
   /** Whether the address is spread over the nodes, so that moving it breaks no connection. */

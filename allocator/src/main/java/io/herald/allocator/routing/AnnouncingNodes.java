@@ -152,7 +152,7 @@ final class AnnouncingNodes {
     List<Offer> offers = offers(matching, family, eligible, announcing);
     return new Result(
         offers,
-        offers.isEmpty() ? Optional.of(refusal(all, local)) : Optional.empty(),
+        offers.isEmpty() ? Optional.of(refusal(matching, all, local)) : Optional.empty(),
         unserved(announcing, family).or(() -> withoutSession(offers, family)),
         all.conflict(),
         announcing.stream().anyMatch(this::isExcluded));
@@ -170,7 +170,8 @@ final class AnnouncingNodes {
     return serving;
   }
 
-  private static Unannounced refusal(Candidates all, Optional<Pods> local) {
+  private static Unannounced refusal(
+      List<BgpAdvertisement> matching, Candidates all, Optional<Pods> local) {
     if (all.conflict().isPresent()) {
       return new Unannounced(Cause.CONFLICTING_ADVERTISEMENTS, all.conflict().get());
     }
@@ -184,12 +185,22 @@ final class AnnouncingNodes {
                     pods.serving().contains(node) || !CHECKED_AFTER_PODS.contains(why)
                         ? why
                         : Obstacle.NO_LOCAL_ENDPOINT));
-    String message = Unannounced.listed(refusals);
+    if (refusals.isEmpty()) {
+      return new Unannounced(Cause.NO_PEER, "there is no node");
+    }
+    String advertisements =
+        "BGPAdvertisement "
+            + Unannounced.names(matching.stream().map(BgpAdvertisement::name).toList());
     return new Unannounced(
         Set.of(Obstacle.NO_PEER).containsAll(refusals.values())
             ? Cause.NO_PEER
             : Cause.NO_ELIGIBLE_NODE,
-        message.isEmpty() ? "there is no node" : message);
+        Unannounced.listed(refusals),
+        refusals.values().stream()
+            .sorted()
+            .distinct()
+            .map(obstacle -> obstacle.fix(advertisements))
+            .collect(Collectors.joining(", or ")));
   }
 
   private Optional<Obstacle> obstacle(

@@ -20,4 +20,23 @@ enum Obstacle {
   public String toString() {
     return text;
   }
+
+  /** Returns what lets the node announce, given the advertisements that cover the address. */
+  String fix(String advertisements) {
+    return switch (this) {
+      case NOT_SELECTED ->
+          "correct spec.nodeSelectors of "
+              + advertisements
+              + ", or give a node the labels that they select";
+      case CONFLICT -> "make spec.localPref of " + advertisements + " equal";
+      case ON_ANOTHER_NODE -> "ask for an address that no node has";
+      case NETWORK_UNAVAILABLE -> "repair the node's network plugin";
+      case EXCLUDED -> "remove that label from a node";
+      case NO_LOCAL_ENDPOINT ->
+          "run its pods on a node that may announce it, or set externalTrafficPolicy: Cluster";
+      case NO_PEER ->
+          "create a BGPPeer whose spec.nodeSelectors match these nodes, or correct spec.peers of "
+              + advertisements;
+    };
+  }
 }

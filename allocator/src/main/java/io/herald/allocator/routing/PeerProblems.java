@@ -7,6 +7,7 @@ import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Node;
+import io.herald.allocator.placement.Unannounced;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -60,7 +61,7 @@ final class PeerProblems {
                   object,
                   "",
                   "no node that it selects has an FRR that Herald drives, so there is no session",
-                  "install one of the overlays with BGP, see docs/bgp.md"));
+                  Unannounced.ADD_FRR));
         }
       }
     }

@@ -401,20 +401,28 @@ class EligibilityTest {
   void namedInterfaces_existingNowhere_areReportedOnTheService() {
     Site site = Site.with("a", "b").service(service("s"), VIP).place();
     String owner = site.owner(VIP);
-    site.advertise(onInterfaces("eth7")).place();
+    var advertisement = onInterfaces("eth7");
+    String detail =
+        "L2Advertisement " + advertisement.name() + " names eth7, but the nodes have eth0";
+    site.advertise(advertisement).place();
+
     assertThat(site.owner(VIP)).isEqualTo("nobody");
     assertThat(site.warnings())
         .containsExactly(
             "announceFailed: the interfaces specified by LB IP \"192.168.1.210\" doesn't exist in"
                 + " assigned node \""
                 + owner
-                + "\" with protocol \"layer2\"");
+                + "\" with protocol \"layer2\"; "
+                + detail
+                + "; correct or remove spec.interfaces of L2Advertisement "
+                + advertisement.name());
     Event event = site.result.events().get(0);
     assertThat(event.component()).isEqualTo("herald-speaker");
     assertThat(event.type()).isEqualTo(Event.Type.WARNING);
     assertThat(site.explanation(VIP))
         .isEqualTo(
-            "nobody: a, b: none of the interfaces that the L2Advertisement names exists there");
+            "nobody: a, b: none of the interfaces that the L2Advertisement names exists there; "
+                + detail);
   }
 
   @Test

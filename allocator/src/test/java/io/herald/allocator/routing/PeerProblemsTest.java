@@ -20,6 +20,8 @@ class PeerProblemsTest {
   @CsvSource({
     "1, a, ",
     "1, b, no node that it selects has an FRR that Herald drives",
+    "1, b, bin/install --bgp",
+    "1, b, speaker.frr.enabled=true",
     "1, , ",
     "3, a, spec.nodeSelectors: no node has these labels",
     "3, , spec.nodeSelectors: no node has these labels",

@@ -44,6 +44,8 @@ final class ServiceProblems {
     found.checkAnnotations();
     found.problems.addAll(ForeignAnnotations.of(service));
     found.checkLabels();
+    ServiceAnnotations.ignored(service.content())
+        .forEach((path, field) -> found.warn(path, field.reason(), field.fix()));
     if (service.asWritten()) {
       found.checkSpec(Json.child(service.content(), "spec"));
     }

@@ -31,6 +31,8 @@ import java.util.stream.Stream;
 public final class ObjectReader {
 
   private static final String SERVICE_NAME = "kubernetes.io/service-name";
+  private static final String MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
+  private static final String SLICE_CONTROLLER = "endpointslice-controller.k8s.io";
 
   /** An operator or a cloud provider sets these taints on a node that is permanently down. */
   private static final Set<String> LEAVING_TAINTS =
@@ -52,6 +54,7 @@ public final class ObjectReader {
   static final Selection SLICE =
       Selection.of(
           "metadata labels " + SERVICE_NAME,
+          "metadata labels " + MANAGED_BY,
           "ports name",
           "ports port",
           "endpoints addresses",
@@ -177,7 +180,8 @@ public final class ObjectReader {
             port -> ports.put(Hashes.name(Json.text(port, "name")), Json.number(port, "port")));
     ports.values().removeIf(port -> port < 1 || port > 0xffff);
     boolean oneFamily = pods.stream().map(pod -> pod.address().family()).distinct().count() == 1;
-    return oneFamily && !ports.isEmpty()
+    // Kubernetes lists pods without any port if none of their ports has the name in targetPort.
+    return oneFamily && (!ports.isEmpty() || SLICE_CONTROLLER.equals(labels(slice).get(MANAGED_BY)))
         ? Optional.of(
             new ReadyPods(pods, ports, ready.stream().anyMatch(endpoint -> endpoint.has("hints"))))
         : Optional.empty();

@@ -1,11 +1,14 @@
 package io.herald.kubernetes.watch;
 
+import com.google.gson.JsonObject;
+import io.herald.actors.json.Json;
+import io.herald.actors.snapshot.IneffectiveField;
 import io.herald.kubernetes.configuration.Spelling;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The annotations of a Service that have an effect. A speaker drops all others as it reads. */
@@ -34,19 +37,76 @@ public final class ServiceAnnotations {
                   .flatMap(name -> Stream.of("metallb.io/" + name, "metallb.universe.tf/" + name)))
           .toList();
 
+  private static final List<String> ADDRESS_REQUESTS =
+      ALL.stream()
+          .filter(name -> name.matches(".*/(address-pool|addresses|loadBalancerIPs)"))
+          .toList();
+
+  private static final int MAX_REPORTED = 3;
+
   private ServiceAnnotations() {}
 
   /**
-   * Returns a few of the annotations that have no effect, each with the one that was probably
-   * meant.
+   * Returns a few of a Service's misspelt annotations, and of its labels that should be
+   * annotations.
    */
-  static Map<String, String> misspelt(Set<String> names) {
-    return names.stream()
+  static Map<String, IneffectiveField> ineffective(JsonObject service) {
+    JsonObject metadata = Json.child(service, "metadata");
+    Map<String, IneffectiveField> fields = new HashMap<>();
+    Json.child(metadata, "annotations").keySet().stream()
         .filter(name -> !ALL.contains(name))
         .sorted()
         .flatMap(name -> meant(name).map(known -> Map.entry(name, known)).stream())
-        .limit(3)
-        .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+        .limit(MAX_REPORTED)
+        .forEach(
+            entry ->
+                fields.put(
+                    "metadata.annotations." + entry.getKey(),
+                    new IneffectiveField(
+                        "the annotation " + entry.getKey(),
+                        "has no effect",
+                        "write " + entry.getValue() + ", or remove it")));
+    ALL.stream()
+        .filter(
+            name ->
+                Json.child(metadata, "labels").has(name)
+                    && !Json.child(metadata, "annotations").has(name))
+        .limit(MAX_REPORTED)
+        .forEach(
+            name ->
+                fields.put(
+                    "metadata.labels." + name,
+                    new IneffectiveField(
+                        "the label " + name,
+                        "has no effect",
+                        "write it under metadata.annotations")));
+    return Map.copyOf(fields);
+  }
+
+  /**
+   * Returns the annotation with which a Service asks for an address, if only its type keeps it from
+   * getting one. Headless Services are skipped, because charts copy annotations to them.
+   */
+  public static Map<String, IneffectiveField> ignored(JsonObject service) {
+    JsonObject annotations = Json.child(Json.child(service, "metadata"), "annotations");
+    JsonObject spec = Json.child(service, "spec");
+    if (!Set.of("", "ClusterIP", "NodePort").contains(Json.text(spec, "type"))
+        || Json.text(spec, "clusterIP").equals("None")
+        || annotations.has(ANNOUNCE_FOREIGN)) {
+      return Map.of();
+    }
+    return ADDRESS_REQUESTS.stream()
+        .filter(annotations::has)
+        .findFirst()
+        .map(
+            name ->
+                Map.of(
+                    "metadata.annotations." + name,
+                    new IneffectiveField(
+                        "the annotation " + name,
+                        "has no effect, because spec.type is not LoadBalancer",
+                        "set spec.type to LoadBalancer, or remove the annotation")))
+        .orElse(Map.of());
   }
 
   /** Returns the Herald or MetalLB annotation that {@code name} probably misspells. */

@@ -120,9 +120,7 @@ final class ServiceReader {
         relevant || key.equals(ServiceKey.API_SERVER) ? probePort(metadata, spec) : 0,
         hasAffinity(spec),
         loadBalancer ? exposure(metadata, spec) : Exposure.NONE,
-        loadBalancer
-            ? ServiceAnnotations.misspelt(Json.child(metadata, "annotations").keySet())
-            : Map.of());
+        loadBalancer ? ServiceAnnotations.ineffective(object) : ServiceAnnotations.ignored(object));
   }
 
   private static Exposure exposure(JsonObject metadata, JsonObject spec) {
