@@ -23,6 +23,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +112,214 @@ class MistakesIT {
     assertReported("NoAddress", "default/wish");
     assertThat(operator("status").exit()).isEqualTo(1);
     herald.awaitEvents("web", "UnknownAnnotation");
+  }
+
+  /**
+   * A Service with a mistake, the objects that correct it, and what Herald says about it.
+   *
+   * @param code its code in the list of problems; empty if only {@code explain} can mention it
+   */
+  private record Mistake(
+      String service, String wrong, String fixed, String code, List<String> phrases) {
+
+    Mistake(String service, String wrong, String fixed, String code, String... phrases) {
+      this(service, wrong, fixed, code, List.of(phrases));
+    }
+  }
+
+  @Test
+  void commonMistakes_areNamed_andTheirFixesWork() {
+    var mistakes = commonMistakes();
+    try {
+      herald.apply(
+          advertisement("lan", "ipAddressPools: [lan, spare]")
+              + pool("spare", "230-192.168.1.233")
+              + mistakes.stream().map(Mistake::wrong).collect(Collectors.joining()));
+      // The pods must refuse the probes for some time, so the list is complete only after that.
+      var expected =
+          mistakes.stream()
+              .filter(mistake -> !mistake.code().isEmpty())
+              .map(mistake -> mistake.code() + " Service default/" + mistake.service())
+              .toList();
+      awaitAssertion(
+          () ->
+              assertThat(problems("status"))
+                  .map(problem -> Json.text(problem, "code") + " " + Json.text(problem, "about"))
+                  .containsAll(expected));
+      for (var mistake : mistakes) {
+        awaitAssertion(
+            () ->
+                assertThat(operator("explain default/" + mistake.service()).output())
+                    .contains(mistake.phrases()));
+      }
+
+      herald.kubectl("delete service old-class");
+      herald.apply(mistakes.stream().map(Mistake::fixed).collect(Collectors.joining()));
+      awaitAssertion(() -> assertThat(herald.addresses("label")).containsExactly("192.168.1.230"));
+      for (var mistake : mistakes) {
+        awaitAssertion(
+            () ->
+                assertThat(herald.answers(mistake.service()))
+                    .as("%s answers", mistake.service())
+                    .isTrue());
+      }
+      awaitAssertion(
+          () ->
+              assertThat(problems("status"))
+                  .noneMatch(problem -> Json.text(problem, "about").startsWith("Service ")));
+    } finally {
+      herald.kubectl("-n herald-system delete bgppeers,bgpadvertisements --all");
+    }
+  }
+
+  /** Only the four oldest announced Services are probed, and "number" must be among them. */
+  private static List<Mistake> commonMistakes() {
+    var request = "{metallb.io/loadBalancerIPs: 192.168.1.230}";
+    var wish = "annotations: {metallb.io/loadBalancerIPs: 192.168.1.231}";
+    var clients = "loadBalancerSourceRanges: [10.0.0.0/8%s]";
+    var bgp =
+        resource(
+                "v1beta2",
+                "BGPPeer",
+                "router",
+                "myASN: 64512, peerASN: 64513, peerAddress: 192.168.1.6")
+            + resource("v1beta1", "BGPAdvertisement", "no-frr", "ipAddressPools: [no-frr]");
+    return List.of(
+        new Mistake(
+            "named",
+            service("named", "").replace("port: 80", "port: 80, targetPort: http"),
+            service("named", "").replace("port: 80", "port: 80, targetPort: 80"),
+            "WrongTargetPort",
+            "the name in targetPort",
+            "port http, but they declare only 80"),
+        new Mistake(
+            "number",
+            service("number", "").replace("port: 80", "port: 80, targetPort: 8080"),
+            service("number", "").replace("port: 80", "port: 80, targetPort: 80"),
+            "WrongTargetPort",
+            "port 8080 of the pods",
+            "set targetPort"),
+        new Mistake(
+            "old-class",
+            service("old-class", "", "loadBalancerClass: metallb.io/metallb"),
+            service("old-class", ""),
+            "ServiceIgnored",
+            "spec.loadBalancerClass",
+            "delete it and create it"),
+        new Mistake(
+            "label",
+            service("label", "labels: " + request),
+            service("label", "annotations: " + request),
+            "UnknownAnnotation",
+            "the label metallb.io/loadBalancerIPs",
+            "under metadata.annotations"),
+        new Mistake(
+            "ranges",
+            service("ranges", "", clients.formatted("")),
+            service("ranges", "", clients.formatted(", 192.168.0.0/16")),
+            "",
+            "10.0.0.0/8",
+            "spec.loadBalancerSourceRanges"),
+        new Mistake(
+            "type",
+            service("type", wish).replace("type: LoadBalancer", "type: ClusterIP"),
+            service("type", wish),
+            "ServiceIgnored",
+            "set spec.type to LoadBalancer"),
+        new Mistake(
+            "outside",
+            service("outside", "", "loadBalancerIP: 10.1.2.3"),
+            service("outside", "", "loadBalancerIP: 192.168.1.232"),
+            "NoAddress",
+            "10.1.2.3",
+            "spec.loadBalancerIP"),
+        new Mistake(
+            "no-pool",
+            serviceOfPool("no-pool", "sparre"),
+            serviceOfPool("no-pool", "lan"),
+            "NoAddress",
+            "unknown pool",
+            "metallb.io/address-pool"),
+        new Mistake(
+            "no-pod",
+            service("no-pod", "").replace("app: web", "app: wep"),
+            service("no-pod", ""),
+            "NoEndpoints",
+            "spec.selector"),
+        inOwnPool(
+            "no-node",
+            234,
+            advertisement(
+                "no-node", "ipAddressPools: [no-node], nodeSelectors: [{matchLabels: {rack: a}}]"),
+            "spec.nodeSelectors of L2Advertisement no-node"),
+        inOwnPool(
+            "no-link",
+            235,
+            advertisement("no-link", "ipAddressPools: [no-link], interfaces: [ens18]"),
+            "names ens18, but the nodes have eth0",
+            "spec.interfaces of L2Advertisement no-link"),
+        inOwnPool("silent", 236, "", "covers pool silent", "create an L2Advertisement"),
+        inOwnPool(
+            "no-frr",
+            237,
+            bgp,
+            "bin/install --bgp",
+            "speaker.frr.enabled=true",
+            "create an L2Advertisement"));
+  }
+
+  /** Returns a mistake in a pool's advertisements, which a plain L2Advertisement corrects. */
+  private static Mistake inOwnPool(
+      String name, int host, String advertisements, String... phrases) {
+    return new Mistake(
+        name,
+        pool(name, host + "/32") + advertisements + serviceOfPool(name, name),
+        advertisement(name, "ipAddressPools: [" + name + "]"),
+        "NotAnnounced",
+        phrases);
+  }
+
+  private static String service(String name, String metadata, String... spec) {
+    return "---\n"
+        + TestCluster.balanced(name, "web", spec)
+            .replace(
+                "{name: " + name + "}",
+                "{name: " + name + (metadata.isEmpty() ? "" : ", " + metadata) + "}");
+  }
+
+  private static String serviceOfPool(String name, String pool) {
+    return service(name, "annotations: {metallb.io/address-pool: " + pool + "}");
+  }
+
+  private static String pool(String name, String hosts) {
+    return resource(
+        "v1beta1",
+        "IPAddressPool",
+        name,
+        "autoAssign: false, addresses: [192.168.1." + hosts + "]");
+  }
+
+  private static String advertisement(String name, String spec) {
+    return resource("v1beta1", "L2Advertisement", name, spec);
+  }
+
+  private static String resource(String version, String kind, String name, String spec) {
+    return """
+        ---
+        apiVersion: metallb.io/%s
+        kind: %s
+        metadata: {name: %s, namespace: herald-system}
+        spec: {%s}
+        """
+        .formatted(version, kind, name, spec);
+  }
+
+  private static void awaitAssertion(ThrowingRunnable assertion) {
+    await()
+        .atMost(TestCluster.WAIT_TIMEOUT)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(assertion);
   }
 
   @Test
