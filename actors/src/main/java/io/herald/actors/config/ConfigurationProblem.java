@@ -11,6 +11,7 @@ import java.util.List;
  * @param conflicting the other objects that it disagrees with
  * @param missingKind the kind of an object that should exist, or an empty string
  * @param line the line in a ConfigMap's text, or 0
+ * @param waiting whether this is a warning about an edit or a deletion that is not in force
  */
 public record ConfigurationProblem(
     ObjectRef object,
@@ -20,7 +21,8 @@ public record ConfigurationProblem(
     Severity severity,
     List<ObjectRef> conflicting,
     String missingKind,
-    int line) {
+    int line,
+    boolean waiting) {
 
   public enum Severity {
     /** The object is invalid, and its last valid version stays in force. */
@@ -39,21 +41,22 @@ public record ConfigurationProblem(
 
   public ConfigurationProblem(
       ObjectRef object, String field, String message, String fix, Severity severity) {
-    this(object, field, message, fix, severity, List.of(), "", 0);
+    this(object, field, message, fix, severity, List.of(), "", 0, false);
   }
 
   public ConfigurationProblem conflictingWith(ObjectRef... others) {
     return new ConfigurationProblem(
-        object, field, reason, fix, severity, List.of(others), missingKind, line);
+        object, field, reason, fix, severity, List.of(others), missingKind, line, waiting);
   }
 
   public ConfigurationProblem lacking(String kind) {
-    return new ConfigurationProblem(object, field, reason, fix, severity, conflicting, kind, line);
+    return new ConfigurationProblem(
+        object, field, reason, fix, severity, conflicting, kind, line, waiting);
   }
 
   public ConfigurationProblem atLine(int number) {
     return new ConfigurationProblem(
-        object, field, reason, fix, severity, conflicting, missingKind, number);
+        object, field, reason, fix, severity, conflicting, missingKind, number, waiting);
   }
 
   /** Returns the reason, with its line if it has one. */
@@ -79,6 +82,12 @@ public record ConfigurationProblem(
   public static ConfigurationProblem warning(
       ObjectRef object, String field, String message, String fix) {
     return new ConfigurationProblem(object, field, message, fix, Severity.WARNING);
+  }
+
+  /** Reports an edit or a deletion that has to wait until another object is corrected. */
+  public static ConfigurationProblem changeWaiting(ObjectRef object, String message, String fix) {
+    return new ConfigurationProblem(
+        object, "", message, fix, Severity.WARNING, List.of(), "", 0, true);
   }
 
   /** Returns whether the configuration or one of its fields was rejected. */

@@ -18,6 +18,10 @@ final class PendingPools {
 
   private static final Set<String> SOURCES = Set.of("IPAddressPool", "ConfigMap");
 
+  /** These reasons hold whether or not the configuration is corrected. */
+  private static final Set<Unassigned.Cause> INDEPENDENT_CAUSES =
+      Set.of(Unassigned.Cause.OCCUPIED, Unassigned.Cause.NOT_SHARED, Unassigned.Cause.PORT_IN_USE);
+
   private final Optional<PoolIndex> successor;
   private final boolean activatesSoon;
   private final List<AddressPool> rejectedPools;
@@ -55,18 +59,32 @@ final class PendingPools {
 
   /** Whether the requested addresses remain valid for the Service after the change. */
   boolean allows(Service service, List<IpAddress> addresses, Optional<String> requested) {
-    return successor.isEmpty()
-        || successor
-            .get()
-            .owning(addresses)
-            .filter(pool -> successor.get().isFor(pool, service))
+    if (successor.isEmpty()) {
+      return true;
+    }
+    PoolIndex next = successor.get();
+    List<IpAddress> others =
+        addresses.stream().filter(address -> !isAllowedInOverlap(next, service, address)).toList();
+    return others.isEmpty()
+        || next.owning(others)
+            .filter(pool -> next.isFor(pool, service))
             .filter(pool -> requested.map(pool.name()::equals).orElse(true))
             .isPresent();
   }
 
+  /**
+   * Whether several pools have the address and all of them allow the Service. The Service can then
+   * keep it, whichever pool has it after the correction.
+   */
+  private boolean isAllowedInOverlap(PoolIndex next, Service service, IpAddress address) {
+    List<AddressPool> pools =
+        rejectedPools.stream().filter(pool -> pool.contains(address)).toList();
+    return pools.size() > 1 && pools.stream().allMatch(pool -> next.isFor(pool, service));
+  }
+
   /** Adds the errors of a rejected configuration to the reason. */
   Choice.None explain(Choice.None none, Request request) {
-    if (problems.isEmpty()) {
+    if (problems.isEmpty() || INDEPENDENT_CAUSES.contains(none.cause())) {
       return none;
     }
     Optional<AddressPool> wanted =

@@ -7,6 +7,7 @@ import io.herald.actors.api.ConfigurationMemory;
 import io.herald.actors.config.BgpConfiguration;
 import io.herald.actors.json.Json;
 import io.herald.actors.meta.ObjectRef;
+import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.configuration.ActiveConfiguration;
 import io.herald.kubernetes.documents.DocumentReader;
@@ -149,15 +150,34 @@ class InvalidObjectTest {
   }
 
   @Test
-  void overlappingPools_withoutMemory_allocateNothing() throws IOException {
-    addGroup(1, false, new Random(1));
-    put("IPAddressPool/a", "addresses: [10.0.0.0/16]", 1);
-    addService("new", "", "");
+  void overlappingPools_withoutMemory_assignWhatOnlyOneHas_andRequestedAddresses()
+      throws IOException {
+    put("IPAddressPool/default", "addresses: [10.0.0.10-10.0.0.40]", 0);
+    put("IPAddressPool/reserved", "addresses: [10.0.0.10-10.0.0.25], autoAssign: false", 0);
+    put(
+        "IPAddressPool/team",
+        "addresses: [10.0.0.39-10.0.0.45], serviceAllocation: {namespaces: [team]}",
+        0);
+    put("IPAddressPool/upper", "addresses: [10.0.0.44-10.0.0.50], autoAssign: false", 0);
+    put("L2Advertisement/all", "ipAddressPools: []", 0);
+    addService("auto", "", "");
+    addService("upper", "metallb.io/address-pool: upper", "");
+    addService("fixed", "metallb.io/loadBalancerIPs: 10.0.0.22", "");
+    addService(
+        "both", "metallb.io/loadBalancerIPs: 10.0.0.23, metallb.io/address-pool: default", "");
+    addService("named", "metallb.io/address-pool: reserved", "");
+    addService("outsider", "metallb.io/loadBalancerIPs: 10.0.0.44", "");
 
     AllocatorDecisions cold = decide(allocator(ConfigurationMemory.NONE));
 
-    assertThat(cold.held(key("new"))).isEmpty();
-    assertThat(cold.unassigned(key("new")).orElseThrow().toString()).contains("overlaps");
+    Map.of("auto", "10.0.0.26", "upper", "10.0.0.46", "fixed", "10.0.0.22", "both", "10.0.0.23")
+        .forEach(
+            (name, address) ->
+                assertThat(cold.held(key(name)))
+                    .as(name)
+                    .containsExactly(IpAddress.parse(address)));
+    assertThat(cold.unassigned(key("named")).orElseThrow().toString()).contains("overlaps");
+    assertThat(cold.held(key("outsider"))).as("one of its pools forbids it").isEmpty();
   }
 
   private void addGroup(int group, boolean routed, Random random) {

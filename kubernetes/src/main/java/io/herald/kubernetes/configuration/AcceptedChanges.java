@@ -8,21 +8,25 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which changes of the custom resources take effect while some are invalid. A change that
- * causes an error does not. Nor do edits and deletions that take something away, because the
- * rejected object may be what was meant to replace it. Pure.
+ * causes an error does not. Nor do {@link PrematureRemovals}, which take away something that a
+ * rejected object may be meant to replace. Pure.
  */
 final class AcceptedChanges {
 
   /** Undoing one change can invalidate another. A longer chain is undone as a whole. */
   private static final int MAX_ROUNDS = 8;
 
-  private record Key(String kind, String name) {
+  private static final int MAX_NAMED_OBJECTS = 3;
+
+  record Key(String kind, String name) {
     Key(ObjectRef object) {
       this(object.kind(), object.name());
     }
@@ -33,6 +37,7 @@ final class AcceptedChanges {
   private final Map<Key, ResourceSource> current;
   private final Map<Key, ResourceSource> accepted;
   private final Set<Key> causes;
+  private final Set<Key> removals = new HashSet<>();
 
   /** Compares the input, which was read as {@code reading}, with the objects that are in force. */
   AcceptedChanges(ConfigurationInput input, ParseResult reading, ConfigurationInput inForce) {
@@ -42,10 +47,18 @@ final class AcceptedChanges {
     accepted = byKey(input);
     causes = causesOfErrors(reading);
     Configuration old = CustomResourceReader.read(inForce).read();
-    if (takesAway(old, undoErrors().read())) {
-      before.keySet().forEach(this::undo);
-      undoErrors();
+    for (int round = 0; round < MAX_ROUNDS; round++) {
+      Configuration next = undoErrors().read();
+      Set<Key> found = new PrematureRemovals(old, next, reading, causes, withheld()).find();
+      found.removeIf(key -> !isChanged(key));
+      if (found.isEmpty()) {
+        return;
+      }
+      removals.addAll(found);
+      found.forEach(this::undo);
     }
+    before.keySet().forEach(this::undo);
+    undoErrors();
   }
 
   /** Returns the objects that take effect. They have errors only if the earlier ones had. */
@@ -53,28 +66,72 @@ final class AcceptedChanges {
     return input.withResources(List.copyOf(accepted.values()));
   }
 
-  /** Returns a warning for valid objects whose change has to wait. */
-  List<ConfigurationProblem> warnings(ParseResult reading) {
-    ObjectRef invalid = reading.invalidating().get(0).object();
-    Set<String> invalidKinds =
-        reading.invalidating().stream()
-            .map(error -> error.object().kind())
-            .collect(Collectors.toSet());
-    return current.entrySet().stream()
-        .filter(one -> !isSame(one.getValue(), accepted.get(one.getKey())))
-        .map(one -> one.getValue().ref())
-        .filter(
-            object -> !causes.contains(new Key(object)) || !invalidKinds.contains(object.kind()))
-        .sorted(Comparator.comparing(ObjectRef::toString))
-        .limit(Problems.MAX_PROBLEMS)
+  /** Returns the input's errors, and a warning for each other object whose change has to wait. */
+  List<ConfigurationProblem> problems() {
+    List<ConfigurationProblem> errors =
+        CustomResourceReader.read(input, this::isEdited).invalidating().stream()
+            .map(this::blameChange)
+            .toList();
+    Set<Key> invalid =
+        errors.stream().map(error -> new Key(error.object())).collect(Collectors.toSet());
+    Stream<ConfigurationProblem> warnings =
+        withheld().stream()
+            .filter(key -> !invalid.contains(key))
+            .sorted(Comparator.comparing(Key::kind).thenComparing(Key::name))
+            .limit(Problems.MAX_PROBLEMS)
+            .map(key -> waiting(key, errors));
+    return Stream.concat(errors.stream(), warnings).toList();
+  }
+
+  /** Moves the error of an unchanged object to the changed object that it conflicts with. */
+  private ConfigurationProblem blameChange(ConfigurationProblem error) {
+    return error.conflicting().stream()
+        .filter(other -> isEdited(other) && !isEdited(error.object()))
+        .findFirst()
         .map(
-            object ->
-                ConfigurationProblem.warning(
-                    object,
-                    "",
-                    "its last change is not in force while another object is invalid",
-                    "correct " + invalid))
-        .toList();
+            other ->
+                new ConfigurationProblem(
+                        other,
+                        "spec",
+                        "conflicts with %s (%s)".formatted(error.object(), error.description()),
+                        "undo this change, or change %s: %s".formatted(error.object(), error.fix()))
+                    .conflictingWith(error.object()))
+        .orElse(error);
+  }
+
+  private ConfigurationProblem waiting(Key key, List<ConfigurationProblem> errors) {
+    ObjectRef object = Objects.requireNonNull(current.getOrDefault(key, before.get(key))).ref();
+    // The errors of changed objects are the ones that hold other changes up.
+    String invalid =
+        errors.stream()
+            .map(ConfigurationProblem::object)
+            .distinct()
+            .sorted(Comparator.comparing(other -> !isEdited(other)))
+            .limit(MAX_NAMED_OBJECTS)
+            .map(ObjectRef::toString)
+            .collect(Collectors.joining(" and "));
+    String what = current.containsKey(key) ? "its last change" : "its deletion";
+    String why =
+        removals.contains(key)
+            ? "it removes addresses or announcements that an invalid object may be meant to take over"
+            : "it would leave the configuration invalid";
+    return ConfigurationProblem.changeWaiting(
+        object,
+        "%s is not in force, because %s".formatted(what, why),
+        "correct the errors of %s, and the change takes effect".formatted(invalid));
+  }
+
+  /** Returns the objects whose change does not take effect. */
+  private Set<Key> withheld() {
+    return Stream.concat(before.keySet().stream(), current.keySet().stream())
+        .filter(key -> !isSame(current.get(key), accepted.get(key)))
+        .collect(Collectors.toSet());
+  }
+
+  /** Whether the object in the API differs from the version that is in force. */
+  private boolean isEdited(ObjectRef object) {
+    Key key = new Key(object);
+    return !isSame(current.get(key), before.get(key));
   }
 
   private ParseResult undoErrors() {
@@ -111,17 +168,6 @@ final class AcceptedChanges {
     before.keySet().stream().filter(key -> missingKinds.contains(key.kind())).forEach(found::add);
     found.removeIf(key -> !isChanged(key));
     return found;
-  }
-
-  /** An error in one protocol's objects does not hold back what the other protocol loses. */
-  private boolean takesAway(Configuration old, Configuration next) {
-    Set<String> kinds = causes.stream().map(Key::kind).collect(Collectors.toSet());
-    boolean pools = kinds.contains("IPAddressPool");
-    return (pools && ConfigurationRules.losesSomething(old, next))
-        || ((pools || kinds.contains("L2Advertisement"))
-            && ConfigurationRules.narrowsLayer2(old, next))
-        || (!Set.of("L2Advertisement").containsAll(kinds)
-            && ConfigurationRules.narrowsBgp(old, next));
   }
 
   /** A pool's status, which has its leases, is not part of a change. */

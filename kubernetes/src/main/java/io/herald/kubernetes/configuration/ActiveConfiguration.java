@@ -65,6 +65,9 @@ public final class ActiveConfiguration {
   /** The active pools that are invalid, because no valid version is known. */
   private Set<String> unusablePools = Set.of();
 
+  /** The parts of the active pools from which new addresses may be chosen. */
+  private List<AddressPool> allocatablePools = List.of();
+
   private Optional<Configuration> active = Optional.empty();
   private List<ConfigurationProblem> errors = List.of();
   private List<ConfigurationProblem> warnings = List.of();
@@ -139,26 +142,20 @@ public final class ActiveConfiguration {
     return next == null || active.isEmpty()
         ? new PendingConfiguration(
             active
-                .map(all -> allocating(all, Set.of()))
-                .filter(some -> some.pools().size() < active.get().pools().size()),
+                .map(all -> allocating(all, allocatablePools))
+                .filter(some -> !some.pools().equals(active.get().pools())),
             false,
             rejectedPools)
         : new PendingConfiguration(
-            Optional.of(allocating(next.configuration, next.unusablePools)), true, rejectedPools);
+            Optional.of(allocating(next.configuration, next.allocatablePools)),
+            true,
+            rejectedPools);
   }
 
-  /**
-   * Services keep their addresses from a deleted or unusable pool, but no other Service gets one.
-   */
-  private Configuration allocating(Configuration all, Set<String> alsoUnusable) {
+  /** Services keep their addresses from a deleted pool, but no other Service gets one. */
+  private Configuration allocating(Configuration all, List<AddressPool> allocatable) {
     return new Configuration(
-        all.pools().stream()
-            .filter(
-                pool ->
-                    allocates.test(pool.name())
-                        && !unusablePools.contains(pool.name())
-                        && !alsoUnusable.contains(pool.name()))
-            .toList(),
+        allocatable.stream().filter(pool -> allocates.test(pool.name())).toList(),
         all.l2Advertisements(),
         all.bgp());
   }
@@ -231,7 +228,8 @@ public final class ActiveConfiguration {
     }
     AcceptedChanges changes =
         new AcceptedChanges(input, reading, inForce == null ? input : inForce);
-    problems.addAll(changes.warnings(reading));
+    problems.removeAll(reading.invalidating());
+    problems.addAll(changes.problems());
     return pending(changes.objects(), read(changes.objects(), true), true, nanoTime.getAsLong());
   }
 
@@ -319,7 +317,13 @@ public final class ActiveConfiguration {
     Duration debounce = isEmptied(next) ? MAX_DEBOUNCE : DEBOUNCE;
     long due = Math.min(now + debounce.toNanos(), first + MAX_DEBOUNCE.toNanos());
     return new Pending(
-        objects, next, reading.invalidNames("IPAddressPool"), resources, first, waits ? due : now);
+        objects,
+        next,
+        reading.invalidNames("IPAddressPool"),
+        UsableObjects.allocatablePools(reading),
+        resources,
+        first,
+        waits ? due : now);
   }
 
   private boolean isEmptied(Configuration next) {
@@ -356,6 +360,7 @@ public final class ActiveConfiguration {
     recordSource(fromResources);
     inForce = change.objects;
     unusablePools = change.unusablePools;
+    allocatablePools = change.allocatablePools;
     memory.remember(RememberedObjects.write(change.objects));
     Configuration next = change.configuration;
     if (!active.equals(Optional.of(next))) {
@@ -393,6 +398,7 @@ public final class ActiveConfiguration {
       ConfigurationInput objects,
       Configuration configuration,
       Set<String> unusablePools,
+      List<AddressPool> allocatablePools,
       boolean fromResources,
       long firstChange,
       long due) {}

@@ -1,8 +1,6 @@
 package io.herald.kubernetes.configuration;
 
 import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.BgpAdvertisement;
-import io.herald.actors.config.BgpPeer;
 import io.herald.actors.config.Configuration;
 import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.L2Advertisement;
@@ -18,7 +16,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,9 +33,18 @@ public final class ConfigurationRules {
    *     Problems#MAX_PROBLEMS}
    */
   static List<ConfigurationProblem> overlaps(List<Entry> entries) {
+    return overlaps(entries, object -> false);
+  }
+
+  /** Finds overlaps, and blames the object that has changed if only one of the two has. */
+  static List<ConfigurationProblem> overlaps(List<Entry> entries, Predicate<ObjectRef> changed) {
     return pairs(entries).stream()
         .limit(Problems.MAX_PROBLEMS)
-        .map(pair -> overlap(pair.later(), pair.earlier()))
+        .map(
+            pair ->
+                changed.test(pair.earlier().object()) && !changed.test(pair.later().object())
+                    ? overlap(pair.earlier(), pair.later())
+                    : overlap(pair.later(), pair.earlier()))
         .toList();
   }
 
@@ -89,22 +95,17 @@ public final class ConfigurationRules {
   /** Returns whether the change removes an address or stops announcing a pool. */
   public static boolean losesSomething(Configuration before, Configuration after) {
     return losesAddresses(before, after)
-        || losesNetworkAddresses(before, after)
+        || before.pools().stream().anyMatch(pool -> losesNetworkAddresses(pool, after))
         || losesAnnouncing(before, after);
   }
 
   /** The addresses from the network are not known here, so any change of their settings counts. */
-  private static boolean losesNetworkAddresses(Configuration before, Configuration after) {
-    return before.pools().stream()
-        .filter(pool -> pool.network().isUsed())
-        .anyMatch(
-            old ->
-                after
-                    .pool(old.name())
-                    .filter(
-                        next ->
-                            next.network().withState(old.network().state()).equals(old.network()))
-                    .isEmpty());
+  static boolean losesNetworkAddresses(AddressPool old, Configuration after) {
+    return old.network().isUsed()
+        && after
+            .pool(old.name())
+            .filter(next -> next.network().withState(old.network().state()).equals(old.network()))
+            .isEmpty();
   }
 
   private static boolean losesAddresses(Configuration before, Configuration after) {
@@ -138,6 +139,21 @@ public final class ConfigurationRules {
     return merged;
   }
 
+  /** Returns the parts of {@code ranges} that are in none of the {@code holes}. */
+  static List<IpRange> without(List<IpRange> ranges, List<IpRange> holes) {
+    List<IpRange> rest = ranges;
+    for (IpRange hole : holes) {
+      if (rest.stream().anyMatch(hole::overlaps)) {
+        rest =
+            rest.stream()
+                .flatMap(
+                    range -> range.overlaps(hole) ? range.without(hole).stream() : Stream.of(range))
+                .toList();
+      }
+    }
+    return rest;
+  }
+
   private static boolean touches(IpRange lower, IpRange upper) {
     return lower.overlaps(upper)
         || (lower.family() == upper.family()
@@ -152,54 +168,6 @@ public final class ConfigurationRules {
     return after.pools().stream()
         .filter(pool -> !known.contains(pool.name()))
         .anyMatch(pool -> after.bgp().advertisements().stream().noneMatch(ad -> ad.covers(pool)));
-  }
-
-  /** Returns whether an L2Advertisement is gone, or no longer covers one of its pools. */
-  static boolean narrowsLayer2(Configuration before, Configuration after) {
-    Map<String, L2Advertisement> next = byName(after.l2Advertisements(), L2Advertisement::name);
-    Map<String, AddressPool> pools = byName(after.pools(), AddressPool::name);
-    return before.l2Advertisements().stream()
-        .anyMatch(
-            ad ->
-                !next.containsKey(ad.name())
-                    || losesPool(before, ad::covers, pools, next.get(ad.name())::covers));
-  }
-
-  /** Returns whether a BGPAdvertisement is gone, or no longer covers one of its pools or peers. */
-  static boolean narrowsBgp(Configuration before, Configuration after) {
-    Map<String, BgpAdvertisement> next =
-        byName(after.bgp().advertisements(), BgpAdvertisement::name);
-    Map<String, AddressPool> pools = byName(after.pools(), AddressPool::name);
-    return !peers(after, Set.of()).containsAll(peers(before, Set.of()))
-        || before.bgp().advertisements().stream()
-            .anyMatch(
-                ad ->
-                    !next.containsKey(ad.name())
-                        || !peers(after, next.get(ad.name()).peers())
-                            .containsAll(peers(before, ad.peers()))
-                        || losesPool(before, ad::covers, pools, next.get(ad.name())::covers));
-  }
-
-  private static boolean losesPool(
-      Configuration before,
-      Predicate<AddressPool> covered,
-      Map<String, AddressPool> after,
-      Predicate<AddressPool> covers) {
-    return before.pools().stream()
-        .filter(covered)
-        .map(pool -> after.get(pool.name()))
-        .anyMatch(pool -> pool == null || !covers.test(pool));
-  }
-
-  private static Set<String> peers(Configuration configuration, Set<String> named) {
-    return configuration.bgp().peers().stream()
-        .map(BgpPeer::name)
-        .filter(name -> named.isEmpty() || named.contains(name))
-        .collect(Collectors.toSet());
-  }
-
-  private static <T> Map<String, T> byName(List<T> all, Function<T, String> name) {
-    return all.stream().collect(Collectors.toMap(name, one -> one));
   }
 
   private static boolean losesAnnouncing(Configuration before, Configuration after) {

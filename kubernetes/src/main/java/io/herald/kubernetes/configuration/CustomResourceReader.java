@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,11 +34,13 @@ public final class CustomResourceReader {
       Set.of("ServiceL2Status", "ServiceBGPStatus", "ConfigurationState");
 
   private final ConfigurationInput input;
+  private final Predicate<ObjectRef> changed;
   private final List<ConfigurationProblem> problems = new ArrayList<>();
   private final CommunityAliases aliases = new CommunityAliases();
 
-  private CustomResourceReader(ConfigurationInput input) {
+  private CustomResourceReader(ConfigurationInput input, Predicate<ObjectRef> changed) {
     this.input = input;
+    this.changed = changed;
   }
 
   public static boolean reads(ObjectRef object) {
@@ -58,7 +61,12 @@ public final class CustomResourceReader {
 
   /** Reads the custom resources and ignores the ConfigMap. */
   public static ParseResult read(ConfigurationInput input) {
-    return new CustomResourceReader(input).read();
+    return read(input, object -> false);
+  }
+
+  /** Reads the custom resources, and blames an overlap on the pool that has {@code changed}. */
+  static ParseResult read(ConfigurationInput input, Predicate<ObjectRef> changed) {
+    return new CustomResourceReader(input, changed).read();
   }
 
   /** Reads one BGPPeer without regard to other objects; empty if it has an error. */
@@ -78,7 +86,7 @@ public final class CustomResourceReader {
         each(
             "IPAddressPool",
             (source, fields) -> PoolReader.pool(source, fields, entries, problems::add));
-    problems.addAll(ConfigurationRules.overlaps(entries));
+    problems.addAll(ConfigurationRules.overlaps(entries, changed));
     List<L2Advertisement> l2Advertisements =
         each("L2Advertisement", L2AdvertisementReader::advertisement);
     Configuration read = new Configuration(pools, l2Advertisements, bgp());

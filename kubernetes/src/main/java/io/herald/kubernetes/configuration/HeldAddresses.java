@@ -52,10 +52,17 @@ final class HeldAddresses {
     pools.values().stream()
         .sorted(Comparator.comparing(pool -> !held.silent.contains(pool.name())))
         .forEach(pool -> pool.ranges().forEach(range -> held.assign(range, pool.name())));
-    services.stream()
-        .filter(Service::loadBalancer)
-        .sorted(Comparator.comparing(Service::key))
-        .forEach(service -> held.keep(service, pools, invalid));
+    List<Service> balanced =
+        services.stream()
+            .filter(Service::loadBalancer)
+            .sorted(Comparator.comparing(Service::key))
+            .toList();
+    Set<IpAddress> used =
+        balanced.stream()
+            .flatMap(service -> service.ingress().stream())
+            .collect(Collectors.toSet());
+    balanced.forEach(service -> held.offer(service, pools, used));
+    balanced.forEach(service -> held.keep(service, pools, invalid));
     Map<String, List<IpRange>> ranges =
         held.parts.values().stream()
             .collect(
@@ -73,6 +80,26 @@ final class HeldAddresses {
             .toList(),
         configuration.l2Advertisements(),
         configuration.bgp());
+  }
+
+  /** Gives a free address that two pools share to the pool from which a Service requests it. */
+  private void offer(Service service, Map<String, AddressPool> pools, Set<IpAddress> used) {
+    AddressPool pool = annotation(service, "address-pool").map(pools::get).orElse(null);
+    if (pool == null) {
+      return;
+    }
+    String requested =
+        annotation(service, "loadBalancerIPs").or(service::loadBalancerIp).orElse("");
+    for (String text : requested.split(",", -1)) {
+      IpAddress.tryParse(text.strip())
+          .filter(address -> pool.contains(address) && !used.contains(address))
+          .filter(address -> !poolOf(address).equals(Optional.of(pool.name())))
+          .ifPresent(
+              address -> {
+                assign(IpRange.of(address), pool.name());
+                changed.add(pool.name());
+              });
+    }
   }
 
   /** If a Service names no pool that exists, an invalid pool may be its own under a new name. */

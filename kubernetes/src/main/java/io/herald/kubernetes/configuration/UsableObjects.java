@@ -10,6 +10,7 @@ import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.PoolNetwork;
 import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.net.IpFamily;
+import io.herald.actors.net.IpRange;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,8 +31,7 @@ final class UsableObjects {
 
   static Configuration of(ParseResult reading) {
     Configuration read = reading.read();
-    Set<String> unreadablePools =
-        names(reading, "IPAddressPool", error -> error.conflicting().isEmpty());
+    Set<String> unreadablePools = unreadablePools(reading);
     Set<String> invalidLayer2 = reading.invalidNames("L2Advertisement");
     return reading
         .configuration()
@@ -45,6 +45,38 @@ final class UsableObjects {
                         .filter(ad -> !invalidLayer2.contains(ad.name()))
                         .toList(),
                     bgp(reading)));
+  }
+
+  /** Returns the pools that have an error other than a conflict with another object. */
+  static Set<String> unreadablePools(ParseResult reading) {
+    return names(reading, "IPAddressPool", error -> error.conflicting().isEmpty());
+  }
+
+  /**
+   * Returns the pools from which Herald may choose new addresses. A pool that overlaps another one
+   * offers only the addresses that it has alone, and an unreadable pool offers none.
+   */
+  static List<AddressPool> allocatablePools(ParseResult reading) {
+    Set<String> unreadable = unreadablePools(reading);
+    Set<String> invalid = reading.invalidNames("IPAddressPool");
+    List<AddressPool> pools = reading.read().pools();
+    List<AddressPool> invalidPools =
+        pools.stream().filter(pool -> invalid.contains(pool.name())).toList();
+    return pools.stream()
+        .filter(pool -> !unreadable.contains(pool.name()))
+        .map(pool -> invalid.contains(pool.name()) ? withoutOverlaps(pool, invalidPools) : pool)
+        .toList();
+  }
+
+  private static AddressPool withoutOverlaps(AddressPool pool, List<AddressPool> all) {
+    List<IpRange> others =
+        all.stream()
+            .filter(other -> !other.name().equals(pool.name()))
+            .flatMap(other -> other.ranges().stream())
+            .toList();
+    return pool.with(
+        ConfigurationRules.without(ConfigurationRules.merged(pool.ranges()), others),
+        pool.network());
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.api.ConfigurationMemory;
 import io.herald.actors.config.AddressPool;
 import io.herald.actors.config.Configuration;
+import io.herald.actors.config.ConfigurationProblem;
 import io.herald.actors.config.ConfigurationProblem.Severity;
 import io.herald.actors.config.PendingConfiguration;
 import io.herald.actors.meta.ObjectRef;
@@ -511,5 +512,89 @@ class ActiveConfigurationTest {
     pass(Duration.ofMinutes(1));
     assertThat(pools()).containsExactly("old");
     assertThat(state.problems()).hasSize(1);
+  }
+
+  // ---- what an invalid pool holds up
+
+  private static ResourceSource peer(String name, int host) {
+    return CustomResourceReaderTest.source(
+        "BGPPeer", name, "{'myASN':1,'peerASN':2,'peerAddress':'10.9.0." + host + "'}");
+  }
+
+  private List<String> waiting() {
+    return state.problems().stream()
+        .filter(ConfigurationProblem::waiting)
+        .map(ConfigurationProblem::toString)
+        .toList();
+  }
+
+  @Test
+  void overlappingPool_holdsUpNoUnrelatedEditOrDeletion_andIsBlamed() {
+    ResourceSource a = pool("a", "10.0.0.128/25");
+    given(
+        a,
+        pool("grows", "10.0.1.0/25"),
+        pool("shrinks", "10.0.2.0/24"),
+        pool("gone", "10.0.3.0/24"),
+        peer("p", 1),
+        peer("q", 2),
+        announcesAll());
+
+    given(
+        a,
+        pool("new", "10.0.0.0/24"),
+        pool("grows", "10.0.1.0/24"),
+        pool("shrinks", "10.0.2.0/25"),
+        peer("p", 1),
+        announcesAll());
+
+    assertThat(ranges(state.active()))
+        .containsExactly("10.0.0.128-10.0.0.255", "10.0.1.0-10.0.1.255", "10.0.2.0-10.0.2.127");
+    assertThat(state.active().orElseThrow().bgp().peers()).extracting("name").containsExactly("p");
+    assertThat(state.problems())
+        .singleElement()
+        .asString()
+        .startsWith("IPAddressPool herald-system/new: spec.addresses[0]");
+  }
+
+  @Test
+  void poolIsDeleted_itsSuccessorOverlapsAnother_onlyThatDeletionWaitsAndIsReported() {
+    ResourceSource a = pool("a", "10.0.0.0/24");
+    given(a, pool("old", "10.0.1.0/24"), peer("p", 1), announcesAll());
+
+    given(a, pool("new", "10.0.0.0/23"), announcesAll());
+
+    assertThat(pools()).containsExactly("a", "old");
+    assertThat(state.active().orElseThrow().bgp().peers()).isEmpty();
+    assertThat(waiting())
+        .singleElement()
+        .asString()
+        .startsWith(
+            "IPAddressPool herald-system/old: its deletion is not in force, because it removes")
+        .contains("correct the errors of IPAddressPool herald-system/new");
+  }
+
+  @Test
+  void editWaits_soDoesTheDeletionOfAPoolWhoseAddressesItTakes() {
+    ResourceSource a = pool("a", "10.0.0.0/24");
+    given(a, pool("b", "10.0.1.0/24"), pool("c", "10.0.2.0/24"), announcesAll());
+
+    given(a, pool("new", "10.0.0.0/23"), pool("b", "10.0.2.0/24"), announcesAll());
+
+    assertThat(pools()).containsExactly("a", "b", "c");
+    assertThat(waiting()).hasSize(2);
+  }
+
+  @Test
+  void newPeerDuplicatesAnOldOne_theNewOneIsBlamed() {
+    ResourceSource a = pool("a", "10.0.0.0/24");
+    given(a, peer("old", 1), announcesAll());
+
+    given(a, peer("new", 1), peer("old", 1), announcesAll());
+
+    assertThat(state.problems())
+        .singleElement()
+        .asString()
+        .startsWith("BGPPeer herald-system/new: spec: conflicts with BGPPeer herald-system/old");
   }
 }

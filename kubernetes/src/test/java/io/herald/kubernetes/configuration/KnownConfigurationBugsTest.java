@@ -192,10 +192,13 @@ class KnownConfigurationBugsTest {
     quiet();
     assertThat(state.active().orElseThrow().bgp().peers()).hasSize(1);
     assertThat(state.active().orElseThrow().bgp().bfdProfiles()).hasSize(1);
-    assertThat(state.problems())
-        .singleElement()
+    assertThat(state.problems()).hasSize(2);
+    assertThat(state.problems().get(0))
         .asString()
         .contains("BGPPeer herald-system/p", "spec.bfdProfile", "no BFDProfile \"fast\"");
+    assertThat(state.problems().get(1))
+        .asString()
+        .startsWith("BFDProfile herald-system/fast: its deletion is not in force");
   }
 
   // The last BFD profile's removal was not noticed (FRR mode).
