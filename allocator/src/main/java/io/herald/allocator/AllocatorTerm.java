@@ -17,8 +17,10 @@ import io.herald.actors.nodes.NodeList;
 import io.herald.actors.nodes.NodeView;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.protocol.AllocatorCommand;
+import io.herald.actors.protocol.AllocatorCommand.AddressProbed;
 import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
+import io.herald.actors.protocol.ProbeRequest;
 import io.herald.actors.replication.ConfigurationReplica;
 import io.herald.actors.replication.NodeListReplica;
 import io.herald.actors.replication.PlanPublisher;
@@ -60,6 +62,8 @@ final class AllocatorTerm {
 
   private record Nodes(NodeView view) implements AllocatorCommand {}
 
+  private record Probers(Receptionist.Listing listing) implements AllocatorCommand {}
+
   private record Previous(Plan plan) implements AllocatorCommand {}
 
   private record CheckProxy(LocalTraffic.ProxyCheck check) implements AllocatorCommand {}
@@ -90,6 +94,7 @@ final class AllocatorTerm {
   private final PassSchedule schedule;
   private final TermPlanning planning;
   private final TermReports reports;
+  private final QuarantineProbes probes;
 
   private final ConfigurationReplica lastValid;
   private final TermWatch watch;
@@ -120,6 +125,7 @@ final class AllocatorTerm {
     TermPlanning.Outputs outputs = spawnPublishers(settings);
     planning = new TermPlanning(settings, api, Cluster.get(system), inputs, outputs, schedule);
     reports = new TermReports(settings, api, inputs, planning, ports.status());
+    probes = new QuarantineProbes(Cluster.get(system).selfMember().address(), context.getSelf());
     lastValid = new ConfigurationReplica(system);
     watch = new TermWatch(api, context.getSelf(), lastValid);
   }
@@ -137,8 +143,20 @@ final class AllocatorTerm {
     NodeFeed.of(context.getSystem()).subscribe(context.messageAdapter(NodeView.class, Nodes::new));
     updateHolding();
     tellReceptionist(Receptionist.register(AllocatorRelay.ACTING, context.getSelf()));
+    tellReceptionist(
+        Receptionist.subscribe(ProbeRequest.PROBERS, context.spawn(relayProbers(), "probers")));
     reports.publishStatus();
     return receive();
+  }
+
+  /** A child receives the listings, because the receptionist refuses a registered subscriber. */
+  private Behavior<Receptionist.Listing> relayProbers() {
+    ActorRef<AllocatorCommand> self = context.getSelf();
+    return Behaviors.receiveMessage(
+        listing -> {
+          self.tell(new Probers(listing));
+          return Behaviors.same();
+        });
   }
 
   private Behavior<AllocatorCommand> receive() {
@@ -158,6 +176,8 @@ final class AllocatorTerm {
         .onMessage(StatusWritten.class, this::onStatusWritten)
         .onMessage(Announced.class, this::onAnnounced)
         .onMessage(Conflict.class, this::onConflict)
+        .onMessage(Probers.class, this::onProbers)
+        .onMessage(AddressProbed.class, this::onAddressProbed)
         .onMessage(PassSchedule.Due.class, this::onDue)
         .onMessageEquals(Allocator.Heartbeat.REQUESTED, this::onHeartbeat)
         .onSignal(PostStop.class, stopped -> onStop())
@@ -294,6 +314,16 @@ final class AllocatorTerm {
     return Behaviors.same();
   }
 
+  private Behavior<AllocatorCommand> onProbers(Probers changed) {
+    probes.update(changed.listing().getServiceInstances(ProbeRequest.PROBERS));
+    return Behaviors.same();
+  }
+
+  private Behavior<AllocatorCommand> onAddressProbed(AddressProbed report) {
+    planning.recordProbe(report);
+    return Behaviors.same();
+  }
+
   private Behavior<AllocatorCommand> onDue(PassSchedule.Due due) {
     switch (due) {
       case REQUESTED_PASS -> schedule.runRequested(this::runPass);
@@ -303,6 +333,7 @@ final class AllocatorTerm {
         runPass();
       }
       case DELAYED_REQUEST -> schedule.request();
+      case PROBES -> probes.send(inputs.speakers(), planning::startProbes);
       case REPORT -> reports.reportPlan(schedule::reportLater);
     }
     return Behaviors.same();

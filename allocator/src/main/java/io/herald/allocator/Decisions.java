@@ -35,6 +35,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -76,17 +77,18 @@ final class Decisions {
   private Ledger usage = Ledger.EMPTY;
 
   /**
-   * The result of a pass: reasons for unassigned and unannounced addresses, BGP routes, and the
-   * Services that need a DHCP lease.
+   * The result of a pass: reasons for unassigned and unannounced addresses, BGP routes, the
+   * Services that need a DHCP lease, and the quarantined addresses that Services wait for.
    */
   record Outcome(
       Map<ServiceKey, String> unassigned,
       Map<IpAddress, Unannounced> unannounced,
       List<RoutedAddress> routed,
       Map<String, Set<ServiceKey>> waitingForLeases,
+      Set<IpAddress> awaitedAddresses,
       Optional<DecisionPass> pass) {
     static final Outcome NOTHING =
-        new Outcome(Map.of(), Map.of(), List.of(), Map.of(), Optional.empty());
+        new Outcome(Map.of(), Map.of(), List.of(), Map.of(), Set.of(), Optional.empty());
   }
 
   /**
@@ -135,7 +137,8 @@ final class Decisions {
         new AllocationSettings(
             settings.loadBalancerClass(), settings.node(), quarantined, multiAddressGate.get());
     Ledger known = ledger.equals(Ledger.EMPTY) ? Ledger.after(plans.plan()) : ledger;
-    AllocationResult allocation = Allocation.reconcile(now, known, allocating);
+    AllocationResult allocation =
+        Allocation.reconcile(now, known, allocating, OptionalLong.of(nanos));
     inUse.addAll(allocation.adoptedAddresses());
     if (mayAllocate) {
       ledger = allocation.ledger();
@@ -184,6 +187,7 @@ final class Decisions {
         placement.map(placed -> Reasons.ofAddresses(placed, routing)).orElse(Map.of()),
         routing.addresses(),
         allocation.waitingForLeases(),
+        allocation.awaitedAddresses(),
         placement.map(
             placed ->
                 new DecisionPass(
@@ -289,6 +293,12 @@ final class Decisions {
   boolean recordSpreading(SpreadTerm.Report next) {
     leftOut = next.leftOut();
     return conditions.spread(next.conditions());
+  }
+
+  /** Whether a later pass has to resolve a conflict between Services that share an address. */
+  boolean hasDeferredConflicts() {
+    return ledger.holdings().values().stream()
+        .anyMatch(holding -> holding.deferredAt().isPresent());
   }
 
   /** Returns the addresses that Services have after the last pass. */

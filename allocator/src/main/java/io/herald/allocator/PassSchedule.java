@@ -12,10 +12,12 @@ import java.time.Duration;
 final class PassSchedule {
 
   /**
-   * The delay before the plan is updated after a takeover. The update is not urgent, and thousands
-   * of takeovers are then handled in one pass that does not slow them down.
+   * The delay of a pass that is not urgent. Thousands of takeovers, for example, are then handled
+   * in one pass that does not slow them down.
    */
-  private static final Duration TAKEOVER_DELAY = Duration.ofSeconds(1);
+  private static final Duration PASS_DELAY = Duration.ofSeconds(1);
+
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
   /** The interval of periodic passes, which end quarantines and retry failed writes. */
   private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(5);
@@ -28,6 +30,8 @@ final class PassSchedule {
     FIRST_PLACEMENT,
     /** A pass that was not urgent is to be requested. */
     DELAYED_REQUEST,
+    /** Quarantined addresses that Services wait for may have to be probed. */
+    PROBES,
     /** A status report was delayed by the rate limit. */
     REPORT
   }
@@ -79,8 +83,12 @@ final class PassSchedule {
     throttle.recordPass(begun, CpuThrottle.cpuTime() - cpu, System.nanoTime());
   }
 
-  void requestAfterTakeover() {
-    startUnlessActive(Due.DELAYED_REQUEST, TAKEOVER_DELAY);
+  void requestLater() {
+    startUnlessActive(Due.DELAYED_REQUEST, PASS_DELAY);
+  }
+
+  void probeLater() {
+    startUnlessActive(Due.PROBES, PROBE_INTERVAL);
   }
 
   void awaitFurtherSpeakers() {

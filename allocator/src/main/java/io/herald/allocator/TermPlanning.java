@@ -11,6 +11,7 @@ import io.herald.actors.plan.Claim;
 import io.herald.actors.plan.Plan;
 import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.protocol.AllocatorCommand.AddressProbed;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.replication.Members;
 import io.herald.actors.snapshot.ClusterSnapshot;
@@ -127,7 +128,7 @@ final class TermPlanning {
       claims.onAnnounced(claim, planner.orElseThrow().plan(), inputs.snapshot().orElseThrow());
     }
     if (announced.stream().anyMatch(Claim::provisional)) {
-      schedule.requestAfterTakeover();
+      schedule.requestLater();
     }
   }
 
@@ -147,7 +148,25 @@ final class TermPlanning {
     if (!conflict.announced()
         || (networkPools.isExpired(conflict.address(), Instant.now())
             && !inputs.isSpeaker(conflict.mac()))) {
-      quarantine.add(conflict.address(), new Occupant(conflict.mac(), Optional.empty()));
+      quarantine.add(conflict);
+      schedule.request();
+    }
+  }
+
+  /** Returns the probes of quarantined addresses that are due, and schedules the next call. */
+  List<Quarantine.Probe> startProbes(List<SpeakerReport> probers) {
+    scheduleProbes();
+    return quarantine.startProbes(outcome.awaitedAddresses(), probers);
+  }
+
+  private void scheduleProbes() {
+    if (!outcome.awaitedAddresses().isEmpty()) {
+      schedule.probeLater();
+    }
+  }
+
+  void recordProbe(AddressProbed report) {
+    if (quarantine.recordProbe(report)) {
       schedule.request();
     }
   }
@@ -195,6 +214,10 @@ final class TermPlanning {
       networkPools.settle(
           outcome.waitingForLeases(), decisions::usedAddresses, Instant.now(), System.nanoTime());
     }
+    if (mayAllocate && decisions.hasDeferredConflicts()) {
+      schedule.requestLater();
+    }
+    scheduleProbes();
     outputs.pools().accept(networkPools.demand());
     if (start.hasStarted()) {
       outputs

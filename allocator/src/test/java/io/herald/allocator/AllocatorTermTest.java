@@ -30,6 +30,7 @@ import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.protocol.PlanPublished;
+import io.herald.actors.protocol.ProbeRequest;
 import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.PlanReader;
 import io.herald.actors.snapshot.NodeFailure;
@@ -533,6 +534,34 @@ class AllocatorTermTest {
             () ->
                 assertThat(status().quarantined())
                     .isEqualTo(Map.of(FIRST, new Occupant(mac, Optional.empty()))));
+  }
+
+  @Test
+  void otherHostGivesUpARequestedAddress_theServiceGetsIt_butNotBefore() {
+    var prober = speaker.kit.createTestProbe(ProbeRequest.class);
+    speaker
+        .kit
+        .system()
+        .receptionist()
+        .tell(Receptionist.register(ProbeRequest.PROBERS, prober.ref()));
+    speaker.forget("n2");
+    server.apply(service("web").loadBalancerIp(FIRST.toString()));
+    soon().until(() -> !server.ingress("web").isEmpty());
+    term.tell(new Conflict(FIRST, "n1", "eth0", new MacAddress(99), false));
+
+    for (int round = 0; round < 2; round++) {
+      ProbeRequest request = prober.receiveMessage(Duration.ofSeconds(20));
+      assertThat(server.ingress("web")).isEmpty();
+      request
+          .replyTo()
+          .tell(
+              new AllocatorCommand.AddressProbed(
+                  FIRST, request.node(), request.link(), request.round(), Optional.empty()));
+    }
+
+    soon().untilAsserted(() -> assertThat(server.ingress("web")).containsExactly(FIRST));
+    assertThat(server.events("AllocationFailed")).hasSize(1);
+    prober.stop();
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.herald.actors.watchdog.FailureInterceptor;
 import io.herald.actors.watchdog.Threads;
 import io.herald.announcer.AnnouncementController;
 import io.herald.announcer.ControllerCommand;
+import io.herald.announcer.QuarantineProber;
 import io.herald.announcer.wire.PolledCaptures;
 import io.herald.announcer.wire.Wire;
 import io.herald.bootstrap.allocation.AllocatorWiring;
@@ -99,6 +100,8 @@ public final class SpeakerGuardian {
     var health = startHealthMonitor(courier);
     startAnnouncing(startAllocator(), health, courier, readiness);
     children.spawn(deadNodes(health), "dead-nodes", URGENT);
+    children.spawn(
+        QuarantineProber.create(parts.addresses(), lan(), parts.clusterState), "quarantine-prober");
     startMembership();
     return Behaviors.receive(Command.class)
         .onMessage(Ping.class, SpeakerGuardian::onPing)

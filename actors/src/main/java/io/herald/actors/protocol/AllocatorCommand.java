@@ -4,6 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Claim;
 import java.util.List;
+import java.util.Optional;
 
 /** Messages to the allocator. */
 public interface AllocatorCommand {
@@ -31,5 +32,14 @@ public interface AllocatorCommand {
    *     and no Service may get it
    */
   record Conflict(IpAddress address, String node, String link, MacAddress mac, boolean announced)
+      implements AllocatorCommand {}
+
+  /**
+   * The reply to a {@link ProbeRequest}.
+   *
+   * @param holder the host that answered; empty if none did although the interface works
+   */
+  record AddressProbed(
+      IpAddress address, String node, String link, long round, Optional<MacAddress> holder)
       implements AllocatorCommand {}
 }

@@ -11,7 +11,9 @@ import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.PlanPublished;
+import io.herald.actors.protocol.ProbeRequest;
 import io.herald.actors.protocol.TakeoverCommand;
+import io.herald.actors.serialization.proto.AddressProbed;
 import io.herald.actors.serialization.proto.Announced;
 import io.herald.actors.serialization.proto.Claims;
 import io.herald.actors.serialization.proto.Condemned;
@@ -20,11 +22,13 @@ import io.herald.actors.serialization.proto.Examine;
 import io.herald.actors.serialization.proto.Examined;
 import io.herald.actors.serialization.proto.Hand;
 import io.herald.actors.serialization.proto.HandOk;
+import io.herald.actors.serialization.proto.ProbeAddress;
 import io.herald.actors.serialization.proto.Withdrawn;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -60,6 +64,8 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
           new Kind<>("K1", AnnouncerCommand.HandOverDone.class, handOk()),
           new Kind<>("A1", AllocatorCommand.Announced.class, announced()),
           new Kind<>("X1", AllocatorCommand.Conflict.class, conflict()),
+          new Kind<>("Q1", ProbeRequest.class, probeRequest()),
+          new Kind<>("R1", AllocatorCommand.AddressProbed.class, addressProbed()),
           new Kind<>("C1", TakeoverCommand.Claims.class, claims()),
           new Kind<>("N1", PlanPublished.class, only(PlanPublished.NOTICE)),
           new Kind<>("E1", DeadNodeCommand.Examine.class, examine()),
@@ -177,6 +183,49 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
                 conflict.getLink(),
                 new MacAddress(conflict.getMac()),
                 conflict.getAnnounced()));
+  }
+
+  private Codec<ProbeRequest> probeRequest() {
+    return Codec.of(
+        request ->
+            ProbeAddress.newBuilder()
+                .setAddress(ProtoMapping.toProto(request.address()))
+                .setNode(request.node())
+                .setLink(request.link())
+                .setRound(request.round())
+                .setReplyTo(resolver().toSerializationFormat(request.replyTo()))
+                .build(),
+        ProbeAddress.parser(),
+        request ->
+            new ProbeRequest(
+                ProtoMapping.fromProto(request.getAddress()),
+                request.getNode(),
+                request.getLink(),
+                request.getRound(),
+                resolver().resolveActorRef(request.getReplyTo())));
+  }
+
+  private static Codec<AllocatorCommand.AddressProbed> addressProbed() {
+    return Codec.of(
+        probed ->
+            AddressProbed.newBuilder()
+                .setAddress(ProtoMapping.toProto(probed.address()))
+                .setNode(probed.node())
+                .setLink(probed.link())
+                .setRound(probed.round())
+                .setSilent(probed.holder().isEmpty())
+                .setMac(probed.holder().map(MacAddress::value).orElse(0L))
+                .build(),
+        AddressProbed.parser(),
+        probed ->
+            new AllocatorCommand.AddressProbed(
+                ProtoMapping.fromProto(probed.getAddress()),
+                probed.getNode(),
+                probed.getLink(),
+                probed.getRound(),
+                probed.getSilent()
+                    ? Optional.empty()
+                    : Optional.of(new MacAddress(probed.getMac()))));
   }
 
   private static Codec<TakeoverCommand.Claims> claims() {

@@ -27,6 +27,7 @@ import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.plan.ProbeTarget;
 import io.herald.actors.plan.SilentPath;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.protocol.AnnouncerCommand;
@@ -34,6 +35,7 @@ import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.PlanPublished;
+import io.herald.actors.protocol.ProbeRequest;
 import io.herald.actors.protocol.TakeoverCommand.Claims;
 import io.herald.actors.snapshot.NodeFailure;
 import io.herald.actors.snapshot.ServiceKey;
@@ -136,6 +138,9 @@ class HeraldSerializerTest {
         new Announced(List.of(CLAIM, new Claim(V6, "k8s-node", 2, false))),
         Plan.of(new PlanVersion(3, 14), List.of(ASSIGNMENT.retiring(true)), List.of()),
         PlanPublished.NOTICE,
+        new ProbeRequest(V4, "a", "eth0", 7, KIT.createTestProbe(AllocatorCommand.class).ref()),
+        new AllocatorCommand.AddressProbed(V4, "a", "eth0", 7, Optional.of(new MacAddress(9))),
+        new AllocatorCommand.AddressProbed(V6, "a", "eth0", 7, Optional.empty()),
         new DeadNodeCommand.Examine(
             "k8s-node", true, KIT.createTestProbe(DeadNodeCommand.class).ref()),
         new DeadNodeCommand.Examined("k8s-node", "k8s-master", true),

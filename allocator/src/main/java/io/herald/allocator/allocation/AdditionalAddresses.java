@@ -146,7 +146,9 @@ final class AdditionalAddresses {
               "",
               "Herald cannot assign %s: it is not in pool %s"
                   .formatted(address, Texts.quoted(pool)),
-              "name addresses of one pool");
+              "name only addresses of one pool in "
+                  + Annotations.PREFIX
+                  + Annotations.LOAD_BALANCER_IPS);
         }
       } else {
         events.unchanged(service);

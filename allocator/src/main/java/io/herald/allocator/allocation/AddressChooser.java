@@ -75,11 +75,18 @@ final class AddressChooser {
           "there is no configuration with a usable pool",
           "create an IPAddressPool and an L2Advertisement in Herald's namespace");
     }
-    return new Choice.None(
-        shortage(service, stack),
-        "no available IPs",
-        "add addresses to a pool that has autoAssign and allows this Service"
-            + occupied(pools.automaticFor(service)));
+    Cause cause = shortage(service, stack);
+    String fix =
+        switch (cause) {
+          case POOL_NOT_FOR_SERVICE ->
+              "name a pool in the annotation "
+                  + POOL_ANNOTATION
+                  + ", or give a pool spec.autoAssign: true and a spec.serviceAllocation that allows this Service";
+          case WRONG_FAMILY ->
+              "add addresses to a pool that has autoAssign and allows this Service; none has addresses of every family in the Service's spec.ipFamilies";
+          default -> "add addresses to a pool that has autoAssign and allows this Service";
+        };
+    return new Choice.None(cause, "no available IPs", fix + occupied(pools.automaticFor(service)));
   }
 
   private Cause shortage(Service service, Stack stack) {
@@ -131,19 +138,40 @@ final class AddressChooser {
 
   private Optional<Choice.None> objection(
       Service service, IpAddress address, SharingKey key, boolean has) {
-    return table
-        .occupant(address)
-        .filter(occupant -> !(has && occupant.node().isPresent()))
-        .flatMap(occupant -> table.occupied(address))
-        .map(
-            error ->
-                new Choice.None(
-                    Cause.OCCUPIED,
-                    error,
-                    "ask for another address, and take this one out of the pool"))
+    return occupation(address, has)
         .or(() -> table.conflict(address, service.key(), key, service.ports()))
         .or(() -> has ? Optional.empty() : table.unknownPorts(address, service.ports()))
         .or(() -> has ? Optional.empty() : reservation(service, address));
+  }
+
+  /** Objects if a host uses the address. A Service that {@code has} a node's address keeps it. */
+  private Optional<Choice.None> occupation(IpAddress address, boolean has) {
+    Optional<Occupant> occupant =
+        table.occupant(address).filter(host -> !(has && host.node().isPresent()));
+    if (occupant.isEmpty()) {
+      return Optional.empty();
+    }
+    table.recordAwaited(address);
+    String error = table.occupied(address).orElseThrow();
+    String otherAddress = "ask for another address in " + WHERE_REQUESTED;
+    return Optional.of(
+        occupant.get().node().isPresent()
+            ? new Choice.None(
+                Cause.OCCUPIED, error, otherAddress + ", and take this one out of the pool")
+            : new Choice.None(
+                Cause.OCCUPIED,
+                error,
+                Occupant.PROBING,
+                "remove the address from that host, or " + otherAddress));
+  }
+
+  /** Whether the Service could keep these addresses of {@code pool} if it had them to itself. */
+  boolean mayKeepAlone(Service service, List<IpAddress> addresses, String pool) {
+    return pools
+            .owning(addresses)
+            .filter(owner -> owner.name().equals(pool) && pools.isFor(owner, service))
+            .isPresent()
+        && addresses.stream().allMatch(address -> occupation(address, true).isEmpty());
   }
 
   private Choice chooseSpecific(Service service, Request request, Stack stack) {
@@ -294,7 +322,7 @@ final class AddressChooser {
     return new Choice.None(
         Cause.POOL_NOT_FOR_SERVICE,
         "pool " + pool.name() + " not compatible for ip assignment",
-        "let the pool's serviceAllocation allow this Service, or ask for another pool");
+        "let spec.serviceAllocation of that pool allow this Service, or ask for another pool or address");
   }
 
   private Choice.None exhausted(String pool, Stack stack) {
@@ -302,12 +330,16 @@ final class AddressChooser {
     return new Choice.None(
         isOfFamily ? Cause.POOL_FULL : Cause.WRONG_FAMILY,
         "no available IPs in pool " + Texts.quoted(pool) + " for " + stack + " IPFamily",
-        "add addresses to the pool, or ask for another one" + occupied(pools.named(pool).stream()));
+        "add addresses to the pool's spec.addresses, or name another pool in the annotation "
+            + POOL_ANNOTATION
+            + occupied(pools.named(pool).stream()));
   }
 
-  /** Explains why a pool that seems to have a free address has none. */
+  /** Records that these pools had no address, and explains why one of them seems to have some. */
   private String occupied(Stream<AddressPool> searched) {
-    return searched
+    List<AddressPool> all = searched.toList();
+    all.forEach(table::recordExhausted);
+    return all.stream()
         .flatMap(pool -> table.occupied(pool).or(() -> network.limit(pool)).stream())
         .findFirst()
         .map(text -> "; " + text)

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +71,9 @@ final class AddressTable {
   /** A cache, since thousands of Services may be waiting for an address of one pool. */
   private final Map<AddressPool, Optional<String>> occupied = new IdentityHashMap<>();
 
+  private final Set<IpAddress> awaited = new HashSet<>();
+  private final Set<AddressPool> exhausted = Collections.newSetFromMap(new IdentityHashMap<>());
+
   AddressTable(Map<IpAddress, Occupant> quarantined) {
     this.quarantined = quarantined;
   }
@@ -96,7 +100,40 @@ final class AddressTable {
             quarantined.keySet().stream()
                 .filter(searched::contains)
                 .min(Comparator.naturalOrder())
-                .flatMap(this::occupied));
+                .flatMap(address -> occupied(address).map(text -> text + probing(address))));
+  }
+
+  /** Says what Herald does about another host's address. Returns nothing for a node's. */
+  private String probing(IpAddress address) {
+    return occupant(address).flatMap(Occupant::node).isPresent() ? "" : "; " + Occupant.PROBING;
+  }
+
+  /** Records that a Service cannot have this address because a host uses it. */
+  void recordAwaited(IpAddress address) {
+    awaited.add(address);
+  }
+
+  /** Records that a Service has found no address in this pool. */
+  void recordExhausted(AddressPool pool) {
+    exhausted.add(pool);
+  }
+
+  /** Returns the addresses that Services wait for, and that hosts other than nodes use. */
+  Set<IpAddress> awaitedAddresses() {
+    return quarantined.entrySet().stream()
+        .filter(entry -> entry.getValue().node().isEmpty())
+        .map(Map.Entry::getKey)
+        .filter(
+            address ->
+                awaited.contains(address)
+                    || exhausted.stream().anyMatch(pool -> pool.contains(address)))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the Services that use {@code address} so far. */
+  Set<ServiceKey> users(IpAddress address) {
+    Use use = uses.get(address);
+    return use == null ? Set.of() : use.services.keySet();
   }
 
   /** Returns the conflict with other Services that prevents the use of {@code address}. */
@@ -128,7 +165,7 @@ final class AddressTable {
                     Unassigned.Cause.PORT_IN_USE,
                     "port " + port + " is already in use on " + Texts.quoted(address),
                     "by " + use.ports.get(port),
-                    "use another port or ask for another address"));
+                    "change the port in spec.ports of one of the two Services, or ask for another address"));
   }
 
   /** Refuses to share {@code address} if a Service has too many ports to compare them. */
@@ -148,7 +185,7 @@ final class AddressTable {
             "%s cannot be shared".formatted(Texts.quoted(address)),
             "%s has more than %d ports, too many to compare"
                 .formatted(whose, ServicePort.MAX_PORTS),
-            "use fewer ports or ask for another address"));
+            "list fewer ports in its spec.ports, or ask for another address"));
   }
 
   /** Records the use without checking whether it is allowed. */

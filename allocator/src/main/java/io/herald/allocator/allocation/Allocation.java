@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -26,9 +27,22 @@ public final class Allocation {
    */
   public static AllocationResult reconcile(
       ClusterSnapshot snapshot, Ledger ledger, AllocationSettings settings) {
+    return reconcile(snapshot, ledger, settings, OptionalLong.empty());
+  }
+
+  /**
+   * Allocates addresses in a cluster that may be in the middle of a change.
+   *
+   * @param nanos the time of the pass, which lets {@link SharingGrace} defer conflicts; empty to
+   *     get the final result at once
+   */
+  public static AllocationResult reconcile(
+      ClusterSnapshot snapshot, Ledger ledger, AllocationSettings settings, OptionalLong nanos) {
     return snapshot
         .configuration()
-        .map(configuration -> new AllocationPass(snapshot, configuration, ledger, settings).run())
+        .map(
+            configuration ->
+                new AllocationPass(snapshot, configuration, ledger, settings, nanos).run())
         .orElseGet(() -> unchanged(snapshot, ledger, settings));
   }
 
@@ -81,6 +95,7 @@ public final class Allocation {
         Map.of(),
         Map.of(),
         Map.of(),
+        Set.of(),
         Remarks.NONE);
   }
 

@@ -18,7 +18,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** One pass over every Service. Used once, by one thread. */
@@ -34,6 +36,7 @@ final class AllocationPass {
   private final ForeignAddresses foreignAddresses;
   private final AdditionalAddresses additionalAddresses;
   private final NetworkChanges networkChanges;
+  private final SharingGrace grace;
 
   private final Map<ServiceKey, Holding> holdings = new HashMap<>();
   private final Map<ServiceKey, PendingWrite> decisions = new HashMap<>();
@@ -45,7 +48,8 @@ final class AllocationPass {
       ClusterSnapshot snapshot,
       Configuration configuration,
       Ledger ledger,
-      AllocationSettings settings) {
+      AllocationSettings settings,
+      OptionalLong nanos) {
     this.snapshot = snapshot;
     this.ledger = ledger;
     this.settings = settings;
@@ -56,6 +60,7 @@ final class AllocationPass {
     foreignAddresses = new ForeignAddresses(settings, chooser, table, events);
     additionalAddresses = new AdditionalAddresses(settings.gate(), chooser, events);
     networkChanges = new NetworkChanges(pools, ledger, events);
+    grace = new SharingGrace(ledger, table, nanos);
   }
 
   AllocationResult run() {
@@ -85,6 +90,7 @@ final class AllocationPass {
         foreignAddresses.announced(),
         foreignAddresses.refusalReasons(),
         chooser.waitingForLeases(),
+        table.awaitedAddresses(),
         events.remarks());
   }
 
@@ -104,17 +110,33 @@ final class AllocationPass {
   /** Sorts the Services into those that keep their addresses and those that need new ones. */
   private void adoptCurrentAddresses(
       List<Subject> services, List<Subject> keeping, List<Subject> waiting) {
+    grace.recordEdits(services);
+    List<Map.Entry<Subject, Holding>> deferred = new ArrayList<>();
+    Consumer<Subject> judge =
+        subject ->
+            (adopt(withoutLostLease(additionalAddresses.first(subject))) ? keeping : waiting)
+                .add(subject);
     for (Subject subject : services) {
       if (subject.priority() == Subject.Priority.IN_FLIGHT) {
         keepInFlight(subject);
       } else if (stack(subject).isPresent()) {
         warnOfStatus(subject);
-        (adopt(withoutLostLease(additionalAddresses.first(subject))) ? keeping : waiting)
-            .add(subject);
+        grace
+            .defer(subject, before -> mayKeepAlone(subject, before))
+            .ifPresentOrElse(
+                kept -> deferred.add(Map.entry(subject, kept)), () -> judge.accept(subject));
       }
     }
     // This comes after adoption, so that no Service loses its only address to an additional one.
     keeping.forEach(this::keepAdditional);
+    // Deferred Services come last, so that their conflicts cost no other Service an address.
+    for (Map.Entry<Subject, Holding> entry : deferred) {
+      if (grace.haveNoNewUser(entry.getValue().addresses())) {
+        keepDeferred(entry.getKey(), entry.getValue());
+      } else {
+        judge.accept(entry.getKey());
+      }
+    }
     keeping.forEach(this::reportLost);
   }
 
@@ -239,6 +261,25 @@ final class AllocationPass {
     decision.pool().ifPresent(pool -> hold(subject, new Choice.Found(decision.ingress(), pool)));
   }
 
+  /**
+   * Lets a Service keep its addresses, because its conflict may be due to a half-applied change.
+   */
+  private void keepDeferred(Subject subject, Holding holding) {
+    Service service = subject.service();
+    holdings.put(subject.key(), holding);
+    for (IpAddress address : holding.addresses()) {
+      table.reserve(address, subject.key(), SharingKey.of(service), service.ports());
+    }
+    events.unchanged(service);
+  }
+
+  private boolean mayKeepAlone(Subject subject, Holding holding) {
+    Request request = subject.request();
+    return request.pool().map(holding.pool()::equals).orElse(true)
+        && holding.addresses().containsAll(request.addresses())
+        && chooser.mayKeepAlone(subject.service(), holding.addresses(), holding.pool());
+  }
+
   /** Returns the families that the Service needs; empty if it cannot have an address at all. */
   private Optional<Stack> stack(Subject subject) {
     Service service = subject.service();
@@ -250,7 +291,7 @@ final class AllocationPass {
               Unassigned.Cause.IMPOSSIBLE_REQUEST,
               "spec.clusterIP",
               "the Service has no cluster IP",
-              "leave the field out: the cluster gives it one"));
+              "leave the field out and create the Service again, so that the cluster assigns one"));
       return Optional.empty();
     }
     if (service.ipFamilyPolicy() == IpFamilyPolicy.REQUIRE_DUAL_STACK && clusterIps.size() < 2) {
@@ -261,7 +302,7 @@ final class AllocationPass {
               Unassigned.Cause.WRONG_FAMILY,
               "spec.ipFamilyPolicy",
               "Service requires dual stack but not enough clusterips " + Texts.plain(clusterIps),
-              "ask for PreferDualStack, or give the cluster addresses of both families"));
+              "set spec.ipFamilyPolicy to PreferDualStack, or give the cluster addresses of both families"));
       return Optional.empty();
     }
     Optional<Stack> stack = Stack.of(clusterIps);
@@ -276,7 +317,7 @@ final class AllocationPass {
               Unassigned.Cause.IMPOSSIBLE_REQUEST,
               "spec.clusterIPs",
               error,
-              "give at most one address of each family"));
+              "create the Service again with at most one address of each family in spec.clusterIPs"));
     }
     return stack;
   }
@@ -451,7 +492,10 @@ final class AllocationPass {
       return;
     }
     Stack stack = Stack.of(service.clusterIps()).orElseThrow();
-    Choice choice = chooser.choose(service, subject.request(), stack);
+    Choice choice =
+        grace.delays(subject)
+            ? new Choice.Later()
+            : chooser.choose(service, subject.request(), stack);
     if (choice instanceof Choice.Found found) {
       hold(subject, found);
       events.oneTime(service, "IPAllocated", "Assigned IP " + Texts.quoted(found.addresses()));
@@ -483,11 +527,13 @@ final class AllocationPass {
 
   /** Writes the decision if the status differs from it. */
   private void finish(Subject subject) {
-    if (subject.priority() == Subject.Priority.IN_FLIGHT) {
+    Holding holding = holdings.get(subject.key());
+    // A write in flight would give a Service in conflict the first claim on its addresses.
+    if (subject.priority() == Subject.Priority.IN_FLIGHT
+        || (holding != null && holding.deferredAt().isPresent())) {
       return;
     }
     Service service = subject.service();
-    Holding holding = holdings.get(subject.key());
     boolean written =
         holding == null
             ? write(service, List.of(), Optional.empty())

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  *     announces
  * @param foreignRefused the reasons why other foreign addresses are not announced
  * @param waitingForLeases the Services that need a DHCP lease, by pool
+ * @param awaitedAddresses the addresses of other hosts that Services wait for
  */
 public record AllocationResult(
     Ledger ledger,
@@ -34,6 +35,7 @@ public record AllocationResult(
     Map<ServiceKey, List<IpAddress>> foreignAddresses,
     Map<ServiceKey, String> foreignRefused,
     Map<String, Set<ServiceKey>> waitingForLeases,
+    Set<IpAddress> awaitedAddresses,
     Remarks remarks) {
 
   /** Returns the addresses to announce: the held and the foreign ones. */

@@ -21,6 +21,6 @@ sealed interface Choice {
     }
   }
 
-  /** The decision is deferred, because a pending configuration might remove the address. */
+  /** The decision is deferred, because the configuration or a shared address is changing. */
   record Later() implements Choice {}
 }

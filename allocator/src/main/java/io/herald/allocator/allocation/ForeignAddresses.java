@@ -99,7 +99,7 @@ final class ForeignAddresses {
           "spec.externalIPs",
           "has more than %d addresses, and only these are announced"
               .formatted(Service.MAX_EXTERNAL_IPS),
-          "use fewer");
+          "remove the other addresses");
     }
     return addresses;
   }
@@ -131,8 +131,8 @@ final class ForeignAddresses {
   private static String fix(Unassigned why) {
     return switch (why.cause()) {
       case OUTSIDE_POOLS -> "add it to an IPAddressPool";
-      case POOL_NOT_FOR_SERVICE -> "let the pool's serviceAllocation allow this Service";
-      case OCCUPIED -> "only one may have it";
+      case POOL_NOT_FOR_SERVICE -> "let spec.serviceAllocation of that pool allow this Service";
+      case OCCUPIED -> "remove the address from that host, or give the Service another one";
       default -> why.fix();
     };
   }

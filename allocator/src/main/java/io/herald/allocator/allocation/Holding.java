@@ -4,6 +4,7 @@ import io.herald.actors.net.IpAddress;
 import io.herald.actors.snapshot.Service;
 import io.herald.actors.snapshot.ServicePort;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -13,13 +14,16 @@ import java.util.Set;
  * @param addresses in the order of the status
  * @param pool the pool that they come from
  * @param ports the ports in use on them
+ * @param deferredAt set while {@link SharingGrace} defers a conflict of the Service: the time of
+ *     the last edit at its addresses. The other fields then describe the Service before its edit
  */
 public record Holding(
     String uid,
     List<IpAddress> addresses,
     String pool,
     SharingKey sharing,
-    Set<ServicePort> ports) {
+    Set<ServicePort> ports,
+    OptionalLong deferredAt) {
 
   public Holding {
     addresses = List.copyOf(addresses);
@@ -28,11 +32,20 @@ public record Holding(
 
   static Holding of(Service service, List<IpAddress> addresses, String pool) {
     return new Holding(
-        service.uid(), addresses, pool, SharingKey.of(service), Set.copyOf(service.ports()));
+        service.uid(),
+        addresses,
+        pool,
+        SharingKey.of(service),
+        Set.copyOf(service.ports()),
+        OptionalLong.empty());
   }
 
   Holding with(List<IpAddress> some) {
-    return new Holding(uid, some, pool, sharing, ports);
+    return new Holding(uid, some, pool, sharing, ports, deferredAt);
+  }
+
+  Holding deferred(long nanos) {
+    return new Holding(uid, addresses, pool, sharing, ports, OptionalLong.of(nanos));
   }
 
   /** Whether the Service still wants the same sharing and no further ports. */

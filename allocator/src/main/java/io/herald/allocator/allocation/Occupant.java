@@ -14,6 +14,11 @@ import java.util.Optional;
  */
 public record Occupant(Optional<MacAddress> mac, Optional<String> node, boolean secondaryAddress) {
 
+  /** Tells users what happens to an address that another host uses. */
+  static final String PROBING =
+      "Herald keeps probing the address, and uses it a few seconds after that host stops answering"
+          + " (after ten minutes if no node that has heard the host can probe)";
+
   /** Creates an occupant that is another host, or a node whose main address this is. */
   public Occupant(Optional<MacAddress> mac, Optional<String> node) {
     this(mac, node, false);

@@ -63,7 +63,7 @@ record Request(
     if (annotation.isPresent() && field.isPresent()) {
       return invalid(
           "service can not have both " + ANNOTATION + " and svc.Spec.LoadBalancerIP",
-          "remove one of them",
+          "remove spec.loadBalancerIP or the annotation",
           pool);
     }
     return annotation

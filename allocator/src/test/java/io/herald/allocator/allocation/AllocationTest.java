@@ -535,7 +535,8 @@ class AllocationTest {
                     .contains("no available IPs")
                     .endsWith(
                         "; \"10.0.0.1\" is in use by another host on the network with MAC"
-                            + " 00:00:00:00:00:01"));
+                            + " 00:00:00:00:00:01; "
+                            + Occupant.PROBING));
   }
 
   @Test
@@ -607,5 +608,27 @@ class AllocationTest {
     assertThat(api.status("v4")).containsExactly("0.0.0.0");
     assertThat(api.status("v6")).containsExactly("::");
     assertThat(api.status("w6")).containsExactly("::1");
+  }
+
+  @Test
+  void addressOfAnotherHost_isAwaited_onlyOnRequestOrIfThePoolIsFull() {
+    IpAddress taken = IpAddress.parse("10.0.0.1");
+    Apiserver api = Apiserver.with(pool("p", "10.0.0.1-10.0.0.2")).apply(service("first"));
+    api.settings =
+        new AllocationSettings(
+            Optional.empty(),
+            "n1",
+            Map.of(taken, new Occupant(new MacAddress(1), Optional.empty())));
+    api.reconcile();
+    assertThat(api.awaited).isEmpty();
+
+    api.apply(service("second")).reconcile();
+    assertThat(api.awaited).containsExactly(taken);
+
+    api.delete("second")
+        .delete("first")
+        .apply(service("asks").loadBalancerIp("10.0.0.1"))
+        .reconcile();
+    assertThat(api.awaited).containsExactly(taken);
   }
 }

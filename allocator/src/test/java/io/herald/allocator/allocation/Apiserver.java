@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -40,6 +41,11 @@ final class Apiserver {
   Set<IpAddress> adopted = Set.of();
   Map<ServiceKey, String> unassigned = Map.of();
   Map<String, Set<ServiceKey>> waitingForLeases = Map.of();
+  Set<IpAddress> awaited = Set.of();
+
+  /** The time of the passes. Without one, conflicts are resolved at once. */
+  OptionalLong nanos = OptionalLong.empty();
+
   private long version = 1000;
 
   static Apiserver with(AddressPool... pools) {
@@ -104,7 +110,8 @@ final class Apiserver {
   }
 
   List<StatusUpdate> decide(ClusterSnapshot snapshot) {
-    AllocationResult result = Allocation.reconcile(snapshot, ledger, settings);
+    AllocationResult result = Allocation.reconcile(snapshot, ledger, settings, nanos);
+    awaited = result.awaitedAddresses();
     ledger = result.ledger();
     events.addAll(result.events());
     held = result.addressesByService();

@@ -77,7 +77,7 @@ class ForeignAddressesTest {
         Arguments.of(
             clusterIp("s").externalIps("10.9.0.1"),
             "Herald does not announce 10.9.0.1: pool other not compatible for ip assignment; let"
-                + " the pool's serviceAllocation allow this Service"),
+                + " spec.serviceAllocation of that pool allow this Service"),
         Arguments.of(
             gateway("s", "10.0.0.1").announcingForeign(),
             "Herald does not announce 10.0.0.1: can't change sharing key for \"default/s\", address"
@@ -87,7 +87,9 @@ class ForeignAddressesTest {
         Arguments.of(
             clusterIp("s").externalIps("10.0.0.4"),
             "Herald does not announce 10.0.0.4: \"10.0.0.4\" is in use by another host on the"
-                + " network with MAC 02:00:00:00:00:01; only one may have it"),
+                + " network with MAC 02:00:00:00:00:01; "
+                + Occupant.PROBING
+                + "; remove the address from that host, or give the Service another one"),
         Arguments.of(
             gateway("s", "10.0.0.2").annotation("herald.io/announce-foreign", "yes"),
             "metadata.annotations.herald.io/announce-foreign is \"yes\"; write \"true\", or remove"

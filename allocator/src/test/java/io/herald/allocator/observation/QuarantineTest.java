@@ -12,6 +12,7 @@ import io.herald.actors.net.Link;
 import io.herald.actors.net.MacAddress;
 import io.herald.actors.plan.Lane;
 import io.herald.actors.plan.SpeakerReport;
+import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.actors.snapshot.Node;
 import io.herald.allocator.allocation.Occupant;
@@ -32,13 +33,16 @@ class QuarantineTest {
   private long now;
   private final Quarantine quarantine = new Quarantine(() -> now, Duration.ofMinutes(10));
 
+  private static final Conflict SEEN =
+      new Conflict(ADDRESS, "n1", "eth0", new MacAddress(9), false);
+
   private void pass(Duration time) {
     now += time.toNanos();
   }
 
   @Test
   void address_staysQuarantinedForThePeriodAndNoLonger() {
-    quarantine.add(ADDRESS, OTHER_HOST);
+    quarantine.add(SEEN);
     pass(Duration.ofMinutes(10).minusMillis(1));
     assertThat(quarantine.addresses()).containsExactly(Map.entry(ADDRESS, OTHER_HOST));
 
@@ -48,9 +52,9 @@ class QuarantineTest {
 
   @Test
   void otherHostSeenAgain_periodRestarts() {
-    quarantine.add(ADDRESS, OTHER_HOST);
+    quarantine.add(SEEN);
     pass(Duration.ofMinutes(9));
-    quarantine.add(ADDRESS, OTHER_HOST);
+    quarantine.add(SEEN);
     pass(Duration.ofMinutes(9));
 
     assertThat(quarantine.addresses()).containsExactly(Map.entry(ADDRESS, OTHER_HOST));

@@ -244,6 +244,7 @@ class ServiceConditionsTest {
             Map.of(),
             Map.of(),
             Map.of(),
+            Set.of(),
             Remarks.NONE);
     complete(Optional.empty());
 
@@ -347,6 +348,7 @@ class ServiceConditionsTest {
             Map.of(),
             Map.of(),
             Map.of(),
+            Set.of(),
             Remarks.NONE);
     assertThat(due(ALL_WELL, 0)).isEmpty();
     Set<ServiceKey> written = new HashSet<>();
