@@ -64,8 +64,14 @@ public final class AllocatorProblems {
     return found.isError()
         ? Problem.error(
             "InvalidConfiguration", found.object().toString(), found.description(), found.fix())
-        : Problem.warning(
-            "ConfigurationWarning", found.object().toString(), found.description(), found.fix());
+        : warning(found);
+  }
+
+  private static Problem warning(ConfigurationProblem found) {
+    String object = found.object().toString();
+    return found.waiting()
+        ? Problem.warning("ChangeWaiting", object, found.description(), found.fix())
+        : Problem.warning("ConfigurationWarning", object, found.description(), found.fix());
   }
 
   /**

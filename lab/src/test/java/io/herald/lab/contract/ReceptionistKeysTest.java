@@ -6,6 +6,7 @@ import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.PlanPublished;
+import io.herald.actors.protocol.ProbeRequest;
 import io.herald.actors.protocol.TakeoverCommand;
 import java.io.IOException;
 import java.util.regex.Pattern;
@@ -28,14 +29,16 @@ class ReceptionistKeysTest {
                     AnnouncerCommand.class,
                     TakeoverCommand.class,
                     DeadNodeCommand.class,
-                    PlanPublished.class)
+                    PlanPublished.class,
+                    ProbeRequest.class)
                 .map(Class::getName))
         .containsExactly(
             "io.herald.actors.protocol.AllocatorCommand",
             "io.herald.actors.protocol.AnnouncerCommand",
             "io.herald.actors.protocol.TakeoverCommand",
             "io.herald.actors.protocol.DeadNodeCommand",
-            "io.herald.actors.protocol.PlanPublished");
+            "io.herald.actors.protocol.PlanPublished",
+            "io.herald.actors.protocol.ProbeRequest");
   }
 
   @Test
@@ -50,6 +53,7 @@ class ReceptionistKeysTest {
             "AnnouncerCommand announcers",
             "TakeoverCommand takeover",
             "DeadNodeCommand dead-nodes",
-            "PlanPublished plan-followers");
+            "PlanPublished plan-followers",
+            "ProbeRequest address-probers");
   }
 }
