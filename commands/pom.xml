@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.herald</groupId>
     <artifactId>herald</artifactId>
-    <version>0.4.0-SNAPSHOT</version>
+    <version>0.5.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>herald-commands</artifactId>
@@ -185,7 +185,7 @@
               </from>
               <to>
                 <!-- As manifests/ calls it; each build has a name of its own besides. -->
-                <image>herald:0.4.0</image>
+                <image>herald:0.5.0</image>
                 <tags>
                   <tag>${release.version}</tag>
                 </tags>

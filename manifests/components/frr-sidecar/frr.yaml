@@ -14,7 +14,7 @@ spec:
         # Knows the node's interfaces and routes, and leads bgpd to bfdd. It sets only the routes that bgpextras
         # accepts, and with -K and -r leaves those alone that another FRR on the node has set.
         - name: zebra
-          image: herald-frr:0.4.0
+          image: herald-frr:0.5.0
           imagePullPolicy: IfNotPresent
           command: [/usr/lib/frr/zebra, -u, root, -g, root, -f, /dev/null, -P, "0", --log, stdout, -K2000000000, -r]
           # The speaker beside it ends at the same time. If no other follows, it takes its routes away first.
@@ -45,7 +45,7 @@ spec:
               mountPath: /var/tmp
         # Speaks BGP. It connects to the neighbors and listens to nobody, so port 179 stays free.
         - name: bgpd
-          image: herald-frr:0.4.0
+          image: herald-frr:0.5.0
           imagePullPolicy: IfNotPresent
           command: [/usr/lib/frr/bgpd, -u, root, -g, root, -f, /dev/null, -P, "0", --log, stdout, -p, "0"]
           # Stops after zebra. If bgpd stopped first, zebra would delete all BGP routes of the node, even those of another FRR.
@@ -76,7 +76,7 @@ spec:
               mountPath: /var/tmp
         # Watches the neighbors, where a BGPPeer names a BFDProfile: UDP 3784, 3785 and 4784. It also binds 7784.
         - name: bfdd
-          image: herald-frr:0.4.0
+          image: herald-frr:0.5.0
           imagePullPolicy: IfNotPresent
           command: [/usr/lib/frr/bfdd, -u, root, -g, root, -f, /dev/null, -P, "0", --log, stdout]
           lifecycle:
@@ -106,7 +106,7 @@ spec:
               mountPath: /var/tmp
         # Passes Herald's settings on to zebra, such as the one that keeps hosts from taking the node for their router.
         - name: mgmtd
-          image: herald-frr:0.4.0
+          image: herald-frr:0.5.0
           imagePullPolicy: IfNotPresent
           command: [/usr/lib/frr/mgmtd, -u, root, -g, root, -P, "0", --log, stdout]
           resources:
