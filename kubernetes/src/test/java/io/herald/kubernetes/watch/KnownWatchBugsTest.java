@@ -181,7 +181,7 @@ class KnownWatchBugsTest {
   // MetalLB withdraws from cordoned nodes in 0.14.9, but no longer in 0.15.0.
 
   @Test
-  void cordonedNode_isNoChange() throws Exception {
+  void cordonedNode_isNotLeaving() throws Exception {
     store.nodes.put(
         read(
             Kind.NODES,
@@ -190,7 +190,11 @@ class KnownWatchBugsTest {
                     "\"futureSpec\":1",
                     "\"unschedulable\":true,\"taints\":"
                         + "[{\"key\":\"node.kubernetes.io/unschedulable\",\"effect\":\"NoSchedule\"}]")));
-    assertThat(somethingChanged()).isFalse();
+
+    var node = store.take().nodes().get("n1");
+
+    assertThat(node.unschedulable()).isTrue();
+    assertThat(node.leaving()).isFalse();
   }
 
   // Memory leaks (0.13.5 #1570, 0.13.6 #1581).
