@@ -235,9 +235,12 @@ class OperatorIT {
     }
   }
 
-  /** Replaces node names and numbers with placeholders. */
+  /** Replaces node names, numbers and the forecast of a move with placeholders. */
   private static String anyCluster(String text) {
-    return text.replaceAll("k8s-[a-z0-9-]+", "NODE").replaceAll("\\d+", "0");
+    return text.replaceAll(
+            "Open TCP connections survive.*|Moving cuts the open connections.*", "FORECAST")
+        .replaceAll("k8s-[a-z0-9-]+", "NODE")
+        .replaceAll("\\d+", "0");
   }
 
   /** One command for each Service leads from {@code <pending>} to the reason. */
