@@ -12,8 +12,11 @@
   <description>A load balancer for bare-metal Kubernetes</description>
 
   <modules>
+    <module>model</module>
     <module>actors</module>
-    <module>pools</module>
+    <module>configuration</module>
+    <module>packets</module>
+    <module>dynamic-pools</module>
     <module>allocator</module>
     <module>health</module>
     <module>announcer</module>
@@ -21,6 +24,7 @@
     <module>datapath</module>
     <module>kubernetes</module>
     <module>cluster-bootstrap</module>
+    <module>speaker</module>
     <module>commands</module>
     <module>lab</module>
     <module>real-cluster</module>
@@ -38,7 +42,7 @@
     <!-- Error Prone's warnings are off, because they double its run time. These find real faults, and fail the build. -->
     <error-prone.checks>-XepDisableAllWarnings -Xep:DefaultCharset:ERROR -Xep:IntLongMath:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StreamResourceLeak:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR</error-prone.checks>
 
-    <!-- Every version of the build stands here and nowhere else. -->
+    <!-- The versions of all dependencies and plugins are set here. -->
     <scala.binary.version>2.13</scala.binary.version>
     <!-- The newest releases whose Business Source License has reached its change date: see CONTRIBUTING.md. -->
     <akka.version>2.8.5</akka.version>
@@ -74,6 +78,8 @@
     <selenium.version>4.39.0</selenium.version>
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
+    <!-- This is the version that Akka depends on. -->
+    <typesafe-config.version>1.4.2</typesafe-config.version>
     <zjsonpatch.version>0.4.16</zjsonpatch.version>
 
     <jib-layer-filter.version>0.3.0</jib-layer-filter.version>
@@ -118,7 +124,22 @@
       <!-- Our own modules -->
       <dependency>
         <groupId>io.herald</groupId>
+        <artifactId>herald-model</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.herald</groupId>
         <artifactId>herald-actors</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.herald</groupId>
+        <artifactId>herald-configuration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.herald</groupId>
+        <artifactId>herald-packets</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -128,7 +149,7 @@
       </dependency>
       <dependency>
         <groupId>io.herald</groupId>
-        <artifactId>herald-pools</artifactId>
+        <artifactId>herald-dynamic-pools</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -163,6 +184,11 @@
       </dependency>
       <dependency>
         <groupId>io.herald</groupId>
+        <artifactId>herald-speaker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.herald</groupId>
         <artifactId>herald-commands</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -173,6 +199,11 @@
       </dependency>
 
       <!-- Akka -->
+      <dependency>
+        <groupId>com.typesafe</groupId>
+        <artifactId>config</artifactId>
+        <version>${typesafe-config.version}</version>
+      </dependency>
       <dependency>
         <groupId>com.typesafe.akka</groupId>
         <artifactId>akka-actor-typed_${scala.binary.version}</artifactId>
@@ -405,7 +436,14 @@
       <!-- Tests -->
       <dependency>
         <groupId>io.herald</groupId>
-        <artifactId>herald-actors</artifactId>
+        <artifactId>herald-model</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.herald</groupId>
+        <artifactId>herald-cluster-bootstrap</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

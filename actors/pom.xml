@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>herald-actors</artifactId>
-  <description>The vocabulary: domain records, the messages that actors exchange, their serialization. No I/O.</description>
+  <description>What all actors share: the messages between speakers, their serializer, and the replication of data.</description>
 
   <properties>
     <test.forks>1</test.forks>
@@ -18,9 +18,8 @@
 
   <dependencies>
     <dependency>
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
-      <version>${gson.version}</version>
+      <groupId>io.herald</groupId>
+      <artifactId>herald-model</artifactId>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -39,10 +38,6 @@
       <artifactId>protobuf-javalite</artifactId>
     </dependency>
     <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -56,28 +51,16 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
+      <artifactId>herald-model</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>what-the-tests-share</id>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>io/herald/actors/testing/**</include>
-                <include>META-INF/services/**</include>
-                <include>junit-platform.properties</include>
-              </includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>

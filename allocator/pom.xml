@@ -19,7 +19,7 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-pools</artifactId>
+      <artifactId>herald-dynamic-pools</artifactId>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -49,7 +49,7 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-actors</artifactId>
+      <artifactId>herald-model</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -22,6 +22,10 @@
       <artifactId>herald-health</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.herald</groupId>
+      <artifactId>herald-packets</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-actor-typed_${scala.binary.version}</artifactId>
     </dependency>
@@ -53,7 +57,7 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-actors</artifactId>
+      <artifactId>herald-model</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

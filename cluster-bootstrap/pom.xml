@@ -10,12 +10,7 @@
   </parent>
 
   <artifactId>herald-cluster-bootstrap</artifactId>
-  <description>One speaker process: settings, keys, forming the cluster, health, HTTP routes.</description>
-
-  <properties>
-    <test.order>reversealphabetical</test.order>
-    <test.forks>6</test.forks>
-  </properties>
+  <description>Forms, secures and repairs the speakers' Akka cluster, and reads the settings that it starts with.</description>
 
   <dependencies>
     <dependency>
@@ -24,7 +19,7 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-pools</artifactId>
+      <artifactId>herald-dynamic-pools</artifactId>
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
@@ -37,14 +32,6 @@
     <dependency>
       <groupId>io.herald</groupId>
       <artifactId>herald-announcer</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.herald</groupId>
-      <artifactId>herald-bgp</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.herald</groupId>
-      <artifactId>herald-datapath</artifactId>
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
@@ -91,20 +78,8 @@
       <artifactId>akka-management-cluster-bootstrap_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-    </dependency>
-    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -114,9 +89,30 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-actors</artifactId>
+      <artifactId>herald-model</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>what-the-tests-share</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>io/herald/bootstrap/testing/**</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

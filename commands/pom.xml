@@ -19,11 +19,11 @@
   <dependencies>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-cluster-bootstrap</artifactId>
+      <artifactId>herald-speaker</artifactId>
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-pools</artifactId>
+      <artifactId>herald-dynamic-pools</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -31,7 +31,7 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-actors</artifactId>
+      <artifactId>herald-model</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

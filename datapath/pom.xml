@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>herald-datapath</artifactId>
-  <description>The nftables rules that spread an address over several nodes.</description>
+  <description>The node rules: nftables rules that keep connections when an address moves, and spread its traffic.</description>
 
   <properties>
     <test.forks>1</test.forks>
@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-actors</artifactId>
+      <artifactId>herald-model</artifactId>
     </dependency>
     <dependency>
       <groupId>net.java.dev.jna</groupId>
@@ -35,8 +35,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.typesafe</groupId>
+      <artifactId>config</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-actors</artifactId>
+      <artifactId>herald-model</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -41,7 +41,7 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-actors</artifactId>
+      <artifactId>herald-model</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -15,7 +15,11 @@
   <dependencies>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-actors</artifactId>
+      <artifactId>herald-model</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.herald</groupId>
+      <artifactId>herald-configuration</artifactId>
     </dependency>
     <dependency>
       <groupId>io.kubernetes</groupId>
@@ -69,6 +73,11 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.typesafe</groupId>
+      <artifactId>config</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Speaks HTTP/2, as API servers do. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
@@ -78,7 +87,7 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-actors</artifactId>
+      <artifactId>herald-model</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

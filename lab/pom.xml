@@ -106,7 +106,7 @@
     </dependency>
     <dependency>
       <groupId>io.herald</groupId>
-      <artifactId>herald-actors</artifactId>
+      <artifactId>herald-model</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

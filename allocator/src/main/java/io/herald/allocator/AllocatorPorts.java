@@ -1,7 +1,7 @@
 package io.herald.allocator;
 
-import io.herald.actors.api.KubernetesApi;
 import io.herald.allocator.observation.ProxyHealth;
+import io.herald.model.api.KubernetesApi;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 

@@ -1,14 +1,14 @@
 package io.herald.allocator;
 
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.LastDecision;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.plan.Move;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 

@@ -2,10 +2,10 @@ package io.herald.allocator;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.TimerScheduler;
-import io.herald.actors.pace.CpuThrottle;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.allocator.plan.PlacementStart;
 import io.herald.allocator.report.StatusReports;
+import io.herald.model.threads.CpuThrottle;
 import java.time.Duration;
 
 /** Decides when the next pass of an {@link AllocatorTerm} runs, and sets its timers. */

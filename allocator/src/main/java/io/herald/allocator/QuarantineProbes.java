@@ -2,10 +2,10 @@ package io.herald.allocator;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.ProbeRequest;
 import io.herald.allocator.observation.Quarantine;
+import io.herald.model.report.SpeakerReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.herald.allocator;
 
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.allocator.observation.LocalTraffic;
 import io.herald.allocator.observation.ObservedNodes;
 import io.herald.allocator.observation.SpeakerWatch;
 import io.herald.allocator.routing.RoutingTerm;
-import io.herald.pools.tracking.PoolReport;
+import io.herald.dynamicpools.tracking.PoolReport;
+import io.herald.model.net.MacAddress;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.ClusterSnapshot;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

@@ -1,12 +1,5 @@
 package io.herald.allocator;
 
-import io.herald.actors.api.ConfigurationReport;
-import io.herald.actors.api.KubernetesApi;
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.explain.LastDecision;
 import io.herald.allocator.explain.ProblemEvents;
@@ -15,6 +8,13 @@ import io.herald.allocator.report.NodeReports;
 import io.herald.allocator.report.ProblemReports;
 import io.herald.allocator.report.StatusReports;
 import io.herald.allocator.report.Unconfigured;
+import io.herald.model.api.ConfigurationReport;
+import io.herald.model.api.KubernetesApi;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

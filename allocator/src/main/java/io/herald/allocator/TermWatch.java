@@ -1,11 +1,11 @@
 package io.herald.allocator;
 
 import akka.actor.typed.ActorRef;
-import io.herald.actors.api.ClusterListener;
-import io.herald.actors.api.ConfigurationMemory;
-import io.herald.actors.api.KubernetesApi;
 import io.herald.actors.protocol.AllocatorCommand;
-import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.model.api.ClusterListener;
+import io.herald.model.api.ConfigurationMemory;
+import io.herald.model.api.KubernetesApi;
+import io.herald.model.snapshot.ClusterSnapshot;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;

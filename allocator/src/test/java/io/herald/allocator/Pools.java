@@ -1,9 +1,9 @@
 package io.herald.allocator;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.ServiceAllocation;
-import io.herald.actors.meta.LabelSelector;
-import io.herald.actors.net.IpRange;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.ServiceAllocation;
+import io.herald.model.meta.LabelSelector;
+import io.herald.model.net.IpRange;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.herald.allocator;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.snapshot.Exposure;
-import io.herald.actors.snapshot.IpFamilyPolicy;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceCondition;
-import io.herald.actors.snapshot.ServiceKey;
-import io.herald.actors.snapshot.ServicePort;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.IpFamilyPolicy;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.snapshot.ServicePort;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;

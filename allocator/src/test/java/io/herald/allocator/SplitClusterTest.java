@@ -4,8 +4,8 @@ import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Plan;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Plan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -14,20 +14,21 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
+import io.herald.actors.replication.Members;
 import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.allocator.observation.ProxyHealth;
 import io.herald.allocator.spread.SpreadSettings;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Lane;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -129,7 +130,7 @@ public final class TestSpeaker {
 
   /** Reports these interfaces on behalf of these nodes. */
   public void report(List<Link> links, String... nodes) {
-    report(links, Lane.of(cluster().selfMember().uniqueAddress()), false, nodes);
+    report(links, Members.lane(cluster().selfMember().uniqueAddress()), false, nodes);
   }
 
   /** Simulates that these nodes' speakers left the cluster without notice. */
@@ -139,7 +140,7 @@ public final class TestSpeaker {
 
   /** Reports that these nodes' speakers are about to stop. */
   public void leaving(String... nodes) {
-    report(LINKS, Lane.of(cluster().selfMember().uniqueAddress()), true, nodes);
+    report(LINKS, Members.lane(cluster().selfMember().uniqueAddress()), true, nodes);
   }
 
   private void report(List<Link> links, Lane lane, boolean leaving, String... nodes) {

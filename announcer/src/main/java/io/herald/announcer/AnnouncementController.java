@@ -7,14 +7,15 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.typed.Cluster;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.Lane;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
+import io.herald.actors.replication.Members;
 import io.herald.announcer.lane.LaneEntityId;
 import io.herald.announcer.takeover.TakeoverWarmUp;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.health.NodeEvidence;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.Lane;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -52,7 +53,7 @@ public final class AnnouncementController implements SpeakerOutput {
     this.receivers = receivers;
     system = context.getSystem();
     self = context.getSelf();
-    lane = Lane.of(Cluster.get(system).selfMember().uniqueAddress());
+    lane = Members.lane(Cluster.get(system).selfMember().uniqueAddress());
   }
 
   /**

@@ -1,8 +1,6 @@
 package io.herald.announcer;
 
 import akka.Done;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Claim;
 import io.herald.announcer.ControllerCommand.ClaimChanged;
 import io.herald.announcer.ControllerCommand.ClaimsHeard;
 import io.herald.announcer.ControllerCommand.Connected;
@@ -20,6 +18,8 @@ import io.herald.announcer.ControllerCommand.Silenced;
 import io.herald.announcer.ControllerCommand.StepAside;
 import io.herald.announcer.takeover.OwnLinks;
 import io.herald.announcer.takeover.SituationTracker;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Claim;
 import java.time.Duration;
 import java.util.Set;
 import org.slf4j.Logger;

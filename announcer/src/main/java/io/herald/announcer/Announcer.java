@@ -1,16 +1,16 @@
 package io.herald.announcer;
 
 import akka.actor.typed.ActorRef;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.Lane;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.announcer.lane.LaneEntityId;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.takeover.ClaimOrder;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.Lane;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

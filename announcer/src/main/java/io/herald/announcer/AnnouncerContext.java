@@ -1,13 +1,13 @@
 package io.herald.announcer;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.LinkSelection;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.takeover.OwnLinks;
 import io.herald.announcer.wire.AddressWire;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.Lane;
+import io.herald.model.plan.LinkSelection;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package io.herald.announcer;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
 
 /**
  * Receives the events of this node's announcers, for metrics and {@code /state}. It is called on

@@ -1,11 +1,11 @@
 package io.herald.announcer;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.Claim;
 import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.announcer.takeover.ClaimOrder;
 import io.herald.announcer.takeover.SituationTracker;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Claim;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

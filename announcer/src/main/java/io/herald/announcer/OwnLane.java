@@ -1,8 +1,8 @@
 package io.herald.announcer;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
 import io.herald.announcer.lane.LaneEntityId;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 
 /** Starts this speaker's lane, the shard in which its announcers run. */
 final class OwnLane {

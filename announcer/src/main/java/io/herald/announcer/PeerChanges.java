@@ -1,17 +1,17 @@
 package io.herald.announcer;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.NodeFailure;
 import io.herald.announcer.takeover.SituationTracker;
 import io.herald.health.NodeEvidence;
 import io.herald.health.NodeHealthView;
 import io.herald.health.liveness.NodeState;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Claim;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.NodeFailure;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.herald.announcer;
 
-import io.herald.actors.plan.Claim;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.announcer.lane.LaneEntityId;
 import io.herald.health.NodeEvidence;
+import io.herald.model.plan.Claim;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.herald.announcer;
 
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.announcer.standin.StandInTargets;
 import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.health.liveness.NodeState;
+import io.herald.model.plan.Claim;
+import io.herald.model.report.SpeakerReport;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

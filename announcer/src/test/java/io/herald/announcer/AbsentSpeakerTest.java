@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import akka.Done;
 import akka.actor.testkit.typed.javadsl.TestProbe;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.NodeEvidence;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.plan.Claim;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

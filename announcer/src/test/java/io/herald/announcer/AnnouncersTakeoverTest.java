@@ -3,12 +3,12 @@ package io.herald.announcer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.health.NodeEvidence;
+import io.herald.model.net.MacAddress;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.plan.Claim;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

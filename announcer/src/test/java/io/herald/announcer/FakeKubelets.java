@@ -1,8 +1,8 @@
 package io.herald.announcer;
 
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.liveness.Kubelet;
 import io.herald.health.probe.KubeletProbes;
+import io.herald.model.report.SpeakerReport;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -2,19 +2,19 @@ package io.herald.announcer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.takeover.OwnLinks;
 import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.Views;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

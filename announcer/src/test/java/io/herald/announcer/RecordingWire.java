@@ -1,14 +1,14 @@
 package io.herald.announcer;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.LinkSelection;
+import io.herald.announcer.arpndp.HolderEvidence;
+import io.herald.announcer.arpndp.ProbePlan;
+import io.herald.announcer.arpndp.ProbeResult;
 import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.wire.AddressWire;
-import io.herald.announcer.wire.HolderEvidence;
-import io.herald.announcer.wire.ProbePlan;
-import io.herald.announcer.wire.ProbeResult;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.LinkSelection;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

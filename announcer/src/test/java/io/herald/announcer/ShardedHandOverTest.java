@@ -1,18 +1,18 @@
 package io.herald.announcer;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.announcer.lane.LaneEntityId;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -10,21 +10,21 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.actors.replication.Members;
 import io.herald.health.NodeEvidence;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -136,7 +136,7 @@ abstract class ThreeSpeakers {
                     speaker.node(),
                     new SpeakerReport(
                         speaker.node(),
-                        Lane.of(speaker.cluster().selfMember().uniqueAddress()),
+                        Members.lane(speaker.cluster().selfMember().uniqueAddress()),
                         List.of(link(true)),
                         false)));
     recordEverywhere(new NodeEvidence.Reports(Map.copyOf(reports)));

@@ -1,6 +1,6 @@
 package io.herald.bgp;
 
-import io.herald.actors.net.IpFamily;
+import io.herald.model.net.IpFamily;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.herald.bgp;
 
-import io.herald.actors.text.SecretText;
+import io.herald.model.redaction.SecretText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

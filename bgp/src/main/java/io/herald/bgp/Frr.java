@@ -1,10 +1,10 @@
 package io.herald.bgp;
 
-import io.herald.actors.text.SecretText;
 import io.herald.bgp.ConfigDiff.Change;
 import io.herald.bgp.Part.Daemon;
 import io.herald.bgp.VtyClient.Answer;
 import io.herald.bgp.VtyClient.Rejection;
+import io.herald.model.redaction.SecretText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

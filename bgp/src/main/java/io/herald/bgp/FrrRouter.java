@@ -1,8 +1,8 @@
 package io.herald.bgp;
 
-import io.herald.actors.routing.NodeRouting;
-import io.herald.actors.watchdog.Threads;
 import io.herald.bgp.Frr.Refusal;
+import io.herald.model.routing.NodeRouting;
+import io.herald.model.threads.Threads;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.herald.bgp;
 
-import io.herald.actors.net.IpAddress;
+import io.herald.model.net.IpAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.herald.bgp;
 
-import io.herald.actors.net.IpFamily;
+import io.herald.model.net.IpFamily;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 

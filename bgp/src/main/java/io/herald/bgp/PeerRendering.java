@@ -1,10 +1,10 @@
 package io.herald.bgp;
 
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.config.BgpPeer.Neighbor;
-import io.herald.actors.config.BgpPeer.RemoteAs;
-import io.herald.actors.net.IpFamily;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.BgpPeer.Authentication;
+import io.herald.model.config.BgpPeer.Neighbor;
+import io.herald.model.config.BgpPeer.RemoteAs;
+import io.herald.model.net.IpFamily;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

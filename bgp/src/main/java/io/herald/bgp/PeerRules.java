@@ -1,8 +1,8 @@
 package io.herald.bgp;
 
-import io.herald.actors.config.BfdProfile;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.routing.NodeRouting;
+import io.herald.model.config.BfdProfile;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.routing.NodeRouting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

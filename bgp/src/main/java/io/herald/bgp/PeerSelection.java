@@ -1,12 +1,12 @@
 package io.herald.bgp;
 
-import io.herald.actors.config.BfdProfile;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.config.BgpPeer.Neighbor;
-import io.herald.actors.config.BgpPeer.RemoteAs;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.routing.NodeRouting;
+import io.herald.model.config.BfdProfile;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.BgpPeer.Authentication;
+import io.herald.model.config.BgpPeer.Neighbor;
+import io.herald.model.config.BgpPeer.RemoteAs;
+import io.herald.model.net.IpAddress;
+import io.herald.model.routing.NodeRouting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

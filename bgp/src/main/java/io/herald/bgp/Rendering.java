@@ -1,9 +1,9 @@
 package io.herald.bgp;
 
-import io.herald.actors.config.BfdProfile;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.routing.NodeRouting;
+import io.herald.model.config.BfdProfile;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.net.IpAddress;
+import io.herald.model.routing.NodeRouting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.herald.bgp;
 
 import static java.util.stream.Collectors.joining;
 
-import io.herald.actors.config.BgpCommunity;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.net.Cidr;
-import io.herald.actors.routing.Route;
+import io.herald.model.config.BgpCommunity;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.net.Cidr;
+import io.herald.model.routing.Route;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.herald.bgp;
 
-import io.herald.actors.routing.NodeRouting;
+import io.herald.model.routing.NodeRouting;
 
 /** The node's FRR, as Herald uses it. */
 public interface Router extends AutoCloseable {

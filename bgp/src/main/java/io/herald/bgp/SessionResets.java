@@ -1,6 +1,6 @@
 package io.herald.bgp;
 
-import io.herald.actors.config.BgpPeer;
+import io.herald.model.config.BgpPeer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.herald.bgp;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.json.Json;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.json.Json;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

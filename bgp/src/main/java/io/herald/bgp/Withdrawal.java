@@ -1,7 +1,7 @@
 package io.herald.bgp;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

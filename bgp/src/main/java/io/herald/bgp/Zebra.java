@@ -1,7 +1,7 @@
 package io.herald.bgp;
 
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.config.BgpPeer.Neighbor;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.BgpPeer.Neighbor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.herald.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.routing.NodeRouting;
-import io.herald.actors.routing.Route;
+import io.herald.model.routing.NodeRouting;
+import io.herald.model.routing.Route;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.routing.NodeRouting;
-import io.herald.actors.routing.Route;
-import io.herald.actors.testing.NeedsRoot;
+import io.herald.model.net.Cidr;
+import io.herald.model.routing.NodeRouting;
+import io.herald.model.routing.Route;
+import io.herald.model.testing.NeedsRoot;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,12 +3,12 @@ package io.herald.bgp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.config.BgpPeer.Neighbor;
-import io.herald.actors.config.BgpPeer.RemoteAs;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.routing.NodeRouting;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.BgpPeer.Authentication;
+import io.herald.model.config.BgpPeer.Neighbor;
+import io.herald.model.config.BgpPeer.RemoteAs;
+import io.herald.model.net.IpAddress;
+import io.herald.model.routing.NodeRouting;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

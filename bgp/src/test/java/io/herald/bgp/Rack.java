@@ -2,8 +2,8 @@ package io.herald.bgp;
 
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.routing.NodeRouting;
-import io.herald.actors.routing.Route;
+import io.herald.model.routing.NodeRouting;
+import io.herald.model.routing.Route;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

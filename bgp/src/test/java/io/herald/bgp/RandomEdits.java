@@ -1,11 +1,11 @@
 package io.herald.bgp;
 
-import io.herald.actors.config.BfdProfile;
-import io.herald.actors.config.BgpPeer.Authentication.Password;
-import io.herald.actors.config.BgpPeer.RemoteAs;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.routing.NodeRouting;
-import io.herald.actors.routing.Route;
+import io.herald.model.config.BfdProfile;
+import io.herald.model.config.BgpPeer.Authentication.Password;
+import io.herald.model.config.BgpPeer.RemoteAs;
+import io.herald.model.net.IpAddress;
+import io.herald.model.routing.NodeRouting;
+import io.herald.model.routing.Route;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

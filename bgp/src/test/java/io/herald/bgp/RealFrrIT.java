@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.routing.NodeRouting;
-import io.herald.actors.testing.NeedsRoot;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.routing.NodeRouting;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

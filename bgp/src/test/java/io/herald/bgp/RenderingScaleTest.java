@@ -2,9 +2,9 @@ package io.herald.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.pace.CpuThrottle;
-import io.herald.actors.routing.NodeRouting;
-import io.herald.actors.routing.Route;
+import io.herald.model.routing.NodeRouting;
+import io.herald.model.routing.Route;
+import io.herald.model.threads.CpuThrottle;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

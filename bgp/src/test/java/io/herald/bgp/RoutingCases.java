@@ -1,14 +1,14 @@
 package io.herald.bgp;
 
-import io.herald.actors.config.BfdProfile;
-import io.herald.actors.config.BgpCommunity;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.config.BgpPeer.Authentication.Password;
-import io.herald.actors.config.BgpPeer.RemoteAs;
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.routing.NodeRouting;
-import io.herald.actors.routing.Route;
+import io.herald.model.config.BfdProfile;
+import io.herald.model.config.BgpCommunity;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.BgpPeer.Authentication.Password;
+import io.herald.model.config.BgpPeer.RemoteAs;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.routing.NodeRouting;
+import io.herald.model.routing.Route;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.herald.bgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.config.BgpPeer;
+import io.herald.model.config.BgpPeer;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;

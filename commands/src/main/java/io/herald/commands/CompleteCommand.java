@@ -1,5 +1,6 @@
 package io.herald.commands;
 
+import io.herald.commands.cli.Subcommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,6 +1,20 @@
 package io.herald.commands;
 
 import io.herald.bootstrap.lifecycle.ExitCode;
+import io.herald.commands.bundle.BundleCommand;
+import io.herald.commands.check.CheckCommand;
+import io.herald.commands.check.ConvertCommand;
+import io.herald.commands.check.PlanCommand;
+import io.herald.commands.cli.Terminal;
+import io.herald.commands.cli.Version;
+import io.herald.commands.client.TokenCommand;
+import io.herald.commands.doctor.DoctorCommand;
+import io.herald.commands.explain.ExplainCommand;
+import io.herald.commands.move.DrainCommand;
+import io.herald.commands.move.MoveCommand;
+import io.herald.commands.move.RebalanceCommand;
+import io.herald.commands.status.StatusCommand;
+import io.herald.commands.ui.UiCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.concurrent.Callable;

@@ -1,6 +1,7 @@
 package io.herald.commands;
 
 import io.herald.bootstrap.settings.SettingsReference;
+import io.herald.commands.cli.Subcommand;
 import picocli.CommandLine.Command;
 
 /** {@code herald settings}: prints the reference of all settings. */
@@ -11,7 +12,7 @@ import picocli.CommandLine.Command;
 final class SettingsCommand extends Subcommand {
 
   @Override
-  int run() {
+  protected int run() {
     out().print(SettingsReference.markdown());
     out().flush();
     return SUCCESS;

@@ -1,15 +1,16 @@
 package io.herald.commands;
 
-import io.herald.actors.problem.Problem;
-import io.herald.bootstrap.DefaultTls;
-import io.herald.bootstrap.SpeakerProcess;
 import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
-import io.herald.bootstrap.logs.Logs;
 import io.herald.bootstrap.settings.LogLevel;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.bootstrap.settings.SettingsException;
 import io.herald.bootstrap.settings.SettingsLoader;
+import io.herald.commands.cli.Version;
+import io.herald.model.problem.Problem;
+import io.herald.speaker.SpeakerProcess;
+import io.herald.speaker.logs.Logs;
+import io.herald.speaker.startup.DefaultTls;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

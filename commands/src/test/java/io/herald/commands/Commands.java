@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Runs commands on the files in one folder. */
-final class Commands {
+public final class Commands {
 
-  static final String POOL =
+  public static final String POOL =
       """
       apiVersion: metallb.io/v1beta1
       kind: IPAddressPool
@@ -19,7 +19,7 @@ final class Commands {
         - %s
       """;
 
-  static final String ADVERTISEMENT =
+  public static final String ADVERTISEMENT =
       """
       apiVersion: metallb.io/v1beta1
       kind: L2Advertisement
@@ -27,7 +27,7 @@ final class Commands {
       spec: %s
       """;
 
-  static final String CONFIG_MAP =
+  public static final String CONFIG_MAP =
       """
       apiVersion: v1
       kind: ConfigMap
@@ -40,7 +40,7 @@ final class Commands {
             addresses: [192.168.1.210-192.168.1.220]
       """;
 
-  static final String CLUSTER =
+  public static final String CLUSTER =
       """
       apiVersion: v1
       kind: List
@@ -67,17 +67,17 @@ final class Commands {
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
-  Commands(Path folder) {
+  public Commands(Path folder) {
     this.folder = folder;
   }
 
   /** Writes a file with several documents. */
-  String file(String name, String... documents) throws IOException {
+  public String file(String name, String... documents) throws IOException {
     return Files.writeString(folder.resolve(name), String.join("---\n", documents)).toString();
   }
 
   /** Runs a command line and returns its exit status. */
-  int herald(String... arguments) {
+  public int herald(String... arguments) {
     return HeraldCommand.commandLine()
         .setOut(new PrintWriter(out))
         .setErr(new PrintWriter(err))
@@ -85,17 +85,17 @@ final class Commands {
   }
 
   /** Everything printed to standard output so far. */
-  String out() {
+  public String out() {
     return out.toString();
   }
 
   /** Returns the output of {@code check}, with each fix on the line of its problem. */
-  String problems() {
+  public String problems() {
     return out().replaceAll("\n +Fix: ", " Fix: ");
   }
 
   /** Everything printed to standard error so far. */
-  String err() {
+  public String err() {
     return err.toString();
   }
 }

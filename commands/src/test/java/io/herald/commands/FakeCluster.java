@@ -5,8 +5,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.herald.actors.json.Json;
 import io.herald.kubernetes.documents.DocumentReader;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,10 +23,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** An API server on loopback, with a proxy to speakers whose responses the test supplies. */
-final class FakeCluster implements AutoCloseable {
+public final class FakeCluster implements AutoCloseable {
 
   /** A response. */
-  record Answer(int status, String body) {}
+  public record Answer(int status, String body) {}
 
   private static final Pattern BY_NAME = Pattern.compile("fieldSelector=metadata.name=([^&]+)");
 
@@ -42,7 +42,7 @@ final class FakeCluster implements AutoCloseable {
    * @param speakers returns the response for a pod's name and the token, which is empty if none was
    *     sent
    */
-  FakeCluster(BiFunction<String, String, Answer> speakers) throws IOException {
+  public FakeCluster(BiFunction<String, String, Answer> speakers) throws IOException {
     this.speakers = speakers;
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::handle);
@@ -50,7 +50,7 @@ final class FakeCluster implements AutoCloseable {
   }
 
   /** The option that points a command at this cluster. */
-  String option(Path folder) throws IOException {
+  public String option(Path folder) throws IOException {
     String text =
         """
         apiVersion: v1
@@ -65,16 +65,16 @@ final class FakeCluster implements AutoCloseable {
   }
 
   /** Stores an object under a name such as {@code nodes/n1}. Namespaces are not distinguished. */
-  synchronized void put(String name, String yaml) throws IOException {
+  public synchronized void put(String name, String yaml) throws IOException {
     objects.put(name, DocumentReader.read(name, yaml).get(0).content());
   }
 
-  synchronized JsonObject get(String name) {
+  public synchronized JsonObject get(String name) {
     return Objects.requireNonNull(objects.get(name), name).deepCopy();
   }
 
   /** Adds the pod of a running speaker, named after its node. */
-  void speaker(String node, String container, String spec) throws IOException {
+  public void speaker(String node, String container, String spec) throws IOException {
     put(
         "pods/" + node,
         """

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
-import io.herald.actors.testing.FreePorts;
+import io.herald.model.testing.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,17 +1,17 @@
 package io.herald.datapath;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.DataPathStatus;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.spread.SpreadAddress;
-import io.herald.actors.watchdog.Loop;
-import io.herald.actors.watchdog.Progress;
 import io.herald.datapath.Reconciler.Inputs;
 import io.herald.datapath.rules.PathProbe;
 import io.herald.datapath.rules.Ruleset;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.spread.SpreadAddress;
+import io.herald.model.threads.Loop;
+import io.herald.model.threads.Progress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.herald.datapath;
 
-import io.herald.actors.net.IpAddress;
 import io.herald.datapath.rules.HostState;
 import io.herald.datapath.rules.Ruleset;
+import io.herald.model.net.IpAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.NetworkInterface;

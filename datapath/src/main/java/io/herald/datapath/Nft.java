@@ -1,10 +1,10 @@
 package io.herald.datapath;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
 import io.herald.datapath.netlink.NfTables;
 import io.herald.datapath.rules.Schema;
 import io.herald.datapath.rules.Sighting;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,15 +1,15 @@
 package io.herald.datapath;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.plan.DataPathStatus;
-import io.herald.actors.plan.PathResult;
-import io.herald.actors.plan.PodReach;
 import io.herald.datapath.rules.PathProbe;
 import io.herald.datapath.rules.PathProbePlan;
 import io.herald.datapath.rules.PathProof;
 import io.herald.datapath.rules.Ruleset;
 import io.herald.datapath.rules.Sighting;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.PathResult;
+import io.herald.model.report.PodReach;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,12 +1,5 @@
 package io.herald.datapath;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.RingReport;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.datapath.netlink.NfTables;
 import io.herald.datapath.rules.Device;
 import io.herald.datapath.rules.LocalView;
@@ -17,6 +10,13 @@ import io.herald.datapath.rules.RingProof;
 import io.herald.datapath.rules.Ruleset;
 import io.herald.datapath.rules.Schema;
 import io.herald.datapath.rules.Sighting;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.report.RingReport;
+import io.herald.model.report.SpeakerReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.herald.datapath;
 
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.plan.RingReport;
+import io.herald.model.net.IpFamily;
+import io.herald.model.report.RingReport;
 import java.util.List;
 
 /**

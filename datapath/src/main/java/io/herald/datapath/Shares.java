@@ -1,8 +1,8 @@
 package io.herald.datapath;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.spread.Backend;
-import io.herald.actors.spread.SpreadAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.spread.Backend;
+import io.herald.model.spread.SpreadAddress;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

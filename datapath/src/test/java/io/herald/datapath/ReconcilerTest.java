@@ -2,18 +2,18 @@ package io.herald.datapath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.plan.DataPathStatus;
-import io.herald.actors.plan.PathResult;
-import io.herald.actors.plan.PathResult.Delivery;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.plan.PodReach;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.spread.SpreadAddress;
 import io.herald.datapath.Reconciler.State;
 import io.herald.datapath.rules.HostState;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.PathResult;
+import io.herald.model.report.PathResult.Delivery;
+import io.herald.model.report.PodReach;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.spread.SpreadAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.herald.datapath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.spread.Backend;
-import io.herald.actors.spread.SpreadAddress;
 import io.herald.datapath.Shares.Share;
+import io.herald.model.spread.Backend;
+import io.herald.model.spread.SpreadAddress;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

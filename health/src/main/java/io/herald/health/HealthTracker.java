@@ -1,9 +1,9 @@
 package io.herald.health;
 
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.liveness.Kubelet;
 import io.herald.health.liveness.NodeStates;
 import io.herald.health.probe.KubeletProbes;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.function.Consumer;
 

@@ -1,13 +1,13 @@
 package io.herald.health;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
 import io.herald.health.liveness.OwnConnectivity.Lan;
 import io.herald.health.neighbor.LanProbes;
 import io.herald.health.neighbor.LanReference;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.health.peers.HelloPort;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

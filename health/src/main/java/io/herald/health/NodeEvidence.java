@@ -1,13 +1,13 @@
 package io.herald.health;
 
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.nodes.SpeakerlessNode;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.liveness.Forwarding;
 import io.herald.health.liveness.Kubelet;
 import io.herald.health.liveness.NodeStates;
 import io.herald.health.liveness.OwnConnectivity;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.nodes.SpeakerlessNode;
+import io.herald.model.report.SpeakerReport;
 import java.util.Map;
 import java.util.Set;
 

@@ -1,7 +1,7 @@
 package io.herald.health;
 
-import io.herald.actors.nodes.NodeView;
 import io.herald.health.liveness.NodeState;
+import io.herald.model.nodes.NodeView;
 import java.util.Map;
 
 /**

@@ -1,6 +1,6 @@
 package io.herald.health;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,21 +9,21 @@ import akka.actor.typed.ActorRef;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import com.typesafe.config.ConfigFactory;
-import io.herald.actors.net.IpAddress;
 import io.herald.actors.nodes.NodeFeed;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.nodes.SpeakerlessNode;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.health.hello.HelloSettings;
-import io.herald.health.hello.MeshKey;
+import io.herald.health.heartbeat.HelloSettings;
+import io.herald.health.heartbeat.MeshKey;
 import io.herald.health.liveness.Kubelet;
 import io.herald.health.neighbor.LanProbes;
 import io.herald.health.peers.HelloCourier;
 import io.herald.health.peers.HelloKeys;
 import io.herald.health.peers.HelloPort;
 import io.herald.health.probe.KubeletProbes;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.nodes.SpeakerlessNode;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.SpeakerReport;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.herald.actors.api.ClusterListener;
-import io.herald.actors.snapshot.ClusterSnapshot;
 import io.herald.kubernetes.client.KubernetesSettings;
+import io.herald.model.api.ClusterListener;
+import io.herald.model.snapshot.ClusterSnapshot;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,24 +1,24 @@
 package io.herald.kubernetes;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.AllocatorLease;
-import io.herald.actors.api.ConfigurationReport;
-import io.herald.actors.api.Event;
-import io.herald.actors.api.StatusReport;
-import io.herald.actors.api.StatusReport.PoolStatus;
-import io.herald.actors.api.StatusResult;
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.config.Configuration;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
+import io.herald.model.api.AllocatorLease;
+import io.herald.model.api.ConfigurationReport;
+import io.herald.model.api.Event;
+import io.herald.model.api.StatusReport;
+import io.herald.model.api.StatusReport.PoolStatus;
+import io.herald.model.api.StatusResult;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.config.Configuration;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

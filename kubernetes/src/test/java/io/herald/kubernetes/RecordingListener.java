@@ -1,7 +1,7 @@
 package io.herald.kubernetes;
 
-import io.herald.actors.api.ClusterListener;
-import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.model.api.ClusterListener;
+import io.herald.model.snapshot.ClusterSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

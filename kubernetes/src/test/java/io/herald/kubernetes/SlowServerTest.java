@@ -2,7 +2,6 @@ package io.herald.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.PasswordAnswer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Fence;
@@ -10,6 +9,7 @@ import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.objects.ConfigurationStateWriter;
 import io.herald.kubernetes.secrets.ExtrasReader;
 import io.herald.kubernetes.secrets.PasswordReader;
+import io.herald.model.api.PasswordAnswer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.herald.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.cli.LabCommand;
 import io.herald.lab.demo.DemoCommand;
+import io.herald.model.testing.NeedsRoot;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Checkout;
+import io.herald.model.testing.NeedsRoot;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -3,9 +3,9 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Checkout;
 import io.herald.lab.network.ProgramResult;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

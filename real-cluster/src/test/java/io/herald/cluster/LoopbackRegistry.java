@@ -1,8 +1,8 @@
 package io.herald.cluster;
 
-import io.herald.actors.testing.FreePorts;
 import io.herald.lab.Checkout;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.model.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -3,7 +3,6 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.actors.testing.LongRunning;
 import io.herald.lab.Checkout;
 import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
@@ -12,6 +11,7 @@ import io.herald.lab.cli.ControlServer;
 import io.herald.lab.network.ProgramResult;
 import io.herald.lab.probe.RollCall;
 import io.herald.lab.router.BgpRouter;
+import io.herald.model.testing.LongRunning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

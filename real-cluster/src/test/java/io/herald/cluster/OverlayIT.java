@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.testing.FixedSeeds;
 import io.herald.cluster.GeneratedService.SourceRanges;
 import io.herald.cluster.OverlayClients.Origin;
 import io.herald.cluster.OverlayClients.Place;
@@ -13,6 +12,7 @@ import io.herald.cluster.spread.Target.Policy;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.node.Node;
+import io.herald.model.testing.FixedSeeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

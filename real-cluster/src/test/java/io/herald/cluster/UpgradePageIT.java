@@ -3,7 +3,6 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.herald.actors.testing.LongRunning;
 import io.herald.cluster.spread.OpenConnections;
 import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Target.Policy;
@@ -12,6 +11,7 @@ import io.herald.lab.Checkout;
 import io.herald.lab.cli.ControlServer;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.router.BgpRouter;
+import io.herald.model.testing.LongRunning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

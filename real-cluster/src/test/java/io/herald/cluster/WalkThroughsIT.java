@@ -3,12 +3,12 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.herald.actors.testing.LongRunning;
 import io.herald.lab.Checkout;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.HostAddresses;
 import io.herald.lab.network.ProgramResult;
 import io.herald.lab.router.BgpRouter;
+import io.herald.model.testing.LongRunning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
+import io.herald.model.nodes.NodeView;
 
 /** Distributes the {@link NodeView} within one actor system. Thread-safe. */
 public final class NodeFeed implements Extension {

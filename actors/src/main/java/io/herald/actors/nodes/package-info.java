@@ -1,7 +1,4 @@
-/**
- * One speaker's view of the other nodes, and the feed that distributes it. The announcer module's
- * {@code NodeStates} derives the view.
- */
+/** Distributes the state of the other nodes to the actors of one speaker. */
 @NullMarked
 package io.herald.actors.nodes;
 

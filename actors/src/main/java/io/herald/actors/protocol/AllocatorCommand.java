@@ -1,8 +1,8 @@
 package io.herald.actors.protocol;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.Claim;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Claim;
 import java.util.List;
 import java.util.Optional;
 

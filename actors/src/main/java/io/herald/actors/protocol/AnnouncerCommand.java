@@ -1,8 +1,8 @@
 package io.herald.actors.protocol;
 
 import akka.actor.typed.ActorRef;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Claim;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Claim;
 
 /** Messages to the announcer of one address in one speaker's shard ({@code Lane}). */
 public interface AnnouncerCommand {

@@ -2,7 +2,7 @@ package io.herald.actors.protocol;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.receptionist.ServiceKey;
-import io.herald.actors.net.IpAddress;
+import io.herald.model.net.IpAddress;
 
 /**
  * Asks a speaker whether another host still answers for a quarantined address. The speaker replies

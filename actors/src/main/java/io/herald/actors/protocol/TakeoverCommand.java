@@ -1,6 +1,6 @@
 package io.herald.actors.protocol;
 
-import io.herald.actors.plan.Claim;
+import io.herald.model.plan.Claim;
 import java.util.List;
 
 /** Messages between the takeover actors of the speakers. */

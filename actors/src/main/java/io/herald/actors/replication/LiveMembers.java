@@ -9,7 +9,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.nodes.NodeFeed;
-import io.herald.actors.plan.Lane;
+import io.herald.model.plan.Lane;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -55,7 +55,7 @@ public final class LiveMembers implements Extension {
         .filter(
             member ->
                 !state.getUnreachable().contains(member) && !lost.contains(Members.host(member)))
-        .map(member -> Lane.of(member.uniqueAddress()))
+        .map(member -> Members.lane(member.uniqueAddress()))
         .collect(Collectors.toSet());
   }
 

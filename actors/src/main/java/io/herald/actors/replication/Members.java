@@ -6,8 +6,10 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.ClusterEvent.ClusterDomainEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
+import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Subscribe;
-import io.herald.actors.net.Hosts;
+import io.herald.model.net.Hosts;
+import io.herald.model.plan.Lane;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +28,17 @@ public final class Members {
     state.getMembers().forEach(members::add);
     members.sort(BY_AGE);
     return members;
+  }
+
+  /** Returns the shard that holds the announcers of a member. */
+  public static Lane lane(UniqueAddress member) {
+    Address address = member.address();
+    return new Lane(
+        address.getHost().orElseThrow()
+            + ":"
+            + address.getPort().orElseThrow()
+            + "#"
+            + member.longUid());
   }
 
   /** The address of a member, without brackets. */

@@ -3,9 +3,9 @@ package io.herald.actors.replication;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.plan.PlanVersion;
 import java.util.function.Consumer;
 
 /** The replicated {@link NodeList}. Each Lease holder creates a writer. Not thread-safe. */

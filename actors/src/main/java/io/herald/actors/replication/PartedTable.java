@@ -6,8 +6,8 @@ import akka.cluster.ddata.Key;
 import akka.cluster.ddata.LWWRegister;
 import akka.cluster.ddata.SelfUniqueAddress;
 import akka.cluster.ddata.typed.javadsl.Replicator;
-import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.serialization.Codec;
+import io.herald.model.plan.PlanVersion;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 

@@ -10,9 +10,9 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.typed.Cluster;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.PlanPublished;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -118,8 +118,10 @@ public final class Replicas {
     private Behavior<ReporterCommand> onRepeat() {
       CurrentClusterState cluster = Cluster.get(system).state();
       Set<Lane> reached = new HashSet<>();
-      cluster.getMembers().forEach(member -> reached.add(Lane.of(member.uniqueAddress())));
-      cluster.getUnreachable().forEach(member -> reached.remove(Lane.of(member.uniqueAddress())));
+      cluster.getMembers().forEach(member -> reached.add(Members.lane(member.uniqueAddress())));
+      cluster
+          .getUnreachable()
+          .forEach(member -> reached.remove(Members.lane(member.uniqueAddress())));
       boolean allReachable =
           storedReports.values().stream().map(SpeakerReport::lane).allMatch(reached::contains);
       if (!allReachable) {

@@ -12,7 +12,7 @@ import akka.cluster.ddata.ReplicatedData;
 import akka.cluster.ddata.SelfUniqueAddress;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
-import io.herald.actors.plan.PlanVersion;
+import io.herald.model.plan.PlanVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,16 +1,16 @@
 package io.herald.actors.serialization;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.plan.CheckReport;
-import io.herald.actors.plan.CheckReport.KubeProxy;
-import io.herald.actors.plan.CheckReport.Result;
-import io.herald.actors.plan.ProbeTarget;
-import io.herald.actors.plan.SilentPath;
 import io.herald.actors.serialization.proto.Check;
 import io.herald.actors.serialization.proto.Family;
 import io.herald.actors.serialization.proto.ServedElsewhere;
-import io.herald.actors.snapshot.NodeFailure;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.plan.ProbeTarget;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.SilentPath;
+import io.herald.model.snapshot.NodeFailure;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

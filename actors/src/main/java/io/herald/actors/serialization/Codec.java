@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
-import io.herald.actors.json.Json;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;

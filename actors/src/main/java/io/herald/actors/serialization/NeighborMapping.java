@@ -1,17 +1,17 @@
 package io.herald.actors.serialization;
 
 import com.google.protobuf.ByteString;
-import io.herald.actors.config.BfdProfile;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.config.BgpPeer.Neighbor;
-import io.herald.actors.config.BgpPeer.RemoteAs;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.routing.Neighbors;
-import io.herald.actors.routing.Neighbors.PeerOfNodes;
 import io.herald.actors.serialization.proto.RoutingHead;
 import io.herald.actors.serialization.proto.Timers;
-import io.herald.actors.table.Table;
+import io.herald.model.config.BfdProfile;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.BgpPeer.Authentication;
+import io.herald.model.config.BgpPeer.Neighbor;
+import io.herald.model.config.BgpPeer.RemoteAs;
+import io.herald.model.net.IpAddress;
+import io.herald.model.routing.Neighbors;
+import io.herald.model.routing.Neighbors.PeerOfNodes;
+import io.herald.model.table.Table;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.herald.actors.serialization;
 
-import io.herald.actors.nodes.NodeList;
 import io.herald.actors.serialization.proto.ListedNode;
 import io.herald.actors.serialization.proto.ListedNodes;
+import io.herald.model.nodes.NodeList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,13 +1,6 @@
 package io.herald.actors.serialization;
 
 import akka.Done;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.plan.PartedPlan;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.routing.Neighbors;
-import io.herald.actors.routing.RoutedAddress;
-import io.herald.actors.routing.RouterReport;
 import io.herald.actors.serialization.proto.ListedNodes;
 import io.herald.actors.serialization.proto.PlanHead;
 import io.herald.actors.serialization.proto.PlanPart;
@@ -16,9 +9,16 @@ import io.herald.actors.serialization.proto.RoutingPart;
 import io.herald.actors.serialization.proto.ServedPart;
 import io.herald.actors.serialization.proto.SpreadHead;
 import io.herald.actors.serialization.proto.SpreadPart;
-import io.herald.actors.served.ServedAddress;
-import io.herald.actors.spread.SpreadAddress;
-import io.herald.actors.table.Table;
+import io.herald.model.noderules.ServedAddress;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.plan.PartedPlan;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.routing.Neighbors;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.routing.RouterReport;
+import io.herald.model.spread.SpreadAddress;
+import io.herald.model.table.Table;
 
 /**
  * The codecs of replicated values. These are replicated as bytes, which every release can forward.

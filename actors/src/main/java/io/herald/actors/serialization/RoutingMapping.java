@@ -1,13 +1,13 @@
 package io.herald.actors.serialization;
 
-import io.herald.actors.config.BgpCommunity;
-import io.herald.actors.routing.Offer;
-import io.herald.actors.routing.RoutedAddress;
-import io.herald.actors.routing.RouterReport;
-import io.herald.actors.routing.RouterReport.SessionState;
 import io.herald.actors.serialization.proto.RoutingPart;
 import io.herald.actors.serialization.proto.Session;
-import io.herald.actors.table.Table;
+import io.herald.model.config.BgpCommunity;
+import io.herald.model.routing.Offer;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.routing.RouterReport;
+import io.herald.model.routing.RouterReport.SessionState;
+import io.herald.model.table.Table;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.herald.actors.serialization;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.VirtualMacStatus;
 import io.herald.actors.serialization.proto.ServedPart;
 import io.herald.actors.serialization.proto.VirtualMacReport;
-import io.herald.actors.served.ServedAddress;
-import io.herald.actors.snapshot.ServicePort;
-import io.herald.actors.table.Table;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.MacAddress;
+import io.herald.model.noderules.ServedAddress;
+import io.herald.model.report.VirtualMacStatus;
+import io.herald.model.snapshot.ServicePort;
+import io.herald.model.table.Table;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.herald.actors.replication;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -11,8 +11,8 @@ import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import com.typesafe.config.ConfigFactory;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,8 @@ class ReplicasTest {
       ActorTestKit.create(ConfigFactory.parseString(CONFIG).withFallback(ConfigFactory.load()));
   private final Cluster cluster = Cluster.get(kit.system());
   private final DistributedData data = DistributedData.get(kit.system());
-  private final SpeakerReport own = report("own", Lane.of(cluster.selfMember().uniqueAddress()));
+  private final SpeakerReport own =
+      report("own", Members.lane(cluster.selfMember().uniqueAddress()));
   private final ActorRef<Replicas.ReporterCommand> reporter =
       kit.spawn(Replicas.reporter("own", REPEAT));
   private volatile Map<String, SpeakerReport> stored = Map.of();

@@ -2,15 +2,15 @@ package io.herald.actors.serialization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.CheckReport;
-import io.herald.actors.plan.PartedPlan;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.PlanAssembly;
-import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.plan.ProbeTarget;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.serialization.proto.NodeFailure;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.PartedPlan;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanAssembly;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.plan.ProbeTarget;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.SpeakerReport;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.herald.actors.serialization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.PlanVersion;
 import io.herald.actors.serialization.proto.ServedPart;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.PlanVersion;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

@@ -1,8 +1,8 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.snapshot.Service;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.snapshot.Service;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

@@ -1,11 +1,11 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.IpRange;
-import io.herald.actors.snapshot.ServiceKey;
-import io.herald.actors.snapshot.ServicePort;
+import io.herald.model.config.AddressPool;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.IpRange;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.snapshot.ServicePort;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;

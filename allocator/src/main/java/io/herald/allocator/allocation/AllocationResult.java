@@ -1,9 +1,9 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.api.Event;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

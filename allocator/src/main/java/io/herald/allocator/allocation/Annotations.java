@@ -1,6 +1,6 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.snapshot.Service;
+import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.net.IpAddress;
+import io.herald.model.net.IpAddress;
 import java.util.List;
 
 /** The result of a search for addresses. */

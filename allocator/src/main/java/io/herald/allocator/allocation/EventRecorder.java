@@ -1,10 +1,10 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.snapshot.Service;
 import io.herald.allocator.allocation.Ledger.PublishedEvent;
+import io.herald.model.api.Event;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.snapshot.Service;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.api.StatusResult;
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.api.StatusResult;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

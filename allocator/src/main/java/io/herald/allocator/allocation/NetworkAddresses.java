@@ -1,15 +1,15 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.DhcpLease;
-import io.herald.actors.config.PoolNetwork;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.IpRange;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
-import io.herald.pools.dhcp.LeaseIdentity;
+import io.herald.dynamicpools.dhcp.LeaseIdentity;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.DhcpLease;
+import io.herald.model.config.PoolNetwork;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.IpRange;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.DhcpLease;
-import io.herald.actors.config.PoolNetwork;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.Service;
+import io.herald.model.api.Event;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.DhcpLease;
+import io.herald.model.config.PoolNetwork;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Optional;
 

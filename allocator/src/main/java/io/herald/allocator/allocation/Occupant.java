@@ -1,6 +1,6 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.net.MacAddress;
+import io.herald.model.net.MacAddress;
 import java.util.Optional;
 
 /**

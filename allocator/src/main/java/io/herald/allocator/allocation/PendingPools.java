@@ -1,11 +1,11 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.config.PendingConfiguration;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.config.PendingConfiguration;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.Service;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.config.AddressPool;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

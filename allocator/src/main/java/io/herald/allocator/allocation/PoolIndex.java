@@ -1,13 +1,13 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.ServiceAllocation;
-import io.herald.actors.meta.LabelSelector;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.IpRange;
-import io.herald.actors.snapshot.Labels;
-import io.herald.actors.snapshot.Service;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.ServiceAllocation;
+import io.herald.model.meta.LabelSelector;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.IpRange;
+import io.herald.model.snapshot.Labels;
+import io.herald.model.snapshot.Service;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

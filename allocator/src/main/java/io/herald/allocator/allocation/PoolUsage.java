@@ -1,11 +1,11 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.Configuration;
-import io.herald.actors.config.NetworkState;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.IpRange;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.Configuration;
+import io.herald.model.config.NetworkState;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.IpRange;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.SpecialAddresses;
-import io.herald.actors.snapshot.Service;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.SpecialAddresses;
+import io.herald.model.snapshot.Service;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;

@@ -1,9 +1,9 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.IpRange;
-import io.herald.actors.snapshot.ServicePort;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.IpRange;
+import io.herald.model.snapshot.ServicePort;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;

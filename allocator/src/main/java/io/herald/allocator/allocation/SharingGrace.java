@@ -1,8 +1,8 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;

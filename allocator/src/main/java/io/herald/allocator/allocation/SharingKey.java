@@ -1,7 +1,7 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 

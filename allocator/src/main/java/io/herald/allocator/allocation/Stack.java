@@ -1,7 +1,7 @@
 package io.herald.allocator.allocation;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

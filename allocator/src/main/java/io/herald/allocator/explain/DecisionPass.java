@@ -1,9 +1,5 @@
 package io.herald.allocator.explain;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
@@ -12,6 +8,10 @@ import io.herald.allocator.placement.PlacementResult;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.routing.RoutingResult;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.herald.allocator.explain;
 
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.problem.Problem;
-import io.herald.actors.snapshot.Node;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.problem.Problem;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.Node;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,18 +1,18 @@
 package io.herald.allocator.explain;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.Configuration;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Node;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.allocation.PoolIndex;
 import io.herald.allocator.placement.Placement;
 import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.placement.Unannounced;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.Configuration;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Node;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

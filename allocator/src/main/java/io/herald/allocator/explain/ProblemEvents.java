@@ -1,9 +1,9 @@
 package io.herald.allocator.explain;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.problem.Problem;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.api.Event;
+import io.herald.model.problem.Problem;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.herald.allocator.explain;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.Configuration;
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.Configuration;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
 import java.util.List;
 
 /**

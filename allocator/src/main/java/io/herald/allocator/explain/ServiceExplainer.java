@@ -1,12 +1,5 @@
 package io.herald.allocator.explain;
 
-import io.herald.actors.json.Records;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Endpoints;
-import io.herald.actors.snapshot.Node;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.explain.ServiceAnswer.Eligibility;
@@ -15,6 +8,13 @@ import io.herald.allocator.placement.Placement;
 import io.herald.allocator.placement.Refusal;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
+import io.herald.model.json.Records;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.herald.allocator.explain;
 
-import io.herald.actors.plan.ProbeTarget;
-import io.herald.actors.problem.Problem;
-import io.herald.actors.snapshot.Endpoints;
-import io.herald.actors.snapshot.Exposure;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServicePort;
+import io.herald.model.plan.ProbeTarget;
+import io.herald.model.problem.Problem;
+import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServicePort;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

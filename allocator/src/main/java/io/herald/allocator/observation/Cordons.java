@@ -1,10 +1,10 @@
 package io.herald.allocator.observation;
 
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Cordon;
-import io.herald.actors.snapshot.Node;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Cordon;
+import io.herald.model.snapshot.Node;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

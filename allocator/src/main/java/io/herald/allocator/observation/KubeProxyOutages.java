@@ -1,9 +1,9 @@
 package io.herald.allocator.observation;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.CheckReport.KubeProxy;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.model.net.IpAddress;
+import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.ClusterSnapshot;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.herald.allocator.observation;
 
-import io.herald.actors.snapshot.Node;
+import io.herald.model.snapshot.Node;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

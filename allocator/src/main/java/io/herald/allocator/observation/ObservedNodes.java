@@ -1,11 +1,11 @@
 package io.herald.allocator.observation;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Node;
-import io.herald.actors.snapshot.NodeFailure;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.NodeFailure;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

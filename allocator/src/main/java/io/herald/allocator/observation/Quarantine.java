@@ -1,14 +1,14 @@
 package io.herald.allocator.observation;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.Configuration;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand.AddressProbed;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Node;
 import io.herald.allocator.allocation.Occupant;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.Configuration;
+import io.herald.model.net.IpAddress;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Node;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

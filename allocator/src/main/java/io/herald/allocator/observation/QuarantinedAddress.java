@@ -1,11 +1,11 @@
 package io.herald.allocator.observation;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand.AddressProbed;
 import io.herald.allocator.allocation.Occupant;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;

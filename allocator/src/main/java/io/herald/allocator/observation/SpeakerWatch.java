@@ -15,13 +15,14 @@ import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import akka.cluster.typed.Subscribe;
-import io.herald.actors.net.Link;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.replication.LiveMembers;
+import io.herald.actors.replication.Members;
 import io.herald.actors.replication.ReplicatedReports;
-import io.herald.pools.PoolReplicas;
+import io.herald.dynamicpools.PoolReplicas;
+import io.herald.model.net.Link;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -89,7 +90,7 @@ public final class SpeakerWatch {
 
   private record Reports(Map<String, SpeakerReport> reports) implements Command {}
 
-  private enum Members implements Command {
+  private enum MembersChanged implements Command {
     CHANGED
   }
 
@@ -137,7 +138,7 @@ public final class SpeakerWatch {
         .tell(
             Subscribe.create(
                 context.messageAdapter(
-                    ClusterEvent.ClusterDomainEvent.class, event -> Members.CHANGED),
+                    ClusterEvent.ClusterDomainEvent.class, event -> MembersChanged.CHANGED),
                 ClusterEvent.ClusterDomainEvent.class));
   }
 
@@ -155,7 +156,7 @@ public final class SpeakerWatch {
     return Behaviors.receive(Command.class)
         .onMessage(Reports.class, this::onReports)
         .onMessage(Nodes.class, this::onNodes)
-        .onMessageEquals(Members.CHANGED, this::onMembers)
+        .onMessageEquals(MembersChanged.CHANGED, this::onMembers)
         .onMessageEquals(Timer.SWEEP, this::sweep)
         .onMessageEquals(Timer.RECHECK, this::tell)
         .build();
@@ -168,7 +169,7 @@ public final class SpeakerWatch {
 
   /** Akka may update {@code cluster.state()} after this event, so it is read again later. */
   private Behavior<Command> onMembers() {
-    timers.startSingleTimer(Members.CHANGED, Timer.RECHECK, Duration.ofSeconds(1));
+    timers.startSingleTimer(MembersChanged.CHANGED, Timer.RECHECK, Duration.ofSeconds(1));
     return tell();
   }
 
@@ -184,7 +185,7 @@ public final class SpeakerWatch {
   private Map<Lane, MemberStatus> members() {
     Map<Lane, MemberStatus> members = new HashMap<>();
     for (Member member : cluster.state().getMembers()) {
-      members.put(Lane.of(member.uniqueAddress()), member.status());
+      members.put(Members.lane(member.uniqueAddress()), member.status());
     }
     return members;
   }
@@ -199,7 +200,7 @@ public final class SpeakerWatch {
             .filter(timedOut::contains)
             .collect(Collectors.toSet());
     for (Member member : cluster.state().getUnreachable()) {
-      if (deleted.contains(Lane.of(member.uniqueAddress()))) {
+      if (deleted.contains(Members.lane(member.uniqueAddress()))) {
         log.atInfo()
             .addKeyValue("member", member.address().hostPort())
             .log("removing the member of a node that was deleted");
@@ -232,7 +233,7 @@ public final class SpeakerWatch {
 
   private Set<Lane> unreachable() {
     return cluster.state().getUnreachable().stream()
-        .map(member -> Lane.of(member.uniqueAddress()))
+        .map(member -> Members.lane(member.uniqueAddress()))
         .collect(Collectors.toSet());
   }
 

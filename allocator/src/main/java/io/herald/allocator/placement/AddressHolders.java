@@ -1,8 +1,8 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.Node;
+import io.herald.model.net.IpAddress;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.Node;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.snapshot.Cordon;
-import io.herald.actors.snapshot.Node;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.snapshot.Cordon;
+import io.herald.model.snapshot.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A node that may announce an address.
  *
  * @param hasBetterAlternative whether another can carry the traffic better ({@link
- *     io.herald.actors.plan.Fitness})
+ *     io.herald.model.report.Fitness})
  * @param failsCheck whether it fails a check; then every other contender does as well
  * @param notReady see {@link NodeHealth#isNotReady}
  * @param cordoned whether it has a {@link Cordon}. That only breaks ties between nodes of equal

@@ -1,11 +1,11 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.RingReport;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.Node;
-import io.herald.actors.snapshot.Service;
+import io.herald.model.api.Event;
+import io.herald.model.net.IpAddress;
+import io.herald.model.report.RingReport;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.snapshot.Service;
 import io.herald.allocator.allocation.Annotations;
+import io.herald.model.api.Event;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.Service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

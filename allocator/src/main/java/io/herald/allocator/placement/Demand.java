@@ -1,7 +1,7 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.config.L2Advertisement;
-import io.herald.actors.snapshot.Service;
+import io.herald.model.config.L2Advertisement;
+import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Optional;
 

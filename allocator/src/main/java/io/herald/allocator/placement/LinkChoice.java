@@ -1,9 +1,9 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.plan.LinkSelection;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.plan.LinkSelection;
 import java.util.Comparator;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.Link;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Fitness;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.plan.Plan;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.Fitness;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.config.L2Advertisement;
-import io.herald.actors.meta.LabelSelector;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.snapshot.Node;
+import io.herald.model.config.L2Advertisement;
+import io.herald.model.meta.LabelSelector;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.snapshot.Node;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.snapshot.Node;
-import io.herald.actors.snapshot.NodeFailure;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.NodeFailure;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.NodeFailure;
 import io.herald.allocator.allocation.Annotations;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.NodeFailure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,15 +1,15 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.Configuration;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpRange;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.api.Event;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.Configuration;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpRange;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.api.Event;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.net.IpAddress;
+import io.herald.model.net.IpAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

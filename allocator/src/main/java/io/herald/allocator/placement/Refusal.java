@@ -1,6 +1,6 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.config.L2Advertisement;
+import io.herald.model.config.L2Advertisement;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.snapshot.Endpoints;
+import io.herald.model.snapshot.Endpoints;
 import java.util.List;
 import java.util.Optional;
 

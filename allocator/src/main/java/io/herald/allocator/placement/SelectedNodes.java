@@ -1,8 +1,8 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.config.L2Advertisement;
-import io.herald.actors.config.L2Advertisement.PreferredNode;
-import io.herald.actors.meta.LabelSelector;
+import io.herald.model.config.L2Advertisement;
+import io.herald.model.config.L2Advertisement.PreferredNode;
+import io.herald.model.meta.LabelSelector;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,6 +1,6 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.net.IpAddress;
+import io.herald.model.net.IpAddress;
 
 /**
  * Hashes a node with an address or another node. It breaks ties in the same way everywhere, but in

@@ -1,7 +1,7 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.snapshot.Node;
 import io.herald.allocator.placement.Contender.Availability;
+import io.herald.model.snapshot.Node;
 import java.util.Comparator;
 
 /**

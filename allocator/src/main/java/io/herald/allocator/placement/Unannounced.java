@@ -1,7 +1,7 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.Service;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

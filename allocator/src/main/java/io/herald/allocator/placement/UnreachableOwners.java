@@ -1,12 +1,12 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.snapshot.Node;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.net.IpAddress;
+import io.herald.model.api.Event;
+import io.herald.model.net.IpAddress;
 import java.util.List;
 import java.util.Optional;
 

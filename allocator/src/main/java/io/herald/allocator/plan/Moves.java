@@ -1,10 +1,10 @@
 package io.herald.allocator.plan;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Plan;
 import io.herald.allocator.placement.PlacementResult;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Plan;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.herald.allocator.plan;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.ProbeTarget;
-import io.herald.actors.routing.RoutedAddress;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.ProbeTarget;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

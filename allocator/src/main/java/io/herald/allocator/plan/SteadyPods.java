@@ -1,6 +1,6 @@
 package io.herald.allocator.plan;
 
-import io.herald.actors.net.IpAddress;
+import io.herald.model.net.IpAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.herald.allocator.plan;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.SpeakerReport;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

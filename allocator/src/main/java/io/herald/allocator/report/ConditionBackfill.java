@@ -1,8 +1,8 @@
 package io.herald.allocator.report;
 
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceCondition;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package io.herald.allocator.report;
 
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceCondition;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.placement.Unannounced;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.herald.allocator.report;
 
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.herald.allocator.report;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceCondition;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.placement.Unannounced.Cause;
+import io.herald.model.api.Event;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

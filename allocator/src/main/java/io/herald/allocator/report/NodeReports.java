@@ -1,12 +1,12 @@
 package io.herald.allocator.report;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.Node;
-import io.herald.actors.snapshot.NodeFailure;
+import io.herald.model.api.Event;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.NodeFailure;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

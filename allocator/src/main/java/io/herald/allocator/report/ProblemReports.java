@@ -1,7 +1,7 @@
 package io.herald.allocator.report;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.config.ConfigurationProblem;
+import io.herald.model.api.Event;
+import io.herald.model.config.ConfigurationProblem;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.herald.allocator.report;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.api.Event;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;

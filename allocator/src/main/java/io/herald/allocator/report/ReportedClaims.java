@@ -1,13 +1,13 @@
 package io.herald.allocator.report;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.Plan;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.api.Event;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

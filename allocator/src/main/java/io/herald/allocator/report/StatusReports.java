@@ -1,16 +1,16 @@
 package io.herald.allocator.report;
 
-import io.herald.actors.api.L2Announcement;
-import io.herald.actors.api.StatusReport;
-import io.herald.actors.api.StatusReport.PoolStatus;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.routing.BgpAnnouncements;
 import io.herald.allocator.routing.RoutingTerm;
+import io.herald.model.api.L2Announcement;
+import io.herald.model.api.StatusReport;
+import io.herald.model.api.StatusReport.PoolStatus;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

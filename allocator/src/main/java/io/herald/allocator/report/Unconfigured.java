@@ -1,13 +1,13 @@
 package io.herald.allocator.report;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceCondition;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.allocation.Annotations;
+import io.herald.model.api.Event;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

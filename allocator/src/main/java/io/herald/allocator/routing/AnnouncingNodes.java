@@ -1,19 +1,19 @@
 package io.herald.allocator.routing;
 
-import io.herald.actors.config.BgpAdvertisement;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.meta.LabelSelector;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.routing.Offer;
-import io.herald.actors.snapshot.Endpoints;
-import io.herald.actors.snapshot.Node;
 import io.herald.allocator.placement.AddressHolders;
 import io.herald.allocator.placement.NodeHealth;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.placement.Standing;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
+import io.herald.model.config.BgpAdvertisement;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.meta.LabelSelector;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.routing.Offer;
+import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.Node;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;

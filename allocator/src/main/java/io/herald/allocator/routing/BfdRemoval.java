@@ -1,9 +1,9 @@
 package io.herald.allocator.routing;
 
-import io.herald.actors.config.BfdProfile;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.routing.Neighbors;
-import io.herald.actors.routing.Neighbors.PeerOfNodes;
+import io.herald.model.config.BfdProfile;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.routing.Neighbors;
+import io.herald.model.routing.Neighbors.PeerOfNodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

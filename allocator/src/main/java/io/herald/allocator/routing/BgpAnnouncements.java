@@ -1,11 +1,11 @@
 package io.herald.allocator.routing;
 
-import io.herald.actors.api.BgpAnnouncement;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.routing.Offer;
-import io.herald.actors.routing.RoutedAddress;
-import io.herald.actors.routing.Routing;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.api.BgpAnnouncement;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.routing.Offer;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.routing.Routing;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

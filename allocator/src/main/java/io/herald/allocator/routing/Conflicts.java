@@ -1,7 +1,7 @@
 package io.herald.allocator.routing;
 
-import io.herald.actors.config.BgpAdvertisement;
-import io.herald.actors.net.IpFamily;
+import io.herald.model.config.BgpAdvertisement;
+import io.herald.model.net.IpFamily;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.herald.allocator.routing;
 
-import io.herald.actors.api.ExtrasAnswer;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.routing.Neighbors;
-import io.herald.actors.routing.RouterReport;
+import io.herald.model.api.ExtrasAnswer;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.routing.Neighbors;
+import io.herald.model.routing.RouterReport;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.herald.allocator.routing;
 
-import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.config.Configuration;
-import io.herald.actors.routing.Neighbors;
-import io.herald.actors.routing.Neighbors.PeerOfNodes;
-import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.model.config.BgpConfiguration;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.Configuration;
+import io.herald.model.routing.Neighbors;
+import io.herald.model.routing.Neighbors.PeerOfNodes;
+import io.herald.model.snapshot.ClusterSnapshot;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;

@@ -1,9 +1,9 @@
 package io.herald.allocator.routing;
 
-import io.herald.actors.api.PasswordAnswer;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.routing.Neighbors;
+import io.herald.model.api.PasswordAnswer;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.BgpPeer.Authentication;
+import io.herald.model.routing.Neighbors;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,13 +1,13 @@
 package io.herald.allocator.routing;
 
-import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Node;
 import io.herald.allocator.placement.Unannounced;
+import io.herald.model.config.BgpConfiguration;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.BgpPeer.Authentication;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Node;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

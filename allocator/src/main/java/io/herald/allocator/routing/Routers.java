@@ -1,6 +1,6 @@
 package io.herald.allocator.routing;
 
-import io.herald.actors.routing.RouterReport;
+import io.herald.model.routing.RouterReport;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,13 +1,13 @@
 package io.herald.allocator.routing;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.routing.Offer;
-import io.herald.actors.routing.RoutedAddress;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.placement.PlacementSettings;
+import io.herald.model.api.Event;
+import io.herald.model.net.IpAddress;
+import io.herald.model.routing.Offer;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

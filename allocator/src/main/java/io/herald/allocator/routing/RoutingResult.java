@@ -1,9 +1,9 @@
 package io.herald.allocator.routing;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.routing.RoutedAddress;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.placement.Unannounced;
+import io.herald.model.api.Event;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

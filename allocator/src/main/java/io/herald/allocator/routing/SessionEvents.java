@@ -1,9 +1,9 @@
 package io.herald.allocator.routing;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.routing.RouterReport;
-import io.herald.actors.routing.RouterReport.SessionState;
+import io.herald.model.api.Event;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.routing.RouterReport;
+import io.herald.model.routing.RouterReport.SessionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

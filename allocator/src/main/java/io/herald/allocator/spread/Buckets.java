@@ -1,6 +1,6 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.spread.SpreadAddress;
+import io.herald.model.spread.SpreadAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,12 +1,12 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.spread.Backend;
-import io.herald.actors.spread.Backend.Share;
-import io.herald.actors.spread.SpreadAddress;
 import io.herald.allocator.placement.EligibleNodes;
+import io.herald.model.net.IpFamily;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.spread.Backend;
+import io.herald.model.spread.Backend.Share;
+import io.herald.model.spread.SpreadAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.plan.DataPathStatus;
-import io.herald.actors.plan.PathResult;
-import io.herald.actors.snapshot.ServicePort;
-import io.herald.actors.spread.Backend.Proof;
-import io.herald.actors.spread.Ports;
+import io.herald.model.net.IpFamily;
+import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.PathResult;
+import io.herald.model.snapshot.ServicePort;
+import io.herald.model.spread.Backend.Proof;
+import io.herald.model.spread.Ports;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceCondition;
-import io.herald.actors.snapshot.ServicePort;
 import io.herald.allocator.allocation.Annotations;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.snapshot.ServicePort;
 import java.util.Set;
 
 /**

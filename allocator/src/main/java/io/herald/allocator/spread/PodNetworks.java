@@ -1,11 +1,11 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.DataPathStatus;
-import io.herald.actors.plan.PodReach;
-import io.herald.actors.plan.ReachComparison;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.model.net.IpAddress;
+import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.PodReach;
+import io.herald.model.report.ReachComparison;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.ClusterSnapshot;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.spread.Backend;
-import io.herald.actors.spread.Backend.Proof;
-import io.herald.actors.spread.Ports;
-import io.herald.actors.spread.SpreadAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.spread.Backend;
+import io.herald.model.spread.Backend.Proof;
+import io.herald.model.spread.Ports;
+import io.herald.model.spread.SpreadAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

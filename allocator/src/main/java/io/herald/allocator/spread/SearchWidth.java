@@ -1,7 +1,7 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.spread.SpreadAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.spread.SpreadAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

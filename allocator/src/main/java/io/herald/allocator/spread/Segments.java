@@ -1,12 +1,12 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.Link;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.Node;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.Node;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.routing.RoutedAddress;
-import io.herald.actors.snapshot.ClusterSnapshot;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,13 +1,13 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.plan.DataPathStatus;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.allocator.placement.AddressHolders;
 import io.herald.allocator.placement.EligibleNodes;
 import io.herald.allocator.placement.NodeHealth;
 import io.herald.allocator.placement.PlacementSettings;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.SpeakerReport;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

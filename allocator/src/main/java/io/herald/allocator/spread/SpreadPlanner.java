@@ -1,16 +1,16 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceCondition;
-import io.herald.actors.snapshot.ServiceKey;
-import io.herald.actors.spread.Backend;
-import io.herald.actors.spread.SpreadAddress;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.placement.PlacementSettings;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.spread.Backend;
+import io.herald.model.spread.SpreadAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.herald.allocator.spread;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.routing.RoutedAddress;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Endpoints;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
-import io.herald.actors.spread.Ports;
 import io.herald.allocator.allocation.Annotations;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.spread.Ports;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

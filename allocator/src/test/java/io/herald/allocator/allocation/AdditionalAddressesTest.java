@@ -4,10 +4,10 @@ import static io.herald.allocator.Pools.pool;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.snapshot.IpFamilyPolicy;
 import io.herald.allocator.ServiceBuilder;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
+import io.herald.model.snapshot.IpFamilyPolicy;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,8 +4,8 @@ import static io.herald.allocator.Pools.pool;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.testing.CpuLimit;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.testing.CpuLimit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

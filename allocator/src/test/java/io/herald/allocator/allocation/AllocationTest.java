@@ -10,9 +10,9 @@ import static io.herald.allocator.Pools.reserved;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
+import io.herald.model.api.Event;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -392,7 +392,7 @@ class AllocationTest {
   @Test
   void serviceAllocation_namespaceAndServiceSelector_mustBothMatch() {
     var rule =
-        new io.herald.actors.config.ServiceAllocation(
+        new io.herald.model.config.ServiceAllocation(
             1,
             Set.of("team"),
             List.of(io.herald.allocator.Pools.selector("kind", "prod")),

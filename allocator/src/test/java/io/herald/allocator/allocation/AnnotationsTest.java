@@ -3,8 +3,8 @@ package io.herald.allocator.allocation;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.snapshot.Service;
 import io.herald.allocator.ServiceBuilder;
+import io.herald.model.snapshot.Service;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,14 +1,14 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.actors.snapshot.IpFamilyPolicy.PREFER_DUAL_STACK;
-import static io.herald.actors.snapshot.IpFamilyPolicy.REQUIRE_DUAL_STACK;
-import static io.herald.actors.snapshot.IpFamilyPolicy.SINGLE_STACK;
 import static io.herald.allocator.Pools.pool;
 import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.snapshot.IpFamilyPolicy.PREFER_DUAL_STACK;
+import static io.herald.model.snapshot.IpFamilyPolicy.REQUIRE_DUAL_STACK;
+import static io.herald.model.snapshot.IpFamilyPolicy.SINGLE_STACK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.net.IpFamily;
+import io.herald.model.config.AddressPool;
+import io.herald.model.net.IpFamily;
 import org.junit.jupiter.api.Test;
 
 /** Tests IPv6 and both dual-stack policies, according to contract.md 2.1 and 2.6. */

@@ -6,12 +6,12 @@ import static io.herald.allocator.Pools.reserved;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.PlanVersion;
 import io.herald.allocator.ServiceBuilder;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.herald.allocator.allocation;
 
-import static io.herald.actors.snapshot.IpFamilyPolicy.PREFER_DUAL_STACK;
 import static io.herald.allocator.Pools.manual;
 import static io.herald.allocator.Pools.pool;
 import static io.herald.allocator.ServiceBuilder.service;
+import static io.herald.model.snapshot.IpFamilyPolicy.PREFER_DUAL_STACK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 

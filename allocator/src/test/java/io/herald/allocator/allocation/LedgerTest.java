@@ -4,10 +4,10 @@ import static io.herald.allocator.Pools.pool;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.StatusResult;
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.api.StatusResult;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package io.herald.allocator.allocation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpRange;
-import io.herald.actors.snapshot.ServicePort;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpRange;
+import io.herald.model.snapshot.ServicePort;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import static io.herald.allocator.Pools.pool;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.ServicePort;
 import io.herald.allocator.ServiceBuilder;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServicePort;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -255,12 +255,12 @@ class SharingTest {
                 service("v6").ipv6().ports(1),
                 service("dual")
                     .created(1)
-                    .dual(io.herald.actors.snapshot.IpFamilyPolicy.REQUIRE_DUAL_STACK)
+                    .dual(io.herald.model.snapshot.IpFamilyPolicy.REQUIRE_DUAL_STACK)
                     .sharing("k")
                     .ports(1),
                 service("dual2")
                     .created(2)
-                    .dual(io.herald.actors.snapshot.IpFamilyPolicy.REQUIRE_DUAL_STACK)
+                    .dual(io.herald.model.snapshot.IpFamilyPolicy.REQUIRE_DUAL_STACK)
                     .sharing("k")
                     .ports(2));
     api.reconcile();

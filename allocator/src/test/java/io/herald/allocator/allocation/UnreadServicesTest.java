@@ -7,9 +7,9 @@ import static io.herald.allocator.Pools.reserved;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.snapshot.Labels;
-import io.herald.actors.snapshot.ServicePort;
+import io.herald.model.config.AddressPool;
+import io.herald.model.snapshot.Labels;
+import io.herald.model.snapshot.ServicePort;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -2,16 +2,16 @@ package io.herald.allocator.observation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.AllocatorCommand.AddressProbed;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.observation.Quarantine.Probe;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

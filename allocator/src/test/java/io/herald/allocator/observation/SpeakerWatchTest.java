@@ -1,6 +1,6 @@
 package io.herald.allocator.observation;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,12 +10,12 @@ import akka.actor.typed.ActorRef;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeFeed;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
 import io.herald.actors.replication.LiveMembers;
 import io.herald.allocator.TestSpeaker;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

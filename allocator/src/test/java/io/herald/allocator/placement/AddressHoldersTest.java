@@ -3,8 +3,8 @@ package io.herald.allocator.placement;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.Node;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Node;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

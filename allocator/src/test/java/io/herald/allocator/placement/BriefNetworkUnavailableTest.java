@@ -3,8 +3,8 @@ package io.herald.allocator.placement;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.snapshot.Node;
 import io.herald.allocator.observation.ObservedNodes;
+import io.herald.model.snapshot.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,10 +3,10 @@ package io.herald.allocator.placement;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.snapshot.Exposure;
-import io.herald.actors.snapshot.ServicePort;
 import io.herald.allocator.ServiceBuilder;
 import io.herald.allocator.allocation.Annotations;
+import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.ServicePort;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

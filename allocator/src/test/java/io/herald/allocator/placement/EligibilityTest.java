@@ -8,11 +8,11 @@ import static io.herald.allocator.placement.Site.onInterfaces;
 import static io.herald.allocator.placement.Site.onNodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.config.L2Advertisement;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
 import io.herald.allocator.Pools;
+import io.herald.model.api.Event;
+import io.herald.model.config.L2Advertisement;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -4,7 +4,7 @@ import static io.herald.allocator.ServiceBuilder.service;
 import static io.herald.allocator.placement.Site.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.snapshot.Node;
+import io.herald.model.snapshot.Node;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -68,7 +68,7 @@ class KnownPlacementBugsTest {
   void bug3014_serviceSelectors_nodeOfAnotherServicesAdvertisement_doesNotWin() {
     Site site = Site.with("a", "b").label("a", "edge").label("b", "core");
     var edge =
-        new io.herald.actors.config.L2Advertisement(
+        new io.herald.model.config.L2Advertisement(
             "edge",
             java.util.Set.of(),
             java.util.List.of(),
@@ -77,7 +77,7 @@ class KnownPlacementBugsTest {
             java.util.List.of(Site.having("public")),
             java.util.List.of());
     var core =
-        new io.herald.actors.config.L2Advertisement(
+        new io.herald.model.config.L2Advertisement(
             "core",
             java.util.Set.of(),
             java.util.List.of(),

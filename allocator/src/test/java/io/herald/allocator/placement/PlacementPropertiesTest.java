@@ -2,18 +2,18 @@ package io.herald.allocator.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.config.L2Advertisement;
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.snapshot.Node;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.allocator.ServiceBuilder;
+import io.herald.model.config.L2Advertisement;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -84,7 +84,7 @@ class PlacementPropertiesTest {
     Random random = new Random(seed);
     Site site = ofNodes(5).services(30);
     PlacementInput input = site.input();
-    List<io.herald.actors.plan.SpeakerReport> shuffled =
+    List<io.herald.model.report.SpeakerReport> shuffled =
         new java.util.ArrayList<>(input.speakers());
     Collections.shuffle(shuffled, random);
     PlacementInput other =

@@ -2,9 +2,9 @@ package io.herald.allocator.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.testing.CpuLimit;
 import io.herald.allocator.Pools;
 import io.herald.allocator.ServiceBuilder;
+import io.herald.model.testing.CpuLimit;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -4,14 +4,14 @@ import static io.herald.allocator.ServiceBuilder.service;
 import static io.herald.allocator.placement.Site.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.config.PendingConfiguration;
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.snapshot.Node;
+import io.herald.model.api.Event;
+import io.herald.model.config.PendingConfiguration;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.snapshot.Node;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -300,7 +300,7 @@ class PlacementTest {
     site.dies("a").place().node("a").place();
     var owners = site.owners();
     var epochs = site.plan;
-    site.plan = io.herald.actors.plan.Plan.EMPTY;
+    site.plan = io.herald.model.plan.Plan.EMPTY;
     epochs
         .assignments()
         .forEach(
@@ -415,7 +415,7 @@ class PlacementTest {
   @Test
   void preference_outsideTheNodeSelectors_doesNotCount() {
     var advertisement =
-        new io.herald.actors.config.L2Advertisement(
+        new io.herald.model.config.L2Advertisement(
             "edge",
             java.util.Set.of(),
             List.of(),
@@ -423,7 +423,7 @@ class PlacementTest {
             java.util.Set.of(),
             List.of(),
             List.of(
-                new io.herald.actors.config.L2Advertisement.PreferredNode(
+                new io.herald.model.config.L2Advertisement.PreferredNode(
                     100, Site.having("fast"))));
     Site site = Site.with("a", "b").label("a", "fast").label("b", "edge");
     site.advertise(advertisement, Site.advertisement("all")).service(service("s"), VIP).place();
@@ -512,7 +512,7 @@ class PlacementTest {
     Site site = Site.with("a", "b").services(4).place();
     PlacementInput input = site.input();
     var without =
-        new io.herald.actors.snapshot.ClusterSnapshot(
+        new io.herald.model.snapshot.ClusterSnapshot(
             site.services,
             site.endpoints,
             site.nodes,

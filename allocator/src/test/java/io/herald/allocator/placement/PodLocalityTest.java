@@ -3,13 +3,13 @@ package io.herald.allocator.placement;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.snapshot.Node;
 import io.herald.allocator.ServiceBuilder;
 import io.herald.allocator.plan.Planner;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.Node;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.herald.allocator.placement;
 
-import io.herald.actors.config.L2Advertisement;
-import io.herald.actors.meta.LabelSelector;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.Node;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.config.L2Advertisement;
+import io.herald.model.meta.LabelSelector;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.herald.allocator.placement;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.Event;
 import io.herald.allocator.plan.Planner;
+import io.herald.model.api.Event;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -2,7 +2,7 @@ package io.herald.allocator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
+import io.herald.model.net.IpAddress;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;

@@ -2,15 +2,15 @@ package io.herald.allocator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.CheckReport;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.plan.SpeakerReport;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Lane;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.herald.allocator.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

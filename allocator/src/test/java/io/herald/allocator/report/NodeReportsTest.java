@@ -2,15 +2,15 @@ package io.herald.allocator.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.NodeFailure;
+import io.herald.model.api.Event;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.NodeFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.herald.allocator.report;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.net.IpAddress;
+import io.herald.model.api.Event;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.net.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

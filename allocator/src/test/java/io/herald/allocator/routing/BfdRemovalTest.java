@@ -2,10 +2,10 @@ package io.herald.allocator.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.config.BfdProfile;
-import io.herald.actors.routing.Neighbors;
-import io.herald.actors.routing.RouterReport;
-import io.herald.actors.routing.Routing;
+import io.herald.model.config.BfdProfile;
+import io.herald.model.routing.Neighbors;
+import io.herald.model.routing.RouterReport;
+import io.herald.model.routing.Routing;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

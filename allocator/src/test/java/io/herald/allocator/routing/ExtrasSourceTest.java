@@ -2,11 +2,11 @@ package io.herald.allocator.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.ExtrasAnswer;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.routing.Neighbors;
-import io.herald.actors.routing.RouterReport;
+import io.herald.model.api.ExtrasAnswer;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.routing.Neighbors;
+import io.herald.model.routing.RouterReport;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package io.herald.allocator.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.PasswordAnswer;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.config.BgpPeer.Authentication;
-import io.herald.actors.routing.Neighbors;
+import io.herald.model.api.PasswordAnswer;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.BgpPeer.Authentication;
+import io.herald.model.routing.Neighbors;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -2,10 +2,10 @@ package io.herald.allocator.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.config.BgpConfiguration;
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.meta.ObjectRef;
 import io.herald.allocator.Pools;
+import io.herald.model.config.BgpConfiguration;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.meta.ObjectRef;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

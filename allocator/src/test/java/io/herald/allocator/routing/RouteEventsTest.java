@@ -4,7 +4,7 @@ import static io.herald.allocator.ServiceBuilder.service;
 import static io.herald.allocator.routing.RoutedSite.Ad.ad;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.Event;
+import io.herald.model.api.Event;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package io.herald.allocator.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.routing.RouterReport;
-import io.herald.actors.routing.RouterReport.SessionState;
+import io.herald.model.api.Event;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.routing.RouterReport;
+import io.herald.model.routing.RouterReport.SessionState;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.herald.allocator.spread;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.herald.actors.spread.SpreadAddress;
+import io.herald.model.spread.SpreadAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

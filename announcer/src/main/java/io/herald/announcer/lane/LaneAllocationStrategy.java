@@ -4,7 +4,7 @@ import akka.actor.ActorRef;
 import akka.actor.Address;
 import akka.cluster.Cluster;
 import akka.cluster.sharding.ShardCoordinator;
-import io.herald.actors.plan.Lane;
+import io.herald.actors.replication.Members;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -58,7 +58,7 @@ public final class LaneAllocationStrategy extends ShardCoordinator.AbstractShard
   /** Returns the address of the member incarnation that the lane is named after, if any. */
   private Optional<Address> homeOf(String lane) {
     for (var member : cluster.state().getMembers()) {
-      if (Lane.of(member.uniqueAddress()).id().equals(lane)) {
+      if (Members.lane(member.uniqueAddress()).id().equals(lane)) {
         return Optional.of(member.uniqueAddress().address());
       }
     }

@@ -1,7 +1,7 @@
 package io.herald.announcer.lane;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Lane;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Lane;
 
 /** An announcer's sharding entity ID, {@code lane|address}. A lane is one speaker's shard. */
 public record LaneEntityId(Lane lane, IpAddress address) {

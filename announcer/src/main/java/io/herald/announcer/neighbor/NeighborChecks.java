@@ -1,9 +1,9 @@
 package io.herald.announcer.neighbor;
 
-import io.herald.announcer.frame.EthernetFrame;
 import io.herald.health.neighbor.LanProbes.Result;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NeighborReply;
+import io.herald.packets.frame.EthernetFrame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

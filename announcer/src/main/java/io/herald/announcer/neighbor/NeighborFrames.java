@@ -1,13 +1,13 @@
 package io.herald.announcer.neighbor;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
-import io.herald.announcer.frame.ArpPacket;
-import io.herald.announcer.frame.EthernetFrame;
-import io.herald.announcer.frame.NeighborAdvertisement;
-import io.herald.announcer.frame.NeighborSolicitation;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NeighborReply;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
+import io.herald.packets.frame.ArpPacket;
+import io.herald.packets.frame.EthernetFrame;
+import io.herald.packets.frame.NeighborAdvertisement;
+import io.herald.packets.frame.NeighborSolicitation;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,14 +1,14 @@
 package io.herald.announcer.standin;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
 import io.herald.announcer.neighbor.NeighborFrames;
 import io.herald.announcer.neighbor.ProbeBudget;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NeighborReply;
 import io.herald.health.probe.PendingProbe;
 import io.herald.health.probe.TcpProbe;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

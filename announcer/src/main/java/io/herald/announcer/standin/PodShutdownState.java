@@ -1,8 +1,8 @@
 package io.herald.announcer.standin;
 
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeStatus;
 import io.herald.health.liveness.NodeState;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeStatus;
 import java.time.Duration;
 import java.util.Map;
 

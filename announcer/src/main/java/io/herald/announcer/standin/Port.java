@@ -1,8 +1,8 @@
 package io.herald.announcer.standin;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
 
 /** A network interface of this node that can send frames. */
 public interface Port {

@@ -1,9 +1,9 @@
 package io.herald.announcer.standin;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
 import io.herald.health.neighbor.NeighborPath;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.herald.announcer.standin;
 
-import io.herald.announcer.frame.EthernetFrame;
+import io.herald.packets.frame.EthernetFrame;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,14 +1,14 @@
 package io.herald.announcer.standin;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.announcer.frame.ArpPacket;
-import io.herald.announcer.frame.EthernetFrame;
-import io.herald.announcer.frame.NeighborAdvertisement;
 import io.herald.announcer.neighbor.NeighborFrames;
 import io.herald.announcer.neighbor.ProbeBudget;
 import io.herald.health.probe.PendingProbe;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.LinkSelection;
+import io.herald.packets.frame.ArpPacket;
+import io.herald.packets.frame.EthernetFrame;
+import io.herald.packets.frame.NeighborAdvertisement;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Map;

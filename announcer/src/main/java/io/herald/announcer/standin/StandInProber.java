@@ -1,11 +1,11 @@
 package io.herald.announcer.standin;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.announcer.frame.ArpPacket;
 import io.herald.announcer.neighbor.ProbeBudget;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NeighborReply;
 import io.herald.health.probe.PendingProbe;
+import io.herald.model.net.IpAddress;
+import io.herald.packets.frame.ArpPacket;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.herald.announcer.standin;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.plan.LinkSelection;
 import io.herald.health.neighbor.NodeIdentity;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.plan.LinkSelection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

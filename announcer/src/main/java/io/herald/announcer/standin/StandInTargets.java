@@ -1,17 +1,17 @@
 package io.herald.announcer.standin;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.liveness.NodeState;
 import io.herald.health.neighbor.NodeIdentity;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.SpeakerReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.plan.Claim;
+import io.herald.model.plan.Claim;
 import java.util.Comparator;
 
 /**

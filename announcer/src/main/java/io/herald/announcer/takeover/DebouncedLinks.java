@@ -1,8 +1,8 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.Link;
-import io.herald.actors.plan.Fitness;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.Link;
+import io.herald.model.report.Fitness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Assignment;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.Plan;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.Plan;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.Claim;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Claim;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

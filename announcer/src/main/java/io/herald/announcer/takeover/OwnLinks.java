@@ -1,9 +1,9 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.plan.Fitness;
-import io.herald.actors.plan.LinkSelection;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.report.Fitness;
 import java.util.List;
 import java.util.Optional;
 

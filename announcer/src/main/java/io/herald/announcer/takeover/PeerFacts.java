@@ -1,13 +1,13 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Fitness;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
+import io.herald.model.net.MacAddress;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.Fitness;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.net.IpAddress;
+import io.herald.model.net.IpAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

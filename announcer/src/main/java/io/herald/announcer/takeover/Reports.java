@@ -1,15 +1,15 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Fitness;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NodeIdentity;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.Fitness;
+import io.herald.model.report.SpeakerReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Claim;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
 
 /**
  * Decides which node answers which clients while the owner of an address retires: the owner answers

@@ -1,9 +1,9 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Claim;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +29,7 @@ import java.util.Set;
  * @param eligible whether this node may take the address: it passes the checks, has a usable
  *     interface and is not about to stop
  * @param betterCandidates the other candidates that, by their last reports, can carry the address's
- *     traffic better than this node ({@link io.herald.actors.plan.Fitness})
+ *     traffic better than this node ({@link io.herald.model.report.Fitness})
  * @param hasBetterAlternative whether {@code betterCandidates} has been non-empty for too long
  */
 public record Situation(

@@ -1,9 +1,5 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Claim;
 import io.herald.announcer.takeover.Decision.Announce;
 import io.herald.announcer.takeover.Decision.AnswerUntilReplaced;
 import io.herald.announcer.takeover.Decision.HandOver;
@@ -11,6 +7,10 @@ import io.herald.announcer.takeover.Decision.Hold;
 import io.herald.announcer.takeover.Decision.Probe;
 import io.herald.announcer.takeover.Decision.Provisional;
 import io.herald.announcer.takeover.Decision.StopAnswering;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
 import java.util.Optional;
 
 /**

@@ -1,11 +1,13 @@
 package io.herald.announcer.wire;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpRange;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.LinkSelection;
+import io.herald.announcer.arpndp.ProbePlan;
+import io.herald.announcer.arpndp.ProbeResult;
 import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.takeover.AnnouncedAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpRange;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.LinkSelection;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;

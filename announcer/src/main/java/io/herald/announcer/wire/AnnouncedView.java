@@ -1,7 +1,8 @@
 package io.herald.announcer.wire;
 
-import io.herald.actors.net.IpAddress;
+import io.herald.announcer.arpndp.WireEntry;
 import io.herald.announcer.takeover.AnnouncedAddress;
+import io.herald.model.net.IpAddress;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Collection;

@@ -1,6 +1,9 @@
 package io.herald.announcer.wire;
 
-import io.herald.actors.net.IpAddress;
+import io.herald.announcer.arpndp.FramePort;
+import io.herald.announcer.arpndp.GratuitousSender;
+import io.herald.announcer.arpndp.WireEntry;
+import io.herald.model.net.IpAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

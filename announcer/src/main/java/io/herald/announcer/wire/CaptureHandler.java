@@ -1,7 +1,16 @@
 package io.herald.announcer.wire;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
+import io.herald.announcer.arpndp.Conflict;
+import io.herald.announcer.arpndp.ForeignClaims;
+import io.herald.announcer.arpndp.FramePort;
+import io.herald.announcer.arpndp.HolderEvidence;
+import io.herald.announcer.arpndp.ProbeResult;
+import io.herald.announcer.arpndp.Probes;
+import io.herald.announcer.arpndp.Responder;
+import io.herald.announcer.arpndp.SpeakerMacs;
+import io.herald.announcer.arpndp.WireEntry;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -1,9 +1,10 @@
 package io.herald.announcer.wire;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.Link;
-import io.herald.actors.plan.LinkSelection;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.plan.LinkSelection;
+import io.herald.packets.link.KernelRoutes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,8 +1,12 @@
 package io.herald.announcer.wire;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.announcer.frame.NeighborDiscovery;
+import io.herald.announcer.arpndp.FramePort;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.packets.capture.CaptureFilter;
+import io.herald.packets.frame.NeighborDiscovery;
+import io.herald.packets.link.GroupMembership;
+import io.herald.packets.link.LinkScanner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link LinkResponder} open for each usable interface that {@link LinkMonitor} finds, and
+ * Keeps a {@link LinkResponder} open for each usable interface that {@code LinkMonitor} finds, and
  * manages its multicast groups and capture filter.
  *
  * <p>Only {@link #openPorts} and {@link #groups} may be called outside the monitor's thread.

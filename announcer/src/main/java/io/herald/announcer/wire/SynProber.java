@@ -1,14 +1,14 @@
 package io.herald.announcer.wire;
 
-import static io.herald.announcer.frame.TcpSegment.ACK;
-import static io.herald.announcer.frame.TcpSegment.RST;
-import static io.herald.announcer.frame.TcpSegment.SYN;
+import static io.herald.packets.frame.TcpSegment.ACK;
+import static io.herald.packets.frame.TcpSegment.RST;
+import static io.herald.packets.frame.TcpSegment.SYN;
 
-import io.herald.actors.plan.PodReach;
-import io.herald.announcer.frame.Endpoint;
-import io.herald.announcer.frame.TcpSegment;
 import io.herald.announcer.standin.Port;
 import io.herald.health.forwarding.ProbeWire;
+import io.herald.model.report.PodReach;
+import io.herald.packets.frame.Endpoint;
+import io.herald.packets.frame.TcpSegment;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;

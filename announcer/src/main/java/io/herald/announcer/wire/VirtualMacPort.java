@@ -1,9 +1,11 @@
 package io.herald.announcer.wire;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.served.MacWire;
-import io.herald.actors.served.VirtualMacUse;
+import io.herald.announcer.arpndp.VirtualMacFrames;
+import io.herald.announcer.arpndp.WireEntry;
+import io.herald.model.net.IpAddress;
+import io.herald.model.noderules.MacWire;
+import io.herald.model.noderules.VirtualMacUse;
+import io.herald.model.plan.LinkSelection;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;

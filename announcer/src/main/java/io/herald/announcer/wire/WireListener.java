@@ -1,7 +1,8 @@
 package io.herald.announcer.wire;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
+import io.herald.announcer.arpndp.Conflict;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -2,10 +2,10 @@ package io.herald.announcer.standin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeStatus;
 import io.herald.announcer.standin.PodShutdownState.Step;
 import io.herald.health.liveness.NodeState;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeStatus;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;

@@ -2,19 +2,19 @@ package io.herald.announcer.standin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.announcer.frame.ArpPacket;
-import io.herald.announcer.frame.EthernetFrame;
-import io.herald.announcer.frame.NeighborAdvertisement;
-import io.herald.announcer.frame.NeighborSolicitation;
 import io.herald.announcer.neighbor.NeighborFrames;
 import io.herald.announcer.neighbor.ProbeBudget;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.health.probe.TcpProbe;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.LinkSelection;
+import io.herald.packets.frame.ArpPacket;
+import io.herald.packets.frame.EthernetFrame;
+import io.herald.packets.frame.NeighborAdvertisement;
+import io.herald.packets.frame.NeighborSolicitation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.herald.announcer.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.Fitness;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.report.Fitness;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,7 +3,7 @@ package io.herald.announcer.takeover;
 import static io.herald.announcer.takeover.Row.ME;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.nodes.NodeStatus;
+import io.herald.model.nodes.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,16 +2,16 @@ package io.herald.announcer.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.snapshot.NodeFailure;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.snapshot.NodeFailure;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

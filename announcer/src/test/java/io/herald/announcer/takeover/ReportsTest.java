@@ -2,13 +2,13 @@ package io.herald.announcer.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.plan.SpeakerReport;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Lane;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.report.SpeakerReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,19 +2,19 @@ package io.herald.announcer.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.announcer.takeover.Decision.Announce;
 import io.herald.announcer.takeover.Decision.HandOver;
 import io.herald.announcer.takeover.Decision.Probe;
 import io.herald.announcer.takeover.Decision.Provisional;
 import io.herald.announcer.takeover.Decision.StopAnswering;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.herald.announcer.takeover;
 
-import static io.herald.actors.nodes.NodeStatus.NODE_DOWN;
-import static io.herald.actors.nodes.NodeStatus.UP;
 import static io.herald.announcer.takeover.Row.ME;
 import static io.herald.announcer.takeover.Row.row;
 import static io.herald.announcer.takeover.WireProbe.NOBODY;
+import static io.herald.model.nodes.NodeStatus.NODE_DOWN;
+import static io.herald.model.nodes.NodeStatus.UP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;

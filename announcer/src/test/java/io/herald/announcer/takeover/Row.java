@@ -1,11 +1,11 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Claim;
-import io.herald.actors.plan.LinkSelection;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.LinkSelection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

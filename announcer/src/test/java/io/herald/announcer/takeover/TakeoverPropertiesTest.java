@@ -1,14 +1,14 @@
 package io.herald.announcer.takeover;
 
-import static io.herald.actors.nodes.NodeStatus.NODE_DOWN;
-import static io.herald.actors.nodes.NodeStatus.RESTARTED;
-import static io.herald.actors.nodes.NodeStatus.UNKNOWN;
 import static io.herald.announcer.takeover.Row.ME;
+import static io.herald.model.nodes.NodeStatus.NODE_DOWN;
+import static io.herald.model.nodes.NodeStatus.RESTARTED;
+import static io.herald.model.nodes.NodeStatus.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Claim;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Claim;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

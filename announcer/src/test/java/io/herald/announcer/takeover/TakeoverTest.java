@@ -1,10 +1,5 @@
 package io.herald.announcer.takeover;
 
-import static io.herald.actors.nodes.NodeStatus.LEAVING;
-import static io.herald.actors.nodes.NodeStatus.NODE_DOWN;
-import static io.herald.actors.nodes.NodeStatus.RESTARTED;
-import static io.herald.actors.nodes.NodeStatus.SPEAKER_DOWN;
-import static io.herald.actors.nodes.NodeStatus.UP;
 import static io.herald.announcer.takeover.Row.ME;
 import static io.herald.announcer.takeover.Row.row;
 import static io.herald.announcer.takeover.WireProbe.ASKED;
@@ -13,6 +8,11 @@ import static io.herald.announcer.takeover.WireProbe.NOT_ASKED;
 import static io.herald.announcer.takeover.WireProbe.OTHER_HOST;
 import static io.herald.announcer.takeover.WireProbe.PROXY;
 import static io.herald.announcer.takeover.WireProbe.SPEAKER;
+import static io.herald.model.nodes.NodeStatus.LEAVING;
+import static io.herald.model.nodes.NodeStatus.NODE_DOWN;
+import static io.herald.model.nodes.NodeStatus.RESTARTED;
+import static io.herald.model.nodes.NodeStatus.SPEAKER_DOWN;
+import static io.herald.model.nodes.NodeStatus.UP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.herald.announcer.takeover;
 
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -2,8 +2,9 @@ package io.herald.announcer.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.LinkSelection;
+import io.herald.announcer.arpndp.WireEntry;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.LinkSelection;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.herald.announcer.wire;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
-import io.herald.announcer.frame.ArpPacket;
-import io.herald.announcer.frame.EthernetFrame;
-import io.herald.announcer.frame.NeighborAdvertisement;
-import io.herald.announcer.frame.NeighborSolicitation;
 import io.herald.announcer.neighbor.Rates;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
+import io.herald.packets.frame.ArpPacket;
+import io.herald.packets.frame.EthernetFrame;
+import io.herald.packets.frame.NeighborAdvertisement;
+import io.herald.packets.frame.NeighborSolicitation;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

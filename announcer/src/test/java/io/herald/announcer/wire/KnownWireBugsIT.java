@@ -3,7 +3,7 @@ package io.herald.announcer.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.testing.NeedsRoot;
+import io.herald.model.testing.NeedsRoot;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

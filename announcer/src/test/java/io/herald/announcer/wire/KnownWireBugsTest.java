@@ -2,10 +2,14 @@ package io.herald.announcer.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.LinkSelection;
-import io.herald.announcer.frame.ArpPacket;
-import io.herald.announcer.frame.EthernetFrame;
+import io.herald.announcer.arpndp.GratuitousSender;
+import io.herald.announcer.arpndp.PacketCeiling;
+import io.herald.announcer.arpndp.RecordingPort;
+import io.herald.announcer.arpndp.WireEntry;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.LinkSelection;
+import io.herald.packets.frame.ArpPacket;
+import io.herald.packets.frame.EthernetFrame;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

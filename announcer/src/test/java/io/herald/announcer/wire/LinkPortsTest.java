@@ -2,9 +2,10 @@ package io.herald.announcer.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.announcer.frame.NeighborDiscovery;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.packets.frame.NeighborDiscovery;
+import io.herald.packets.link.LinkScanner;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

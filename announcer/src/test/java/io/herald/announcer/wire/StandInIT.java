@@ -3,12 +3,12 @@ package io.herald.announcer.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.testing.NeedsRoot;
-import io.herald.announcer.frame.ArpPacket;
-import io.herald.announcer.frame.EthernetFrame;
 import io.herald.announcer.neighbor.Rates;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
+import io.herald.model.testing.NeedsRoot;
+import io.herald.packets.frame.ArpPacket;
+import io.herald.packets.frame.EthernetFrame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -1,17 +1,18 @@
 package io.herald.announcer.wire;
 
-import static io.herald.announcer.frame.TcpSegment.ACK;
-import static io.herald.announcer.frame.TcpSegment.RST;
-import static io.herald.announcer.frame.TcpSegment.SYN;
+import static io.herald.packets.frame.TcpSegment.ACK;
+import static io.herald.packets.frame.TcpSegment.RST;
+import static io.herald.packets.frame.TcpSegment.SYN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
-import io.herald.announcer.frame.ArpPacket;
-import io.herald.announcer.frame.Endpoint;
-import io.herald.announcer.frame.TcpSegment;
+import io.herald.announcer.arpndp.RecordingPort;
 import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
+import io.herald.packets.frame.ArpPacket;
+import io.herald.packets.frame.Endpoint;
+import io.herald.packets.frame.TcpSegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

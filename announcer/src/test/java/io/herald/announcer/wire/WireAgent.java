@@ -1,16 +1,19 @@
 package io.herald.announcer.wire;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpRange;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.LinkSelection;
+import io.herald.announcer.arpndp.Conflict;
+import io.herald.announcer.arpndp.ProbePlan;
+import io.herald.announcer.arpndp.WireEntry;
 import io.herald.announcer.standin.ProbeTurn;
 import io.herald.announcer.standin.StandInTarget;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.health.forwarding.ProbeWire;
 import io.herald.health.neighbor.NodeIdentity;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpRange;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.LinkSelection;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

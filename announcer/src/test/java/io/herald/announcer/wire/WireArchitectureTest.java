@@ -15,7 +15,8 @@ class WireArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
-          .importPackages("io.herald.announcer.frame", "io.herald.announcer.wire");
+          .importPackages(
+              "io.herald.packets", "io.herald.announcer.arpndp", "io.herald.announcer.wire");
 
   @Test
   void wire_doesNotDependOnActors() {
@@ -26,7 +27,7 @@ class WireArchitectureTest {
   void frames_dependOnNeitherWireNorLibraries() {
     noClasses()
         .that()
-        .resideInAPackage("io.herald.announcer.frame")
+        .resideInAPackage("io.herald.packets.frame")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.herald.announcer.wire..", "org.pcap4j..", "com.sun.jna..")

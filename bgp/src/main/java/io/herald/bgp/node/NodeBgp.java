@@ -1,17 +1,17 @@
 package io.herald.bgp.node;
 
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.net.Hosts;
-import io.herald.actors.routing.NodeRouting;
-import io.herald.actors.routing.RoutedAddress;
-import io.herald.actors.routing.RouterReport;
-import io.herald.actors.routing.RouterReport.SessionState;
-import io.herald.actors.routing.Routing;
 import io.herald.bgp.FrrRouter;
 import io.herald.bgp.FrrSettings;
 import io.herald.bgp.Router;
 import io.herald.bgp.RouterListener;
 import io.herald.bgp.Session;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.net.Hosts;
+import io.herald.model.routing.NodeRouting;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.routing.RouterReport;
+import io.herald.model.routing.RouterReport.SessionState;
+import io.herald.model.routing.Routing;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.herald.bgp.node;
 
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.problem.Problem;
 import io.herald.bgp.Session;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.problem.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

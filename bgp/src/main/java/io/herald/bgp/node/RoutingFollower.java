@@ -5,7 +5,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.herald.actors.replication.ReplicaWriter;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.TableReplica;
-import io.herald.actors.routing.Routing;
+import io.herald.model.routing.Routing;
 import java.util.Optional;
 
 /** Connects the node's router to the replicated routing and to the routers' reports. */

@@ -10,10 +10,10 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
-import io.herald.actors.plan.Lane;
 import io.herald.actors.replication.LiveMembers;
 import io.herald.actors.replication.Members;
 import io.herald.bootstrap.internals.AkkaInternals;
+import io.herald.model.plan.Lane;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +127,7 @@ final class Downing {
   private static DowningRule.Stage stage(Member member, Set<Lane> announcing) {
     var status = member.status();
     if (status.equals(MemberStatus.up())) {
-      return announcing.isEmpty() || announcing.contains(Lane.of(member.uniqueAddress()))
+      return announcing.isEmpty() || announcing.contains(Members.lane(member.uniqueAddress()))
           ? DowningRule.Stage.UP
           : DowningRule.Stage.STARTING;
     }

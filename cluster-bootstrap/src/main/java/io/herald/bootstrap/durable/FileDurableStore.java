@@ -12,7 +12,7 @@ import io.herald.actors.replication.MeshSecret;
 import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.TableReplica;
-import io.herald.pools.PoolReplicas;
+import io.herald.dynamicpools.PoolReplicas;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.NotSerializableException;

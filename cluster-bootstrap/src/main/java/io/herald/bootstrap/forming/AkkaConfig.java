@@ -2,12 +2,12 @@ package io.herald.bootstrap.forming;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.herald.actors.net.Hosts;
 import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.bootstrap.durable.FileDurableStore;
 import io.herald.bootstrap.settings.LogLevel;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.bootstrap.settings.Settings.Discovery.Method;
+import io.herald.model.net.Hosts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.herald.bootstrap.forming;
 
-import io.herald.actors.net.Hosts;
 import io.herald.bootstrap.keys.MeshTransport;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.model.net.Hosts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.herald.bootstrap.keys;
 
-import io.herald.health.hello.MeshKey;
+import io.herald.health.heartbeat.MeshKey;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

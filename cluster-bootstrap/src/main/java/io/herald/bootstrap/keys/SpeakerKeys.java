@@ -1,14 +1,14 @@
 package io.herald.bootstrap.keys;
 
-import io.herald.actors.watchdog.Loop;
-import io.herald.actors.watchdog.Progress;
 import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
 import io.herald.bootstrap.settings.Settings;
-import io.herald.health.hello.MeshKey;
+import io.herald.health.heartbeat.MeshKey;
 import io.herald.kubernetes.pods.ApiSecret;
 import io.herald.kubernetes.pods.ServiceAccount;
 import io.herald.kubernetes.pods.SpeakerPods;
+import io.herald.model.threads.Loop;
+import io.herald.model.threads.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

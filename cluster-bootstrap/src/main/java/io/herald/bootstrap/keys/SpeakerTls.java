@@ -2,9 +2,9 @@ package io.herald.bootstrap.keys;
 
 import akka.actor.ActorSystem;
 import akka.remote.artery.tcp.SSLEngineProvider;
-import io.herald.actors.net.Hosts;
 import io.herald.bootstrap.internals.Handshakes;
 import io.herald.bootstrap.internals.WatchedEngine;
+import io.herald.model.net.Hosts;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;

@@ -1,6 +1,6 @@
 package io.herald.bootstrap.merge;
 
-import io.herald.actors.problem.Problem;
+import io.herald.model.problem.Problem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

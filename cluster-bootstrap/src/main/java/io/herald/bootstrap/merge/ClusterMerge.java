@@ -8,7 +8,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
-import io.herald.actors.plan.Lane;
 import io.herald.actors.replication.Members;
 import io.herald.bootstrap.forming.AkkaConfig;
 import io.herald.bootstrap.keys.SpeakerKeys;
@@ -16,6 +15,7 @@ import io.herald.bootstrap.lifecycle.ShutdownReason;
 import io.herald.bootstrap.lifecycle.SpeakerControl;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.model.plan.Lane;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -99,7 +99,7 @@ public final class ClusterMerge {
   /** A speaker that is moving to another cluster reports none, so that nobody joins it. */
   private Membership membership() {
     return ShutdownReason.REJOIN.appliesTo(context.getSystem())
-        ? new Membership(Lane.of(cluster.selfUniqueAddress()), List.of())
+        ? new Membership(Members.lane(cluster.selfUniqueAddress()), List.of())
         : Membership.of(cluster.selfUniqueAddress(), cluster.state());
   }
 

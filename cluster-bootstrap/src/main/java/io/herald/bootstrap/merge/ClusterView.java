@@ -1,7 +1,7 @@
 package io.herald.bootstrap.merge;
 
 import akka.actor.Address;
-import io.herald.actors.plan.Lane;
+import io.herald.model.plan.Lane;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;

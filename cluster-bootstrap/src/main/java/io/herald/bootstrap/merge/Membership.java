@@ -3,9 +3,9 @@ package io.herald.bootstrap.merge;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Lane;
 import io.herald.actors.replication.Members;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Lane;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -41,13 +41,13 @@ public record Membership(Lane self, List<Entry> members) {
 
   public static Membership of(UniqueAddress self, CurrentClusterState state) {
     return new Membership(
-        Lane.of(self),
+        Members.lane(self),
         Members.byAge(state).stream()
             .filter(member -> !GONE.contains(member.status()))
             .map(
                 member ->
                     new Entry(
-                        Lane.of(member.uniqueAddress()),
+                        Members.lane(member.uniqueAddress()),
                         FULL.contains(member.status()),
                         !state.unreachable().contains(member),
                         state.seenBy().contains(member.address())))

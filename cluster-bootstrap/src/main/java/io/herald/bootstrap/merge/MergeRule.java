@@ -1,7 +1,7 @@
 package io.herald.bootstrap.merge;
 
-import io.herald.actors.plan.Lane;
 import io.herald.bootstrap.merge.Membership.Entry;
+import io.herald.model.plan.Lane;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;

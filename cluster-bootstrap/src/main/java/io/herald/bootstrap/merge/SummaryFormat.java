@@ -2,7 +2,7 @@ package io.herald.bootstrap.merge;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import io.herald.actors.json.Json;
+import io.herald.model.json.Json;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;

@@ -1,6 +1,6 @@
 package io.herald.bootstrap.settings;
 
-import io.herald.actors.net.Hosts;
+import io.herald.model.net.Hosts;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;

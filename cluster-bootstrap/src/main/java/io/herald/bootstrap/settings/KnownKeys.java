@@ -2,7 +2,7 @@ package io.herald.bootstrap.settings;
 
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
-import io.herald.kubernetes.configuration.Spelling;
+import io.herald.configuration.Spelling;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;

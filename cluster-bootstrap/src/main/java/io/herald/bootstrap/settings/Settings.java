@@ -2,7 +2,7 @@ package io.herald.bootstrap.settings;
 
 import com.typesafe.config.Config;
 import io.herald.announcer.wire.WireSettings;
-import io.herald.health.hello.HelloSettings;
+import io.herald.health.heartbeat.HelloSettings;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.herald.bootstrap.forming;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.herald.bootstrap.Loopback;
+import io.herald.bootstrap.testing.Loopback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

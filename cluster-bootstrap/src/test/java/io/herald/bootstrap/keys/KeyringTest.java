@@ -1,12 +1,13 @@
 package io.herald.bootstrap.keys;
 
-import static io.herald.bootstrap.keys.Keys.FIRST;
-import static io.herald.bootstrap.keys.Keys.SECOND;
-import static io.herald.bootstrap.keys.Keys.THEN;
-import static io.herald.bootstrap.keys.Keys.THIRD;
+import static io.herald.bootstrap.testing.Keys.FIRST;
+import static io.herald.bootstrap.testing.Keys.SECOND;
+import static io.herald.bootstrap.testing.Keys.THEN;
+import static io.herald.bootstrap.testing.Keys.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.herald.bootstrap.testing.Keys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.herald.bootstrap.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.testing.ReleasedFiles;
+import io.herald.model.testing.ReleasedFiles;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;

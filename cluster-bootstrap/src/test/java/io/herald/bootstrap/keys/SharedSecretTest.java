@@ -3,6 +3,7 @@ package io.herald.bootstrap.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.herald.bootstrap.testing.Keys;
 import io.herald.kubernetes.pods.SharedFiles;
 import java.io.IOException;
 import java.nio.file.Files;

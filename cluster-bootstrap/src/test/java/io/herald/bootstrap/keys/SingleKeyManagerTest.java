@@ -2,6 +2,7 @@ package io.herald.bootstrap.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.bootstrap.testing.Keys;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

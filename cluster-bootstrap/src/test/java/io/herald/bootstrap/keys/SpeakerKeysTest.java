@@ -2,8 +2,9 @@ package io.herald.bootstrap.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.bootstrap.Loopback;
-import io.herald.health.hello.MeshKey;
+import io.herald.bootstrap.testing.Keys;
+import io.herald.bootstrap.testing.Loopback;
+import io.herald.health.heartbeat.MeshKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,6 +3,7 @@ package io.herald.bootstrap.keys;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.herald.bootstrap.internals.WatchedEngine;
+import io.herald.bootstrap.testing.Keys;
 import java.nio.ByteBuffer;
 import java.security.KeyStore;
 import java.util.Optional;

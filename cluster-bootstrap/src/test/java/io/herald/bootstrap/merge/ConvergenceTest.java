@@ -2,7 +2,7 @@ package io.herald.bootstrap.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.testing.FixedSeeds;
+import io.herald.model.testing.FixedSeeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

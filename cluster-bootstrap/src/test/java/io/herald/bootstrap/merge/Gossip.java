@@ -1,6 +1,6 @@
 package io.herald.bootstrap.merge;
 
-import io.herald.actors.plan.Lane;
+import io.herald.model.plan.Lane;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.herald.bootstrap.merge;
 import static io.herald.bootstrap.merge.MergeRuleTest.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.plan.Lane;
+import io.herald.model.plan.Lane;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,8 +2,8 @@ package io.herald.bootstrap.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.plan.Lane;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
+import io.herald.model.plan.Lane;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;

@@ -1,7 +1,7 @@
 package io.herald.bootstrap.merge;
 
-import io.herald.actors.plan.Lane;
 import io.herald.bootstrap.merge.Gossip.Status;
+import io.herald.model.plan.Lane;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.herald.bootstrap.merge;
 
-import io.herald.actors.plan.Lane;
 import io.herald.bootstrap.downing.DowningRule;
 import io.herald.bootstrap.downing.DowningRule.Allocator;
 import io.herald.bootstrap.downing.DowningRule.Stage;
@@ -8,6 +7,7 @@ import io.herald.bootstrap.forming.FormingRule;
 import io.herald.bootstrap.forming.QueueRule;
 import io.herald.bootstrap.merge.Gossip.Status;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
+import io.herald.model.plan.Lane;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,15 +1,15 @@
 package io.herald.bootstrap.merge;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
-import io.herald.bootstrap.Loopback;
 import io.herald.bootstrap.keys.KeytoolGenerator;
 import io.herald.bootstrap.keys.SpeakerKeys;
+import io.herald.bootstrap.testing.Loopback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.herald.commands.preview;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 
 /**

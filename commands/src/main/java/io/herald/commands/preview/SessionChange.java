@@ -1,10 +1,10 @@
 package io.herald.commands.preview;
 
-import io.herald.actors.config.BgpPeer;
-import io.herald.actors.meta.LabelSelector;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Node;
 import io.herald.bgp.SessionResets;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.meta.LabelSelector;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Node;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.herald.commands.image;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.herald.actors.testing.NeedsRoot;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,13 +3,13 @@ package io.herald.commands.preview;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.documents.ClusterReading;
 import io.herald.kubernetes.documents.DocumentReader;
 import io.herald.kubernetes.documents.Documents;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.ServiceKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
  */
 class BadObjectsTest {
 
-  private static final Path TABLES = Path.of("../kubernetes/src/test/resources");
+  private static final Path TABLES = Path.of("../configuration/src/test/resources");
   private static final String NAMESPACE = "herald-system";
 
   private static final String SERVICES =

@@ -2,8 +2,8 @@ package io.herald.datapath.netlink;
 
 import static io.herald.datapath.netlink.Netlink.attribute;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

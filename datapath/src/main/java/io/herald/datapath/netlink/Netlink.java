@@ -1,11 +1,11 @@
 package io.herald.datapath.netlink;
 
-import static io.herald.actors.os.Libc.AF_NETLINK;
-import static io.herald.actors.os.Libc.SOCK_CLOEXEC;
-import static io.herald.actors.os.Libc.SOCK_RAW;
+import static io.herald.model.libc.Libc.AF_NETLINK;
+import static io.herald.model.libc.Libc.SOCK_CLOEXEC;
+import static io.herald.model.libc.Libc.SOCK_RAW;
 
 import com.sun.jna.LastErrorException;
-import io.herald.actors.os.Libc;
+import io.herald.model.libc.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

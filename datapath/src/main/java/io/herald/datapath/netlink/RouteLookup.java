@@ -2,7 +2,7 @@ package io.herald.datapath.netlink;
 
 import static io.herald.datapath.netlink.Netlink.attribute;
 
-import io.herald.actors.net.IpAddress;
+import io.herald.model.net.IpAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

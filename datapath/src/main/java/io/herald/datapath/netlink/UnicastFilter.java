@@ -1,6 +1,6 @@
 package io.herald.datapath.netlink;
 
-import io.herald.actors.net.MacAddress;
+import io.herald.model.net.MacAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 

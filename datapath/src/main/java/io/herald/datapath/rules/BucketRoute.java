@@ -1,9 +1,9 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.spread.Backend;
-import io.herald.actors.spread.SpreadAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.spread.Backend;
+import io.herald.model.spread.SpreadAddress;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.served.ServedAddress;
-import io.herald.actors.spread.Ports;
+import io.herald.model.net.IpAddress;
+import io.herald.model.noderules.ServedAddress;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.spread.Ports;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;

@@ -4,9 +4,9 @@ import static io.herald.datapath.rules.Template.chain;
 import static io.herald.datapath.rules.Template.elements;
 import static io.herald.datapath.rules.Template.key;
 
-import io.herald.actors.served.ServedAddress;
-import io.herald.actors.spread.Ports;
 import io.herald.datapath.rules.Detours.Detour;
+import io.herald.model.noderules.ServedAddress;
+import io.herald.model.spread.Ports;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,9 +1,9 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.served.ServedAddress;
-import io.herald.actors.served.ServedAddress.Pod;
-import io.herald.actors.snapshot.ServicePort;
+import io.herald.model.net.IpAddress;
+import io.herald.model.noderules.ServedAddress;
+import io.herald.model.noderules.ServedAddress.Pod;
+import io.herald.model.snapshot.ServicePort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

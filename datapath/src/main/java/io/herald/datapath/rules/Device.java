@@ -1,6 +1,6 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.MacAddress;
+import io.herald.model.net.MacAddress;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;

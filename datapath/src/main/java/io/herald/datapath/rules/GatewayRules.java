@@ -3,7 +3,7 @@ package io.herald.datapath.rules;
 import static io.herald.datapath.rules.Template.chain;
 import static io.herald.datapath.rules.Template.elements;
 
-import io.herald.actors.net.IpAddress;
+import io.herald.model.net.IpAddress;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

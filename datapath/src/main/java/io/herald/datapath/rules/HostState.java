@@ -1,7 +1,7 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

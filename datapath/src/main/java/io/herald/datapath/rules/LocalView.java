@@ -1,12 +1,12 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.DataPathStatus;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.spread.Backend;
-import io.herald.actors.spread.SpreadAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.spread.Backend;
+import io.herald.model.spread.SpreadAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.MacAddress;
+import io.herald.model.net.MacAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

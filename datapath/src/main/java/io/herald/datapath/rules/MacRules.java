@@ -3,9 +3,9 @@ package io.herald.datapath.rules;
 import static io.herald.datapath.rules.Template.chain;
 import static io.herald.datapath.rules.Template.elements;
 
-import io.herald.actors.net.Hashes;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.MacAddress;
+import io.herald.model.net.Hashes;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.MacAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.Link;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.SpeakerReport;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.SpeakerReport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.snapshot.ServicePort;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.MacAddress;
+import io.herald.model.snapshot.ServicePort;
 
 /**
  * A TCP SYN or an empty UDP datagram for an announced address, from an address that is not this

@@ -1,16 +1,16 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.DataPathStatus;
-import io.herald.actors.plan.DataPathStatus.Path;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.ServicePort;
-import io.herald.actors.spread.Backend;
-import io.herald.actors.spread.Ports;
-import io.herald.actors.spread.SpreadAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.DataPathStatus.Path;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.ServicePort;
+import io.herald.model.spread.Backend;
+import io.herald.model.spread.Ports;
+import io.herald.model.spread.SpreadAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

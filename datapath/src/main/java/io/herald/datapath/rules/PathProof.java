@@ -1,13 +1,13 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.DataPathStatus.Path;
-import io.herald.actors.plan.PathResult;
-import io.herald.actors.plan.PathResult.Delivery;
-import io.herald.actors.plan.PathResult.Exit;
-import io.herald.actors.plan.PodReach;
-import io.herald.actors.plan.ReachHistory;
 import io.herald.datapath.rules.Sighting.Stage;
+import io.herald.model.net.IpAddress;
+import io.herald.model.report.DataPathStatus.Path;
+import io.herald.model.report.PathResult;
+import io.herald.model.report.PathResult.Delivery;
+import io.herald.model.report.PathResult.Exit;
+import io.herald.model.report.PodReach;
+import io.herald.model.report.ReachHistory;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static io.herald.datapath.rules.Template.chain;
 import static io.herald.datapath.rules.Template.elements;
 import static io.herald.datapath.rules.Template.key;
 
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.served.ServedAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.noderules.ServedAddress;
 import java.util.Collection;
 import java.util.List;
 

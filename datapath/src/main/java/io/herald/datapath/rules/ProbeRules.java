@@ -2,10 +2,10 @@ package io.herald.datapath.rules;
 
 import static io.herald.datapath.rules.Template.chain;
 
-import io.herald.actors.plan.PodReach;
-import io.herald.actors.snapshot.ServicePort;
-import io.herald.actors.spread.Ports;
 import io.herald.datapath.rules.Sighting.Stage;
+import io.herald.model.report.PodReach;
+import io.herald.model.snapshot.ServicePort;
+import io.herald.model.spread.Ports;
 import java.util.List;
 
 /**

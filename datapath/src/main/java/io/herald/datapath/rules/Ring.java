@@ -1,7 +1,7 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
+import io.herald.model.net.MacAddress;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;

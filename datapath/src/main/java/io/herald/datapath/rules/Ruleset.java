@@ -1,11 +1,11 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.snapshot.ServicePort;
-import io.herald.actors.spread.Ports;
-import io.herald.actors.spread.SpreadAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.MacAddress;
+import io.herald.model.snapshot.ServicePort;
+import io.herald.model.spread.Ports;
+import io.herald.model.spread.SpreadAddress;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpFamily;
+import io.herald.model.net.IpFamily;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

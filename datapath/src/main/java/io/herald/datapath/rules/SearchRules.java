@@ -2,8 +2,8 @@ package io.herald.datapath.rules;
 
 import static io.herald.datapath.rules.Template.chain;
 
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.spread.SpreadAddress;
+import io.herald.model.net.MacAddress;
+import io.herald.model.spread.SpreadAddress;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

@@ -1,7 +1,7 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.ServicePort;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServicePort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

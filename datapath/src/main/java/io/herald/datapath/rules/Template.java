@@ -1,6 +1,6 @@
 package io.herald.datapath.rules;
 
-import io.herald.actors.net.IpFamily;
+import io.herald.model.net.IpFamily;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

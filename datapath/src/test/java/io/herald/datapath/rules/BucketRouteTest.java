@@ -2,13 +2,13 @@ package io.herald.datapath.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.spread.Backend;
-import io.herald.actors.spread.Backend.Share;
-import io.herald.actors.spread.Ports;
-import io.herald.actors.spread.SpreadAddress;
 import io.herald.datapath.ThreeNodes;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.spread.Backend;
+import io.herald.model.spread.Backend.Share;
+import io.herald.model.spread.Ports;
+import io.herald.model.spread.SpreadAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

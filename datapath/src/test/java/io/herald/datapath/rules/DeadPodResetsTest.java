@@ -2,12 +2,12 @@ package io.herald.datapath.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.served.ServedAddress;
-import io.herald.actors.served.ServedAddress.Pod;
-import io.herald.actors.snapshot.ServicePort;
 import io.herald.datapath.ThreeNodes;
+import io.herald.model.net.IpAddress;
+import io.herald.model.noderules.ServedAddress;
+import io.herald.model.noderules.ServedAddress.Pod;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.snapshot.ServicePort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.herald.datapath.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.served.ServedAddress.Pod;
 import io.herald.datapath.ThreeNodes;
+import io.herald.model.net.IpAddress;
+import io.herald.model.noderules.ServedAddress.Pod;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,10 +2,10 @@ package io.herald.datapath.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.served.ServedAddress;
-import io.herald.actors.served.ServedAddress.Pod;
 import io.herald.datapath.ThreeNodes;
+import io.herald.model.net.IpAddress;
+import io.herald.model.noderules.ServedAddress;
+import io.herald.model.noderules.ServedAddress.Pod;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

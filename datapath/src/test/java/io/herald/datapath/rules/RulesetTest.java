@@ -4,12 +4,12 @@ import static io.herald.datapath.ThreeNodes.SETTLED;
 import static io.herald.datapath.ThreeNodes.addresses;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.plan.DataPathStatus;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.spread.SpreadAddress;
 import io.herald.datapath.ThreeNodes;
+import io.herald.model.net.MacAddress;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.spread.SpreadAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.herald.health.deadnodes;
 
-import io.herald.actors.net.IpAddress;
 import io.herald.health.probe.PendingProbe;
 import io.herald.health.probe.TcpProbe;
+import io.herald.model.net.IpAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,5 @@
 package io.herald.health.deadnodes;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.deadnodes.verdict.SilentNode;
 import io.herald.health.liveness.Kubelet;
 import io.herald.health.neighbor.LanProbes;
@@ -10,6 +8,8 @@ import io.herald.health.neighbor.LanReference;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.health.probe.TcpProbe;
+import io.herald.model.net.IpAddress;
+import io.herald.model.report.SpeakerReport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,12 +1,7 @@
 package io.herald.health.deadnodes;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.api.PodWithdrawal;
-import io.herald.actors.api.PodWithdrawal.Outcome;
-import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.health.deadnodes.verdict.Reboot;
 import io.herald.health.deadnodes.verdict.VerdictAction.Abandon;
 import io.herald.health.deadnodes.verdict.VerdictAction.Acquit;
@@ -16,6 +11,11 @@ import io.herald.health.deadnodes.verdict.VerdictAction.Prepare;
 import io.herald.health.deadnodes.verdict.VerdictEvent;
 import io.herald.health.deadnodes.verdict.VerdictEvent.Handled;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteAgain;
+import io.herald.model.api.Event;
+import io.herald.model.api.PodWithdrawal;
+import io.herald.model.api.PodWithdrawal.Outcome;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

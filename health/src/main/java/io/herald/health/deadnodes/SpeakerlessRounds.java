@@ -1,13 +1,13 @@
 package io.herald.health.deadnodes;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.nodes.SpeakerlessNode;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.deadnodes.verdict.Facts;
 import io.herald.health.deadnodes.verdict.Voters;
 import io.herald.health.liveness.SpeakerlessNodes;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.nodes.SpeakerlessNode;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

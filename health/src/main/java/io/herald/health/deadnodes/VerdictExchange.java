@@ -1,11 +1,11 @@
 package io.herald.health.deadnodes;
 
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.DeadNodeCommand.Condemned;
 import io.herald.health.deadnodes.verdict.Facts;
 import io.herald.health.deadnodes.verdict.SharedVerdicts;
 import io.herald.health.deadnodes.verdict.Verdicts;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.report.SpeakerReport;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;

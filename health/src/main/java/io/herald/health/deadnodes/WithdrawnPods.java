@@ -1,9 +1,9 @@
 package io.herald.health.deadnodes;
 
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.nodes.NodeView;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
 import io.herald.health.deadnodes.verdict.Facts;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.nodes.NodeView;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.herald.health.deadnodes;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.meta.ObjectRef;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
+import io.herald.model.api.Event;
+import io.herald.model.meta.ObjectRef;
 import java.util.Optional;
 
 /** Describes the withdrawal of a dead node's pods to users. */

@@ -1,13 +1,13 @@
 package io.herald.health.forwarding;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.CheckReport.Result;
-import io.herald.actors.plan.ProbeTarget;
-import io.herald.actors.plan.SilentPath;
-import io.herald.actors.state.StateDocument.PodProbe;
 import io.herald.health.liveness.Forwarding;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.ProbeTarget;
+import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.SilentPath;
+import io.herald.model.state.StateDocument.PodProbe;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package io.herald.health.forwarding;
 
-import io.herald.actors.plan.CheckReport;
-import io.herald.actors.plan.CheckReport.KubeProxy;
-import io.herald.actors.snapshot.NodeFailure;
-import io.herald.actors.state.StateDocument.PodProbe;
 import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
 import io.herald.health.liveness.Forwarding;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.snapshot.NodeFailure;
+import io.herald.model.state.StateDocument.PodProbe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

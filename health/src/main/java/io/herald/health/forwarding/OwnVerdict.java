@@ -1,11 +1,11 @@
 package io.herald.health.forwarding;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.plan.CheckReport.Result;
-import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.plan.SilentPath;
-import io.herald.actors.snapshot.NodeFailure;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.SilentPath;
+import io.herald.model.snapshot.NodeFailure;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;

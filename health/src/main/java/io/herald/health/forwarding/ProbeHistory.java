@@ -1,7 +1,7 @@
 package io.herald.health.forwarding;
 
-import io.herald.actors.plan.PodReach;
-import io.herald.actors.plan.ReachHistory;
+import io.herald.model.report.PodReach;
+import io.herald.model.report.ReachHistory;
 import java.time.Duration;
 import java.util.Optional;
 

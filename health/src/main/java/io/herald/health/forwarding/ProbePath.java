@@ -1,11 +1,11 @@
 package io.herald.health.forwarding;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.SpeakerReport;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.report.SpeakerReport;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,7 @@
 package io.herald.health.forwarding;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.ProbeTarget;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.ProbeTarget;
 
 /** One target, probed on one path. It has no list of nodes, so it outlasts changes of the pods. */
 record ProbeRoute(ProbePath path, IpAddress address, int port, boolean apiServer) {

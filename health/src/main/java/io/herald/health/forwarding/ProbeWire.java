@@ -1,7 +1,7 @@
 package io.herald.health.forwarding;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
 import java.util.function.Consumer;
 
 /** Sends and receives the TCP segments of the forwarding check. Thread-safe. */

@@ -1,9 +1,9 @@
 package io.herald.health.forwarding;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
 import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;

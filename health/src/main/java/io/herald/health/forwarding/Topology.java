@@ -1,16 +1,16 @@
 package io.herald.health.forwarding;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.CheckReport;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.ProbeTarget;
-import io.herald.actors.plan.SilentPath;
-import io.herald.actors.plan.SpeakerReport;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.ProbeTarget;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.SilentPath;
+import io.herald.model.report.SpeakerReport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.herald.health.liveness;
 
-import io.herald.actors.snapshot.NodeFailure.Check;
+import io.herald.model.snapshot.NodeFailure.Check;
 import java.time.Duration;
 import java.util.Optional;
 

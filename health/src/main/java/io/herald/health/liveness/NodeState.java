@@ -1,7 +1,7 @@
 package io.herald.health.liveness;
 
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeStatus;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeStatus;
 import java.time.Duration;
 
 /**

@@ -1,12 +1,12 @@
 package io.herald.health.liveness;
 
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.nodes.SpeakerlessNode;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.NodeFailure;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.nodes.SpeakerlessNode;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.NodeFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.herald.health.liveness;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.nodes.SpeakerlessNode;
-import io.herald.actors.plan.SpeakerReport;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.nodes.SpeakerlessNode;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -138,7 +138,7 @@ public final class SpeakerlessNodes {
     }
   }
 
-  /** Returns these nodes' part of the {@link io.herald.actors.nodes.NodeView}. */
+  /** Returns these nodes' part of the {@link io.herald.model.nodes.NodeView}. */
   public Map<String, SpeakerlessNode> states() {
     Map<String, SpeakerlessNode> states = new HashMap<>();
     nodes.forEach((name, node) -> states.put(name, node.state));

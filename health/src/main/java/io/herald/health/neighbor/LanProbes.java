@@ -1,6 +1,6 @@
 package io.herald.health.neighbor;
 
-import io.herald.actors.net.Link;
+import io.herald.model.net.Link;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.herald.health.neighbor;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
 import io.herald.health.neighbor.KernelNeighborTable.Neighbor;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.herald.health.neighbor;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
 import java.util.List;
 import java.util.Optional;
 

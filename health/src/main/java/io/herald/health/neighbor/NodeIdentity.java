@@ -1,9 +1,9 @@
 package io.herald.health.neighbor;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.plan.SpeakerReport;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.report.SpeakerReport;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.herald.health.peers;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Claim;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Claim;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

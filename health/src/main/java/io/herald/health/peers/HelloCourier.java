@@ -1,7 +1,7 @@
 package io.herald.health.peers;
 
-import io.herald.actors.plan.Claim;
-import io.herald.health.hello.HelloService;
+import io.herald.health.heartbeat.HelloService;
+import io.herald.model.plan.Claim;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;

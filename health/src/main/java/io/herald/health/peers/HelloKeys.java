@@ -1,7 +1,7 @@
 package io.herald.health.peers;
 
-import io.herald.health.hello.MeshKey;
-import io.herald.health.hello.MeshKeys;
+import io.herald.health.heartbeat.MeshKey;
+import io.herald.health.heartbeat.MeshKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

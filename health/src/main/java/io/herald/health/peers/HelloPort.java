@@ -1,10 +1,10 @@
 package io.herald.health.peers;
 
-import io.herald.health.hello.HelloService;
-import io.herald.health.hello.HelloSettings;
-import io.herald.health.hello.MeshKey;
-import io.herald.health.hello.MeshKeys;
-import io.herald.health.hello.Observation;
+import io.herald.health.heartbeat.HelloService;
+import io.herald.health.heartbeat.HelloSettings;
+import io.herald.health.heartbeat.MeshKey;
+import io.herald.health.heartbeat.MeshKeys;
+import io.herald.health.heartbeat.Observation;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;

@@ -1,8 +1,8 @@
 package io.herald.health.peers;
 
-import io.herald.actors.problem.Problem;
-import io.herald.health.hello.HelloService;
-import io.herald.health.hello.PeerView;
+import io.herald.health.heartbeat.HelloService;
+import io.herald.health.heartbeat.PeerView;
+import io.herald.model.problem.Problem;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

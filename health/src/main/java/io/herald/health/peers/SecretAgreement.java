@@ -8,7 +8,7 @@ import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import akka.cluster.ddata.typed.javadsl.ReplicatorMessageAdapter;
 import io.herald.actors.replication.MeshSecret;
-import io.herald.health.hello.MeshKey;
+import io.herald.health.heartbeat.MeshKey;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package io.herald.health.probe;
 
-import io.herald.actors.watchdog.Threads;
 import io.herald.health.forwarding.ProxyAnswer;
+import io.herald.model.threads.Threads;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.herald.health.probe;
 
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.watchdog.Threads;
 import io.herald.health.liveness.Kubelet;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.threads.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

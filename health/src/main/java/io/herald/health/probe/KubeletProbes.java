@@ -1,7 +1,7 @@
 package io.herald.health.probe;
 
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.liveness.Kubelet;
+import io.herald.model.report.SpeakerReport;
 import java.util.concurrent.CompletionStage;
 
 /** Probes the kubelets of other nodes. No method blocks. */

@@ -8,27 +8,11 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
-import io.herald.actors.api.Event;
-import io.herald.actors.api.PodWithdrawal;
-import io.herald.actors.api.PodWithdrawal.Outcome;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.HelloStatus;
 import io.herald.actors.nodes.NodeFeed;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.nodes.SpeakerlessNode;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.Plan;
-import io.herald.actors.plan.PlanVersion;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.DeadNodeCommand.Examine;
 import io.herald.actors.protocol.DeadNodeCommand.Examined;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
-import io.herald.actors.snapshot.NodeFailure;
-import io.herald.actors.state.ClusterState;
 import io.herald.health.NodeEvidence;
 import io.herald.health.deadnodes.verdict.SilentNode;
 import io.herald.health.deadnodes.verdict.Verdicts;
@@ -36,6 +20,22 @@ import io.herald.health.neighbor.LanProbes;
 import io.herald.health.neighbor.LanProbes.Result;
 import io.herald.health.probe.PendingProbe;
 import io.herald.health.probe.TcpProbe;
+import io.herald.model.api.Event;
+import io.herald.model.api.PodWithdrawal;
+import io.herald.model.api.PodWithdrawal.Outcome;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.nodes.SpeakerlessNode;
+import io.herald.model.plan.Lane;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.NodeFailure;
+import io.herald.model.state.ClusterState;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -102,7 +102,7 @@ class DeadNodesTest {
     @Override
     public CompletionStage<Outcome> withdraw(
         Set<String> silent,
-        Set<io.herald.actors.snapshot.ServiceKey> announced,
+        Set<io.herald.model.snapshot.ServiceKey> announced,
         Collection<ObjectRef> before) {
       withdrawn.add(silent);
       return pending.orElseGet(() -> CompletableFuture.completedFuture(outcome.get()));

@@ -2,8 +2,8 @@ package io.herald.health.deadnodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
 import io.herald.health.probe.TcpProbe;
+import io.herald.model.net.IpAddress;
 import java.util.ArrayList;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,18 +1,18 @@
 package io.herald.health.deadnodes;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.deadnodes.verdict.SilentNode;
 import io.herald.health.neighbor.LanProbes;
 import io.herald.health.neighbor.LanProbes.Result;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.probe.TcpProbe;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.SpeakerReport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

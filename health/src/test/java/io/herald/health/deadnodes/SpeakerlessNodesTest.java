@@ -2,14 +2,14 @@ package io.herald.health.deadnodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.nodes.SpeakerlessNode;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.deadnodes.verdict.Voters;
 import io.herald.health.liveness.SpeakerlessNodes;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.nodes.SpeakerlessNode;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.SpeakerReport;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.herald.health.deadnodes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
 import io.herald.health.deadnodes.verdict.Facts;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.herald.health.forwarding;
 import static io.herald.health.forwarding.SimulatedLan.API;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.ProbeTarget;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.ProbeTarget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,12 +2,12 @@ package io.herald.health.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.plan.CheckReport;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.NodeFailure;
 import io.herald.health.liveness.OwnConnectivity.Lan;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.NodeFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

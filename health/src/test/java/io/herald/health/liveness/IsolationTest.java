@@ -2,7 +2,7 @@ package io.herald.health.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.nodes.HelloStatus;
+import io.herald.model.nodes.HelloStatus;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;

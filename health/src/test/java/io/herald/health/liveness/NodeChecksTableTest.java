@@ -2,15 +2,15 @@ package io.herald.health.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.SpeakerlessNode;
-import io.herald.actors.plan.CheckReport;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
-import io.herald.actors.snapshot.NodeFailure;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.SpeakerlessNode;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.NodeFailure;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

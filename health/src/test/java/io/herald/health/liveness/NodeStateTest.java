@@ -2,8 +2,8 @@ package io.herald.health.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeStatus;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeStatus;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.params.ParameterizedTest;

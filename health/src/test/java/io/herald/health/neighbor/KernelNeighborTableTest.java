@@ -2,8 +2,8 @@ package io.herald.health.neighbor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.IpAddress;
 import io.herald.health.neighbor.KernelNeighborTable.Neighbor;
+import io.herald.model.net.IpAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.herald.health.neighbor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.Link;
-import io.herald.actors.net.MacAddress;
 import io.herald.health.neighbor.KernelNeighborTable.Neighbor;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.herald.health.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.plan.Claim;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Claim;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.herald.kubernetes.client;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import io.herald.actors.json.Json;
+import io.herald.model.json.Json;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.EOFException;
 import java.io.InterruptedIOException;

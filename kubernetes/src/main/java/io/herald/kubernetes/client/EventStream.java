@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
-import io.herald.actors.json.Json;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.util.Optional;
 import okhttp3.Response;

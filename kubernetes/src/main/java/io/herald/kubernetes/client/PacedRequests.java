@@ -1,6 +1,6 @@
 package io.herald.kubernetes.client;
 
-import io.herald.actors.pace.CpuThrottle;
+import io.herald.model.threads.CpuThrottle;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,8 +1,8 @@
 package io.herald.kubernetes.client;
 
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.Hosts;
-import io.herald.actors.net.IpAddress;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.Hosts;
+import io.herald.model.net.IpAddress;
 import java.io.IOException;
 import java.net.Authenticator;
 import java.net.InetSocketAddress;

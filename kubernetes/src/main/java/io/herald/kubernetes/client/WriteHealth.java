@@ -1,6 +1,6 @@
 package io.herald.kubernetes.client;
 
-import io.herald.actors.api.WriteProblem;
+import io.herald.model.api.WriteProblem;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.util.LinkedHashMap;

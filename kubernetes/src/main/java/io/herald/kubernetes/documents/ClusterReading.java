@@ -1,12 +1,12 @@
 package io.herald.kubernetes.documents;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ServiceKey;
-import io.herald.kubernetes.configuration.ActiveConfiguration;
+import io.herald.configuration.ActiveConfiguration;
 import io.herald.kubernetes.watch.StoredCluster;
+import io.herald.model.json.Json;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

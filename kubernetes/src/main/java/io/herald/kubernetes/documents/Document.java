@@ -1,12 +1,12 @@
 package io.herald.kubernetes.documents;
 
-import static io.herald.actors.json.Json.field;
-import static io.herald.actors.json.Json.object;
+import static io.herald.model.json.Json.field;
+import static io.herald.model.json.Json.object;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.kubernetes.configuration.ConfigMapSource;
+import io.herald.configuration.ConfigMapSource;
+import io.herald.model.json.Json;
+import io.herald.model.meta.ObjectRef;
 import java.util.Map;
 import java.util.Optional;
 

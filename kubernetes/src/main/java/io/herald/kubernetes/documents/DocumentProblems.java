@@ -1,13 +1,13 @@
 package io.herald.kubernetes.documents;
 
 import com.google.gson.JsonPrimitive;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.json.Json;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.kubernetes.configuration.BgpExtras;
-import io.herald.kubernetes.configuration.CustomResourceReader;
-import io.herald.kubernetes.configuration.LabelSyntax;
-import io.herald.kubernetes.configuration.Spelling;
+import io.herald.configuration.BgpExtras;
+import io.herald.configuration.CustomResourceReader;
+import io.herald.configuration.LabelSyntax;
+import io.herald.configuration.Spelling;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.json.Json;
+import io.herald.model.meta.ObjectRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,11 +1,11 @@
 package io.herald.kubernetes.documents;
 
-import io.herald.actors.json.Json;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.kubernetes.configuration.ConfigMapSource;
-import io.herald.kubernetes.configuration.CustomResourceReader;
-import io.herald.kubernetes.configuration.ResourceSource;
+import io.herald.configuration.ConfigMapSource;
+import io.herald.configuration.CustomResourceReader;
+import io.herald.configuration.ResourceSource;
 import io.herald.kubernetes.watch.ObjectReader;
+import io.herald.model.json.Json;
+import io.herald.model.meta.ObjectRef;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

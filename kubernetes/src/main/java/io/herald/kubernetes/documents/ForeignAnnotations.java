@@ -1,8 +1,8 @@
 package io.herald.kubernetes.documents;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.json.Json;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -1,11 +1,11 @@
 package io.herald.kubernetes.documents;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
+import io.herald.configuration.ResourceKind;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.client.Kubeconfig;
-import io.herald.kubernetes.configuration.ResourceKind;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

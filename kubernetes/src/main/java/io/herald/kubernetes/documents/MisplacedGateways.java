@@ -1,9 +1,9 @@
 package io.herald.kubernetes.documents;
 
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.json.Json;
-import io.herald.kubernetes.configuration.Spelling;
+import io.herald.configuration.Spelling;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 

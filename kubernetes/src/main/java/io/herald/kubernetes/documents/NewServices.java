@@ -1,14 +1,14 @@
 package io.herald.kubernetes.documents;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.config.AddressPool;
-import io.herald.actors.config.Configuration;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.IpFamilyPolicy;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.Configuration;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.IpFamilyPolicy;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

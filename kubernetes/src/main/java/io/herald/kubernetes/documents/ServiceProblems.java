@@ -2,12 +2,12 @@ package io.herald.kubernetes.documents;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.json.Json;
-import io.herald.actors.net.Cidr;
-import io.herald.actors.net.IpAddress;
-import io.herald.kubernetes.configuration.Spelling;
+import io.herald.configuration.Spelling;
 import io.herald.kubernetes.watch.ServiceAnnotations;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.json.Json;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

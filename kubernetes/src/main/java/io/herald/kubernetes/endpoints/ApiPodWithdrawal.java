@@ -1,10 +1,10 @@
 package io.herald.kubernetes.endpoints;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.api.PodWithdrawal;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.client.KubernetesSettings;
+import io.herald.model.api.Event;
+import io.herald.model.api.PodWithdrawal;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,17 +1,17 @@
 package io.herald.kubernetes.endpoints;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.Event;
-import io.herald.actors.api.PodWithdrawal.Outcome;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.snapshot.ServiceKey;
-import io.herald.actors.watchdog.Threads;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.client.Selection;
 import io.herald.kubernetes.client.Timeouts;
 import io.herald.kubernetes.objects.EventWriter;
+import io.herald.model.api.Event;
+import io.herald.model.api.PodWithdrawal.Outcome;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.threads.Threads;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.herald.kubernetes.endpoints;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.client.Selection;
+import io.herald.model.json.Json;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;

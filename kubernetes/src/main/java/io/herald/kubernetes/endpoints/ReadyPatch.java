@@ -1,7 +1,7 @@
 package io.herald.kubernetes.endpoints;
 
-import static io.herald.actors.json.Json.field;
-import static io.herald.actors.json.Json.object;
+import static io.herald.model.json.Json.field;
+import static io.herald.model.json.Json.object;
 
 import com.google.gson.JsonObject;
 import java.time.Instant;

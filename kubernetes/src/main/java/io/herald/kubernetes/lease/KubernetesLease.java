@@ -1,8 +1,5 @@
 package io.herald.kubernetes.lease;
 
-import io.herald.actors.api.AllocatorLease;
-import io.herald.actors.watchdog.Loop;
-import io.herald.actors.watchdog.Progress;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.KubernetesSettings;
@@ -16,6 +13,9 @@ import io.herald.kubernetes.lease.LeaseState.Refused;
 import io.herald.kubernetes.lease.LeaseState.Step;
 import io.herald.kubernetes.lease.LeaseState.Unreachable;
 import io.herald.kubernetes.lease.LeaseState.Waiting;
+import io.herald.model.api.AllocatorLease;
+import io.herald.model.threads.Loop;
+import io.herald.model.threads.Progress;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,11 +1,11 @@
 package io.herald.kubernetes.lease;
 
-import static io.herald.actors.json.Json.field;
+import static io.herald.model.json.Json.field;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
-import io.herald.actors.plan.PlanVersion;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
+import io.herald.model.json.Json;
+import io.herald.model.plan.PlanVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -1,6 +1,5 @@
 package io.herald.kubernetes.lease;
 
-import io.herald.actors.plan.PlanVersion;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import io.herald.kubernetes.lease.LeaseState.Acquiring;
@@ -12,6 +11,7 @@ import io.herald.kubernetes.lease.LeaseState.Refused;
 import io.herald.kubernetes.lease.LeaseState.Step;
 import io.herald.kubernetes.lease.LeaseState.Unreachable;
 import io.herald.kubernetes.lease.LeaseState.Waiting;
+import io.herald.model.plan.PlanVersion;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,12 +1,12 @@
 package io.herald.kubernetes.objects;
 
-import static io.herald.actors.json.Json.field;
-import static io.herald.actors.json.Json.object;
+import static io.herald.model.json.Json.field;
+import static io.herald.model.json.Json.object;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.json.Json;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.json.Json;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;

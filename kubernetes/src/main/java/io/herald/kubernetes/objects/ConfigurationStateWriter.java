@@ -1,8 +1,7 @@
 package io.herald.kubernetes.objects;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.ConfigurationReport;
-import io.herald.actors.config.ConfigurationProblem;
+import io.herald.configuration.ResourceKind;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.Fence;
@@ -10,8 +9,9 @@ import io.herald.kubernetes.client.FenceClosedException;
 import io.herald.kubernetes.client.FencedWrites;
 import io.herald.kubernetes.client.Selection;
 import io.herald.kubernetes.client.Timeouts;
-import io.herald.kubernetes.configuration.ResourceKind;
 import io.herald.kubernetes.objects.ConfigurationStates.Change;
+import io.herald.model.api.ConfigurationReport;
+import io.herald.model.config.ConfigurationProblem;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,16 +1,16 @@
 package io.herald.kubernetes.objects;
 
-import static io.herald.actors.json.Json.field;
-import static io.herald.actors.json.Json.object;
+import static io.herald.model.json.Json.field;
+import static io.herald.model.json.Json.object;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.ConfigurationReport;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.json.Json;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.kubernetes.configuration.BgpExtras;
-import io.herald.kubernetes.configuration.ConfigurationReader;
+import io.herald.configuration.BgpExtras;
+import io.herald.configuration.ConfigurationReader;
 import io.herald.kubernetes.objects.Conditions.Condition;
+import io.herald.model.api.ConfigurationReport;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.json.Json;
+import io.herald.model.meta.ObjectRef;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

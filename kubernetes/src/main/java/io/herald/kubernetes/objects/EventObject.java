@@ -1,11 +1,11 @@
 package io.herald.kubernetes.objects;
 
-import static io.herald.actors.json.Json.field;
-import static io.herald.actors.json.Json.object;
+import static io.herald.model.json.Json.field;
+import static io.herald.model.json.Json.object;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.Event;
-import io.herald.actors.meta.ObjectRef;
+import io.herald.model.api.Event;
+import io.herald.model.meta.ObjectRef;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 

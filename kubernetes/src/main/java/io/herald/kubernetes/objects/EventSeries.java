@@ -1,6 +1,6 @@
 package io.herald.kubernetes.objects;
 
-import io.herald.actors.api.Event;
+import io.herald.model.api.Event;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

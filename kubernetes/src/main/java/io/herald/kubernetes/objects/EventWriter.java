@@ -1,16 +1,16 @@
 package io.herald.kubernetes.objects;
 
-import static io.herald.actors.json.Json.field;
-import static io.herald.actors.json.Json.object;
+import static io.herald.model.json.Json.field;
+import static io.herald.model.json.Json.object;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.Event;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.watchdog.Threads;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.PacedRequests;
 import io.herald.kubernetes.client.Timeouts;
+import io.herald.model.api.Event;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.threads.Threads;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.time.Instant;

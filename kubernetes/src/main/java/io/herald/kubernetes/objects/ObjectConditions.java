@@ -1,14 +1,14 @@
 package io.herald.kubernetes.objects;
 
-import static io.herald.actors.json.Json.field;
-import static io.herald.actors.json.Json.object;
+import static io.herald.model.json.Json.field;
+import static io.herald.model.json.Json.object;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.json.Json;
-import io.herald.kubernetes.configuration.ResourceKind;
+import io.herald.configuration.ResourceKind;
 import io.herald.kubernetes.objects.Conditions.Condition;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.json.Json;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

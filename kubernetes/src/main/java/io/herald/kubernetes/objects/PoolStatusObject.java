@@ -1,14 +1,14 @@
 package io.herald.kubernetes.objects;
 
-import static io.herald.actors.json.Json.field;
-import static io.herald.actors.json.Json.object;
+import static io.herald.model.json.Json.field;
+import static io.herald.model.json.Json.object;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.StatusReport.PoolStatus;
-import io.herald.actors.config.DhcpLease;
-import io.herald.actors.config.NetworkState;
-import io.herald.actors.json.Json;
-import io.herald.actors.state.NetworkStateJson;
+import io.herald.model.api.StatusReport.PoolStatus;
+import io.herald.model.config.DhcpLease;
+import io.herald.model.config.NetworkState;
+import io.herald.model.json.Json;
+import io.herald.model.state.NetworkStateJson;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,6 @@
 package io.herald.kubernetes.objects;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.StatusReport;
-import io.herald.actors.api.StatusReport.PoolStatus;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.Fence;
@@ -11,6 +9,8 @@ import io.herald.kubernetes.client.FencedWrites;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.watch.Kind;
 import io.herald.kubernetes.watch.ListWatch;
+import io.herald.model.api.StatusReport;
+import io.herald.model.api.StatusReport.PoolStatus;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.util.ArrayList;

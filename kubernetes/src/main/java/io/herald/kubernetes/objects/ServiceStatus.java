@@ -1,8 +1,8 @@
 package io.herald.kubernetes.objects;
 
-import io.herald.actors.api.BgpAnnouncement;
-import io.herald.actors.api.L2Announcement;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.api.BgpAnnouncement;
+import io.herald.model.api.L2Announcement;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;

@@ -1,6 +1,6 @@
 package io.herald.kubernetes.objects;
 
-import io.herald.actors.json.Json;
+import io.herald.model.json.Json;
 
 /** The two kinds of status objects that say who announces a Service. They differ in one field. */
 enum ServiceStatusKind {

@@ -1,13 +1,13 @@
 package io.herald.kubernetes.objects;
 
-import static io.herald.actors.json.Json.field;
-import static io.herald.actors.json.Json.object;
+import static io.herald.model.json.Json.field;
+import static io.herald.model.json.Json.object;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.objects.ServiceStatus.Subject;
+import io.herald.model.json.Json;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;

@@ -1,15 +1,15 @@
 package io.herald.kubernetes.objects;
 
-import static io.herald.actors.json.Json.field;
-import static io.herald.actors.json.Json.object;
+import static io.herald.model.json.Json.field;
+import static io.herald.model.json.Json.object;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.json.Json;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceCondition;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.json.Json;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

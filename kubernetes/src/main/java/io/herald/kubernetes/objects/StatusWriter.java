@@ -1,15 +1,15 @@
 package io.herald.kubernetes.objects;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.StatusResult;
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.snapshot.ServiceKey;
-import io.herald.actors.watchdog.Threads;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.Fence;
 import io.herald.kubernetes.client.FenceClosedException;
 import io.herald.kubernetes.client.FencedWrites;
+import io.herald.model.api.StatusResult;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.threads.Threads;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,12 +1,12 @@
 package io.herald.kubernetes.objects;
 
-import io.herald.actors.watchdog.Loop;
-import io.herald.actors.watchdog.Progress;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.BackOff;
 import io.herald.kubernetes.client.FenceClosedException;
 import io.herald.kubernetes.client.PacedRequests;
 import io.herald.kubernetes.client.RejectedWrites;
+import io.herald.model.threads.Loop;
+import io.herald.model.threads.Progress;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;

@@ -1,10 +1,10 @@
 package io.herald.kubernetes.pods;
 
-import static io.herald.actors.json.Json.field;
-import static io.herald.actors.json.Json.object;
+import static io.herald.model.json.Json.field;
+import static io.herald.model.json.Json.object;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.herald.kubernetes.pods;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
+import io.herald.model.json.Json;
 import java.util.List;
 import java.util.Optional;
 

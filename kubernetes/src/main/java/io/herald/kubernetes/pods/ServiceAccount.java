@@ -1,9 +1,9 @@
 package io.herald.kubernetes.pods;
 
-import io.herald.actors.net.Hosts;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.Deadline;
 import io.herald.kubernetes.client.Timeouts;
+import io.herald.model.net.Hosts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

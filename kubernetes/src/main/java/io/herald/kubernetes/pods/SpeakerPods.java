@@ -3,7 +3,7 @@ package io.herald.kubernetes.pods;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URLEncoder;

@@ -1,10 +1,10 @@
 package io.herald.kubernetes.pods;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
-import io.herald.actors.meta.LabelSelector;
-import io.herald.actors.meta.LabelSelector.Operator;
-import io.herald.actors.meta.LabelSelector.Requirement;
+import io.herald.model.json.Json;
+import io.herald.model.meta.LabelSelector;
+import io.herald.model.meta.LabelSelector.Operator;
+import io.herald.model.meta.LabelSelector.Requirement;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URLEncoder;

@@ -2,7 +2,7 @@ package io.herald.kubernetes.pods;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import io.herald.actors.json.Json;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URLEncoder;

@@ -1,18 +1,18 @@
 package io.herald.kubernetes.secrets;
 
-import static io.herald.kubernetes.configuration.BgpExtras.KEY;
-import static io.herald.kubernetes.configuration.BgpExtras.NAME;
+import static io.herald.configuration.BgpExtras.KEY;
+import static io.herald.configuration.BgpExtras.NAME;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.ExtrasAnswer;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.json.Json;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.watchdog.Threads;
+import io.herald.configuration.BgpExtras;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.Timeouts;
-import io.herald.kubernetes.configuration.BgpExtras;
+import io.herald.model.api.ExtrasAnswer;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.json.Json;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.threads.Threads;
 import io.kubernetes.client.openapi.ApiException;
 import java.util.Map;
 import java.util.Optional;

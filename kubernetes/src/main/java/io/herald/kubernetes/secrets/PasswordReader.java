@@ -1,13 +1,13 @@
 package io.herald.kubernetes.secrets;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.PasswordAnswer;
-import io.herald.actors.config.BgpPeer.Authentication.Password;
-import io.herald.actors.json.Json;
-import io.herald.actors.watchdog.Threads;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.Timeouts;
+import io.herald.model.api.PasswordAnswer;
+import io.herald.model.config.BgpPeer.Authentication.Password;
+import io.herald.model.json.Json;
+import io.herald.model.threads.Threads;
 import io.kubernetes.client.openapi.ApiException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

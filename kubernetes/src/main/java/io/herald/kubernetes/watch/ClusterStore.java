@@ -1,15 +1,15 @@
 package io.herald.kubernetes.watch;
 
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Endpoints;
-import io.herald.actors.snapshot.Node;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
-import io.herald.kubernetes.configuration.ActiveConfiguration;
-import io.herald.kubernetes.configuration.ConfigMapSource;
-import io.herald.kubernetes.configuration.ConfigurationInput;
-import io.herald.kubernetes.configuration.ResourceKind;
-import io.herald.kubernetes.configuration.ResourceSource;
+import io.herald.configuration.ActiveConfiguration;
+import io.herald.configuration.ConfigMapSource;
+import io.herald.configuration.ConfigurationInput;
+import io.herald.configuration.ResourceKind;
+import io.herald.configuration.ResourceSource;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;

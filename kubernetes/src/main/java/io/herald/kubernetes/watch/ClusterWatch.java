@@ -1,13 +1,13 @@
 package io.herald.kubernetes.watch;
 
-import io.herald.actors.api.ClusterListener;
-import io.herald.actors.pace.CpuThrottle;
-import io.herald.actors.watchdog.Loop;
-import io.herald.actors.watchdog.Progress;
+import io.herald.configuration.ActiveConfiguration;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.client.KubernetesSettings.WatchSettings;
-import io.herald.kubernetes.configuration.ActiveConfiguration;
+import io.herald.model.api.ClusterListener;
+import io.herald.model.threads.CpuThrottle;
+import io.herald.model.threads.Loop;
+import io.herald.model.threads.Progress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.herald.kubernetes.watch;
 
-import io.herald.actors.net.Hashes;
-import io.herald.actors.snapshot.Endpoints;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.net.Hashes;
+import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

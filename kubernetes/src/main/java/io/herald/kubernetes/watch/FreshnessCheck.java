@@ -1,10 +1,10 @@
 package io.herald.kubernetes.watch;
 
-import io.herald.actors.json.Json;
+import io.herald.configuration.ResourceKind;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.Timeouts;
-import io.herald.kubernetes.configuration.ResourceKind;
+import io.herald.model.json.Json;
 import io.kubernetes.client.openapi.ApiException;
 import java.util.Collection;
 import java.util.HashMap;

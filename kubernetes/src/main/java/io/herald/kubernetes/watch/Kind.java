@@ -1,13 +1,13 @@
 package io.herald.kubernetes.watch;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.snapshot.Node;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.configuration.ConfigMapSource;
+import io.herald.configuration.ResourceKind;
+import io.herald.configuration.ResourceSource;
 import io.herald.kubernetes.client.Selection;
-import io.herald.kubernetes.configuration.ConfigMapSource;
-import io.herald.kubernetes.configuration.ResourceKind;
-import io.herald.kubernetes.configuration.ResourceSource;
+import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Map;
 import java.util.function.Function;
 

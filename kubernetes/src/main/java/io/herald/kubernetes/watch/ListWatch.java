@@ -1,9 +1,6 @@
 package io.herald.kubernetes.watch;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
-import io.herald.actors.watchdog.Loop;
-import io.herald.actors.watchdog.Progress;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.BackOff;
@@ -11,6 +8,9 @@ import io.herald.kubernetes.client.EventStream;
 import io.herald.kubernetes.client.KubernetesSettings.WatchSettings;
 import io.herald.kubernetes.client.Timeouts;
 import io.herald.kubernetes.client.WatchCall;
+import io.herald.model.json.Json;
+import io.herald.model.threads.Loop;
+import io.herald.model.threads.Progress;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.herald.kubernetes.watch;
 
-import io.herald.actors.net.Hashes;
+import io.herald.model.net.Hashes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.herald.kubernetes.watch;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
-import io.herald.actors.snapshot.IneffectiveField;
-import io.herald.kubernetes.configuration.Spelling;
+import io.herald.configuration.Spelling;
+import io.herald.model.json.Json;
+import io.herald.model.snapshot.IneffectiveField;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

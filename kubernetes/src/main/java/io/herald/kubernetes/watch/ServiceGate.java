@@ -1,12 +1,12 @@
 package io.herald.kubernetes.watch;
 
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
-import io.herald.actors.watchdog.Loop;
-import io.herald.actors.watchdog.Progress;
 import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.BackOff;
 import io.herald.kubernetes.client.Timeouts;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.threads.Loop;
+import io.herald.model.threads.Progress;
 import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 import java.util.ArrayList;

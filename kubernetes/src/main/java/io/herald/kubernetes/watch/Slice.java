@@ -1,7 +1,7 @@
 package io.herald.kubernetes.watch;
 
-import io.herald.actors.snapshot.ReadyPods;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.snapshot.ReadyPods;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Optional;
 
 /**

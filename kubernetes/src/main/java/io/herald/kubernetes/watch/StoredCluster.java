@@ -1,14 +1,14 @@
 package io.herald.kubernetes.watch;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.Service;
+import io.herald.configuration.ActiveConfiguration;
+import io.herald.configuration.CustomResourceReader;
+import io.herald.configuration.ResourceKind;
 import io.herald.kubernetes.client.ApiConnection;
-import io.herald.kubernetes.configuration.ActiveConfiguration;
-import io.herald.kubernetes.configuration.CustomResourceReader;
-import io.herald.kubernetes.configuration.ResourceKind;
+import io.herald.model.json.Json;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
 import io.kubernetes.client.openapi.models.V1EndpointSlice;
 import io.kubernetes.client.openapi.models.V1Namespace;

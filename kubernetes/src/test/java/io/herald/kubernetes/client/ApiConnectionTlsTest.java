@@ -1,6 +1,6 @@
 package io.herald.kubernetes.client;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,16 +1,16 @@
 package io.herald.kubernetes.client;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.herald.actors.api.AllocatorLease;
 import io.herald.kubernetes.Objects;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import io.herald.kubernetes.lease.KubernetesLease;
+import io.herald.model.api.AllocatorLease;
 import io.kubernetes.client.openapi.ApiException;
 import java.net.InetAddress;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package io.herald.kubernetes.client;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
-import io.herald.actors.json.Json;
+import io.herald.model.json.Json;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,7 +3,7 @@ package io.herald.kubernetes.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.herald.actors.api.WriteProblem;
+import io.herald.model.api.WriteProblem;
 import io.kubernetes.client.openapi.ApiException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -3,11 +3,11 @@ package io.herald.kubernetes.documents;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.herald.actors.config.ConfigurationProblem;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.Objects;
 import io.herald.kubernetes.client.Kubeconfig;
+import io.herald.model.config.ConfigurationProblem;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;

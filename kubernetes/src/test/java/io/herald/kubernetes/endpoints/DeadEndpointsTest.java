@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.google.gson.JsonParser;
-import io.herald.actors.api.Event;
-import io.herald.actors.api.PodWithdrawal.Outcome;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.FakeApiServer.Request;
 import io.herald.kubernetes.client.KubernetesSettings;
+import io.herald.model.api.Event;
+import io.herald.model.api.PodWithdrawal.Outcome;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.snapshot.ServiceKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.herald.kubernetes.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import io.herald.actors.meta.ObjectRef;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

@@ -3,10 +3,10 @@ package io.herald.kubernetes.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.json.Json;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Kubeconfig;
+import io.herald.model.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,15 +1,15 @@
 package io.herald.kubernetes.endpoints;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.herald.actors.api.PodWithdrawal.Outcome;
-import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.client.KubernetesSettings;
+import io.herald.model.api.PodWithdrawal.Outcome;
+import io.herald.model.meta.ObjectRef;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

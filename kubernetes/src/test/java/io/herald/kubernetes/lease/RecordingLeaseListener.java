@@ -1,6 +1,6 @@
 package io.herald.kubernetes.lease;
 
-import io.herald.actors.api.AllocatorLease;
+import io.herald.model.api.AllocatorLease;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 

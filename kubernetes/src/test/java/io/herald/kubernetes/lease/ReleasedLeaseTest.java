@@ -2,12 +2,12 @@ package io.herald.kubernetes.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.json.Json;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.KubernetesConnection;
 import io.herald.kubernetes.Objects;
 import io.herald.kubernetes.RecordingListener;
 import io.herald.kubernetes.client.KubernetesSettings;
+import io.herald.model.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.ConfigurationReport;
-import io.herald.actors.config.ConfigurationProblem;
-import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Fence;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.objects.ConfigurationStates.Change;
+import io.herald.model.api.ConfigurationReport;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.meta.ObjectRef;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

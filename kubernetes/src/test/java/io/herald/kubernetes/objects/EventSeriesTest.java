@@ -2,8 +2,8 @@ package io.herald.kubernetes.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.Event;
-import io.herald.actors.meta.ObjectRef;
+import io.herald.model.api.Event;
+import io.herald.model.meta.ObjectRef;
 import org.junit.jupiter.api.Test;
 
 class EventSeriesTest {

@@ -1,17 +1,17 @@
 package io.herald.kubernetes.objects;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.Event;
-import io.herald.actors.meta.ObjectRef;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.Logs;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Kubeconfig;
+import io.herald.model.api.Event;
+import io.herald.model.meta.ObjectRef;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.herald.actors.api.StatusReport.PoolStatus;
 import io.herald.kubernetes.watch.Stored;
+import io.herald.model.api.StatusReport.PoolStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -2,11 +2,11 @@ package io.herald.kubernetes.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.StatusReport.PoolStatus;
-import io.herald.actors.config.DhcpLease;
-import io.herald.actors.config.NetworkState;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.MacAddress;
+import io.herald.model.api.StatusReport.PoolStatus;
+import io.herald.model.config.DhcpLease;
+import io.herald.model.config.NetworkState;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

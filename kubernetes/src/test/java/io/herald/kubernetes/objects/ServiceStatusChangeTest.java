@@ -3,11 +3,11 @@ package io.herald.kubernetes.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.objects.ServiceStatus.Subject;
 import io.herald.kubernetes.objects.ServiceStatusChange.Create;
 import io.herald.kubernetes.objects.ServiceStatusChange.Delete;
 import io.herald.kubernetes.objects.ServiceStatusChange.Patch;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,16 +1,10 @@
 package io.herald.kubernetes.objects;
 
-import static io.herald.actors.testing.DefaultTimeouts.TIMEOUT;
+import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
-import io.herald.actors.api.StatusResult;
-import io.herald.actors.api.StatusUpdate;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.Exposure;
-import io.herald.actors.snapshot.Service;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.Objects;
@@ -18,6 +12,12 @@ import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Fence;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.client.Timeouts;
+import io.herald.model.api.StatusResult;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.herald.kubernetes.pods;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.json.Json;
+import io.herald.model.json.Json;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

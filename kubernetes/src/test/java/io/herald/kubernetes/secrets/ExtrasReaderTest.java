@@ -2,12 +2,12 @@ package io.herald.kubernetes.secrets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.ExtrasAnswer;
-import io.herald.actors.config.ConfigurationProblem;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Kubeconfig;
+import io.herald.model.api.ExtrasAnswer;
+import io.herald.model.config.ConfigurationProblem;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

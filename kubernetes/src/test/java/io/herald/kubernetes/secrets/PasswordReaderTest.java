@@ -3,11 +3,11 @@ package io.herald.kubernetes.secrets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import io.herald.actors.api.PasswordAnswer;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Kubeconfig;
+import io.herald.model.api.PasswordAnswer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;

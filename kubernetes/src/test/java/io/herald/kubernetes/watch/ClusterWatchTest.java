@@ -2,11 +2,6 @@ package io.herald.kubernetes.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.api.ClusterListener;
-import io.herald.actors.config.ConfigurationProblem.Severity;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.ClusterSnapshot;
-import io.herald.actors.snapshot.ServiceKey;
 import io.herald.kubernetes.FakeApiServer;
 import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.FakeApiServer.Request;
@@ -16,6 +11,11 @@ import io.herald.kubernetes.Objects;
 import io.herald.kubernetes.RecordingListener;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.client.KubernetesSettings.WatchSettings;
+import io.herald.model.api.ClusterListener;
+import io.herald.model.config.ConfigurationProblem.Severity;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.ServiceKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

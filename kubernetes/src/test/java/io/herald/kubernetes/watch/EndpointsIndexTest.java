@@ -2,8 +2,8 @@ package io.herald.kubernetes.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.snapshot.Endpoints;
-import io.herald.actors.snapshot.ServiceKey;
+import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;

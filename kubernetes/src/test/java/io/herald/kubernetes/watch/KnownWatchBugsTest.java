@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.herald.configuration.ConfigMapSource;
+import io.herald.configuration.ResourceKind;
+import io.herald.configuration.ResourceSource;
 import io.herald.kubernetes.Objects;
-import io.herald.kubernetes.configuration.ConfigMapSource;
-import io.herald.kubernetes.configuration.ResourceKind;
-import io.herald.kubernetes.configuration.ResourceSource;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.snapshot.Node;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Node;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -1,10 +1,10 @@
 package io.herald.lab.kubeproxy;
 
-import io.herald.actors.pace.CpuThrottle;
 import io.herald.lab.network.ConntrackTable;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Patience;
 import io.herald.lab.node.Node;
+import io.herald.model.threads.CpuThrottle;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

@@ -12,8 +12,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.herald.actors.nodes.NodeFeed;
-import io.herald.actors.nodes.NodeView;
 import io.herald.health.HealthMonitor;
+import io.herald.model.nodes.NodeView;
 
 /**
  * The allowed dependencies between the modules, and from each module to external libraries and
@@ -31,12 +31,18 @@ final class ModuleRules {
   static final ArchRule arrows_pointOneWay =
       layeredArchitecture()
           .consideringOnlyDependenciesInAnyPackage("io.herald..")
+          .layer("model")
+          .definedBy("io.herald.model..")
           .layer("actors")
           .definedBy("io.herald.actors..")
+          .layer("configuration")
+          .definedBy("io.herald.configuration..")
+          .layer("packets")
+          .definedBy("io.herald.packets..")
+          .layer("dynamic-pools")
+          .definedBy("io.herald.dynamicpools..")
           .layer("allocator")
           .definedBy("io.herald.allocator..")
-          .layer("pools")
-          .definedBy("io.herald.pools..")
           .layer("health")
           .definedBy("io.herald.health..")
           .layer("announcer")
@@ -49,36 +55,46 @@ final class ModuleRules {
           .definedBy("io.herald.kubernetes..")
           .layer("cluster-bootstrap")
           .definedBy("io.herald.bootstrap..")
+          .layer("speaker")
+          .definedBy("io.herald.speaker..")
           .layer("commands")
           .definedBy("io.herald.commands..")
           .layer("lab")
           .definedBy("io.herald.lab..")
-          .whereLayer("actors")
+          .whereLayer("model")
           .mayNotAccessAnyLayer()
-          .whereLayer("pools")
-          .mayOnlyAccessLayers("actors")
+          .whereLayer("actors")
+          .mayOnlyAccessLayers("model")
+          .whereLayer("configuration")
+          .mayOnlyAccessLayers("model")
+          .whereLayer("packets")
+          .mayOnlyAccessLayers("model")
+          .whereLayer("dynamic-pools")
+          .mayOnlyAccessLayers("model", "actors")
           .whereLayer("allocator")
-          .mayOnlyAccessLayers("actors", "pools")
+          .mayOnlyAccessLayers("model", "actors", "dynamic-pools")
           .whereLayer("health")
-          .mayOnlyAccessLayers("actors")
+          .mayOnlyAccessLayers("model", "actors")
           .whereLayer("announcer")
-          .mayOnlyAccessLayers("actors", "health")
+          .mayOnlyAccessLayers("model", "actors", "health", "packets")
           .whereLayer("bgp")
-          .mayOnlyAccessLayers("actors")
+          .mayOnlyAccessLayers("model", "actors")
           .whereLayer("datapath")
-          .mayOnlyAccessLayers("actors")
+          .mayOnlyAccessLayers("model")
           .whereLayer("kubernetes")
-          .mayOnlyAccessLayers("actors")
+          .mayOnlyAccessLayers("model", "configuration")
           .whereLayer("cluster-bootstrap")
           .mayOnlyAccessLayers(
+              "model",
               "actors",
+              "configuration",
+              "dynamic-pools",
               "allocator",
-              "announcer",
-              "bgp",
-              "datapath",
               "health",
-              "kubernetes",
-              "pools")
+              "announcer",
+              "kubernetes")
+          .whereLayer("speaker")
+          .mayOnlyBeAccessedByLayers("commands", "lab")
           .whereLayer("commands")
           .mayOnlyBeAccessedByLayers("lab")
           .ensureAllClassesAreContainedInArchitecture();
@@ -104,7 +120,7 @@ final class ModuleRules {
   static final ArchRule packetCapture_onlyOnTheWire =
       noClasses()
           .that()
-          .resideOutsideOfPackages("io.herald.announcer.wire..", LAB)
+          .resideOutsideOfPackages("io.herald.announcer.wire..", "io.herald.packets.capture..", LAB)
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.pcap4j..");
@@ -115,19 +131,24 @@ final class ModuleRules {
       noClasses()
           .that()
           .resideInAnyPackage(
-              "io.herald.announcer.frame..",
+              "io.herald.announcer.arpndp..",
               "io.herald.announcer.wire..",
-              "io.herald.health.hello..")
+              "io.herald.health.heartbeat..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("akka..");
 
-  /** The kubernetes module uses only plain threads and callbacks. */
+  /** These modules use only plain threads and callbacks, and their POMs do not depend on Akka. */
   @ArchTest
-  static final ArchRule kubernetes_knowsNoAkka =
+  static final ArchRule modulesWithoutActors_doNotUseAkka =
       noClasses()
           .that()
-          .resideInAPackage("io.herald.kubernetes..")
+          .resideInAnyPackage(
+              "io.herald.model..",
+              "io.herald.configuration..",
+              "io.herald.packets..",
+              "io.herald.datapath..",
+              "io.herald.kubernetes..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("akka..");

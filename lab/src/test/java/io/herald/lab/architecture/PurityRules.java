@@ -32,23 +32,23 @@ final class PurityRules {
   private PurityRules() {}
 
   private static final String[] DECISIONS = {
-    "io.herald.actors.config..",
-    "io.herald.actors.meta..",
-    "io.herald.actors.net..",
-    "io.herald.actors.snapshot..",
+    "io.herald.model.config..",
+    "io.herald.model.meta..",
+    "io.herald.model.net..",
+    "io.herald.model.snapshot..",
     "io.herald.allocator.allocation..",
     "io.herald.allocator.placement..",
-    "io.herald.allocator.served..",
+    "io.herald.allocator.noderules..",
     "io.herald.allocator.spread..",
     "io.herald.health.forwarding..",
-    "io.herald.announcer.frame..",
+    "io.herald.packets.frame..",
     "io.herald.health.liveness..",
     "io.herald.health.deadnodes.verdict..",
     "io.herald.announcer.takeover..",
     "io.herald.datapath.rules..",
-    "io.herald.pools.dhcp..",
-    "io.herald.pools.prefix..",
-    "io.herald.pools.tracking..",
+    "io.herald.dynamicpools.dhcp..",
+    "io.herald.dynamicpools.prefix..",
+    "io.herald.dynamicpools.tracking..",
   };
 
   /**
@@ -130,7 +130,8 @@ final class PurityRules {
   static final ArchRule messages_areNotSerializable =
       classes()
           .that()
-          .resideInAnyPackage("io.herald.actors.protocol..", "io.herald.actors.plan..")
+          .resideInAnyPackage(
+              "io.herald.actors.protocol..", "io.herald.model.plan..", "io.herald.model.report..")
           .and()
           .areNotEnums()
           .should()

@@ -36,12 +36,16 @@ class StatusPageTest {
     var code = new StringBuilder();
     for (var module :
         List.of(
+            "model",
             "actors",
+            "configuration",
+            "packets",
+            "speaker",
             "allocator",
             "announcer",
             "bgp",
             "datapath",
-            "pools",
+            "dynamic-pools",
             "health",
             "kubernetes",
             "cluster-bootstrap",

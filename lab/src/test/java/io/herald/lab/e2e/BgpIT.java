@@ -3,7 +3,6 @@ package io.herald.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Checkout;
 import io.herald.lab.Expectations;
 import io.herald.lab.KeptLogs;
@@ -16,6 +15,7 @@ import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeResult;
 import io.herald.lab.probe.ProbeSpec;
 import io.herald.lab.router.BgpRouter;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

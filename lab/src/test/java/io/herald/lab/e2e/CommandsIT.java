@@ -3,10 +3,10 @@ package io.herald.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Checkout;
 import io.herald.lab.HostNames;
 import io.herald.lab.bench.Workload;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

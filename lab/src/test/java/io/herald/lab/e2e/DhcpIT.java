@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.actors.testing.LongRunning;
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
 import io.herald.lab.router.DhcpServer;
+import io.herald.model.testing.LongRunning;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

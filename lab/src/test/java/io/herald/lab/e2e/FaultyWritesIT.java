@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.herald.actors.testing.FixedSeeds;
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
 import io.herald.lab.SpeakerExpectations;
@@ -14,6 +12,8 @@ import io.herald.lab.apiserver.faults.WriteFault.Outcome;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.apiserver.store.Change;
 import io.herald.lab.node.Node;
+import io.herald.model.testing.FixedSeeds;
+import io.herald.model.testing.NeedsRoot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

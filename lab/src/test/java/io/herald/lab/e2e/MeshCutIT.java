@@ -3,7 +3,7 @@ package io.herald.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.herald.announcer.wire.ProbePlan;
+import io.herald.announcer.arpndp.ProbePlan;
 import io.herald.lab.Lab;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;

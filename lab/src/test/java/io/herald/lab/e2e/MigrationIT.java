@@ -3,7 +3,6 @@ package io.herald.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.commands.HeraldCommand;
 import io.herald.lab.Checkout;
 import io.herald.lab.Expectations;
@@ -11,6 +10,7 @@ import io.herald.lab.KeptLogs;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,9 +3,9 @@ package io.herald.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.testing.LongRunning;
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.router.Radvd;
+import io.herald.model.testing.LongRunning;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;

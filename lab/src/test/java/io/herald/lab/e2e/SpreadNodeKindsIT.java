@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.LabOptions;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.Workload;
@@ -12,6 +11,7 @@ import io.herald.lab.kubeproxy.Protocol;
 import io.herald.lab.network.Namespace;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.HeldConnections;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

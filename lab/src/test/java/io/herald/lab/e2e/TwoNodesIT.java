@@ -2,8 +2,8 @@ package io.herald.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.ServiceUsers;
+import io.herald.model.testing.NeedsRoot;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

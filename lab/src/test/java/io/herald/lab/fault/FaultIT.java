@@ -3,13 +3,13 @@ package io.herald.lab.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.Lab;
 import io.herald.lab.LabOptions;
 import io.herald.lab.cli.FaultOrders;
 import io.herald.lab.cli.Orders;
 import io.herald.lab.network.Pages;
 import io.herald.lab.node.Node;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

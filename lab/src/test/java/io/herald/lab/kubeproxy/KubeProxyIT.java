@@ -3,7 +3,6 @@ package io.herald.lab.kubeproxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.network.AddressPlan;
 import io.herald.lab.network.HostAddresses;
 import io.herald.lab.network.LabDirectory;
@@ -11,6 +10,7 @@ import io.herald.lab.network.Lan;
 import io.herald.lab.network.Namespaces;
 import io.herald.lab.node.Node;
 import io.herald.lab.node.PodServer;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

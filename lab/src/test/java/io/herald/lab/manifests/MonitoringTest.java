@@ -3,9 +3,9 @@ package io.herald.lab.manifests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.herald.bootstrap.metrics.Catalogue;
-import io.herald.bootstrap.metrics.Metric;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.speaker.metrics.Catalogue;
+import io.herald.speaker.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

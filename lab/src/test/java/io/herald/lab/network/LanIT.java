@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.node.Node;
 import io.herald.lab.node.PodServer;
 import io.herald.lab.node.RealisticNetwork;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

@@ -3,7 +3,7 @@ package io.herald.lab.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.herald.actors.testing.NeedsRoot;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.herald.lab.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.lab.kubeproxy.Endpoint;
 import io.herald.lab.kubeproxy.KubeProxy;
 import io.herald.lab.kubeproxy.Protocol;
@@ -16,6 +15,7 @@ import io.herald.lab.network.Lan;
 import io.herald.lab.network.Namespaces;
 import io.herald.lab.node.Node;
 import io.herald.lab.node.PodServer;
+import io.herald.model.testing.NeedsRoot;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.herald.lab.spread;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.net.IpFamily;
-import io.herald.actors.net.MacAddress;
-import io.herald.actors.watchdog.Threads;
-import io.herald.announcer.frame.Endpoint;
-import io.herald.announcer.frame.TcpSegment;
 import io.herald.lab.network.LabDirectory;
 import io.herald.lab.network.Namespace;
 import io.herald.lab.network.Namespaces;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.MacAddress;
+import io.herald.model.threads.Threads;
+import io.herald.packets.frame.Endpoint;
+import io.herald.packets.frame.TcpSegment;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.DatagramPacket;

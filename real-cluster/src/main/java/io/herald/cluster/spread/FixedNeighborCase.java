@@ -1,9 +1,9 @@
 package io.herald.cluster.spread;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.served.VirtualMacUse;
 import io.herald.lab.Lab;
 import io.herald.lab.node.Node;
+import io.herald.model.net.IpAddress;
+import io.herald.model.noderules.VirtualMacUse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.herald.actors.testing.NeedsRoot;
 import io.herald.cluster.ClusterOptions;
 import io.herald.cluster.Programs;
 import io.herald.cluster.RealCluster;
@@ -18,6 +17,7 @@ import io.herald.lab.image.UnpackedImage;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Pages;
 import io.herald.lab.probe.AnswerReport.Stretch;
+import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.herald.cluster.trouble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.testing.NeedsRoot;
+import io.herald.model.testing.NeedsRoot;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

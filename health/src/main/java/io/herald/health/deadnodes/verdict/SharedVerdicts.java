@@ -1,6 +1,6 @@
 package io.herald.health.deadnodes.verdict;
 
-import io.herald.actors.nodes.NodeView;
+import io.herald.model.nodes.NodeView;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.herald.health.deadnodes.verdict;
 
-import io.herald.actors.net.Link;
-import io.herald.actors.plan.SpeakerReport;
+import io.herald.model.net.Link;
+import io.herald.model.report.SpeakerReport;
 import java.util.List;
 
 /**

@@ -1,6 +1,5 @@
 package io.herald.health.deadnodes.verdict;
 
-import io.herald.actors.nodes.HelloStatus;
 import io.herald.health.deadnodes.verdict.VerdictAction.Abandon;
 import io.herald.health.deadnodes.verdict.VerdictAction.Acquit;
 import io.herald.health.deadnodes.verdict.VerdictAction.AnnounceReturn;
@@ -20,6 +19,7 @@ import io.herald.health.deadnodes.verdict.VerdictEvent.TimerFired;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteAgain;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteCast;
 import io.herald.health.liveness.SpeakerlessNodes;
+import io.herald.model.nodes.HelloStatus;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;

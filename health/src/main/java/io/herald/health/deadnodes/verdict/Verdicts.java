@@ -1,11 +1,11 @@
 package io.herald.health.deadnodes.verdict;
 
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.nodes.SpeakerlessNode;
 import io.herald.health.deadnodes.verdict.VerdictAction.RecordAlive;
 import io.herald.health.deadnodes.verdict.VerdictEvent.NodesChanged;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteCast;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.nodes.SpeakerlessNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

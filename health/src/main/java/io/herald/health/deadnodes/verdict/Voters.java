@@ -1,10 +1,10 @@
 package io.herald.health.deadnodes.verdict;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.nodes.SpeakerlessNode;
-import io.herald.actors.plan.SpeakerReport;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.nodes.SpeakerlessNode;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

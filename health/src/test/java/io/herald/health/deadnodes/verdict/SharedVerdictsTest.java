@@ -2,9 +2,9 @@ package io.herald.health.deadnodes.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,5 @@
 package io.herald.health.deadnodes.verdict;
 
-import io.herald.actors.net.IpAddress;
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.deadnodes.verdict.VerdictAction.Acquit;
 import io.herald.health.deadnodes.verdict.VerdictAction.AnnounceReturn;
 import io.herald.health.deadnodes.verdict.VerdictAction.AskWitnesses;
@@ -24,6 +17,13 @@ import io.herald.health.deadnodes.verdict.VerdictEvent.TimerFired;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteAgain;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteCast;
 import io.herald.health.liveness.SpeakerlessNodes;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

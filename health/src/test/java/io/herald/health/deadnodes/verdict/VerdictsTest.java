@@ -2,16 +2,16 @@ package io.herald.health.deadnodes.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.actors.nodes.HelloStatus;
-import io.herald.actors.nodes.NodeList;
-import io.herald.actors.nodes.NodeStatus;
-import io.herald.actors.nodes.NodeView;
-import io.herald.actors.plan.Lane;
-import io.herald.actors.plan.SpeakerReport;
 import io.herald.health.deadnodes.verdict.VerdictEvent.NodesChanged;
 import io.herald.health.deadnodes.verdict.VerdictEvent.Probed;
 import io.herald.health.deadnodes.verdict.VerdictEvent.TimerFired;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteCast;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeList;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.SpeakerReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.herald.lab.bench.scale;
 
-import io.herald.health.hello.HelloService;
-import io.herald.health.hello.HelloSettings;
-import io.herald.health.hello.HelloStats;
-import io.herald.health.hello.MeshKey;
-import io.herald.health.hello.MeshKeys;
-import io.herald.health.hello.Observation;
-import io.herald.health.hello.PeerSet;
+import io.herald.health.heartbeat.HelloService;
+import io.herald.health.heartbeat.HelloSettings;
+import io.herald.health.heartbeat.HelloStats;
+import io.herald.health.heartbeat.MeshKey;
+import io.herald.health.heartbeat.MeshKeys;
+import io.herald.health.heartbeat.Observation;
+import io.herald.health.heartbeat.PeerSet;
 import io.herald.lab.network.Addresses;
 import io.herald.lab.network.Namespace;
 import io.herald.lab.network.Sleep;

@@ -1,10 +1,10 @@
 package io.herald.lab.bench.scale;
 
-import io.herald.actors.plan.Assignment;
-import io.herald.actors.plan.Candidate;
-import io.herald.actors.plan.Plan;
-import io.herald.health.hello.PeerSet;
-import io.herald.health.hello.WatchPlan;
+import io.herald.health.heartbeat.PeerSet;
+import io.herald.health.heartbeat.WatchPlan;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Plan;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,5 +1,0 @@
-/** References to Kubernetes objects, and selectors for their labels. */
-@NullMarked
-package io.herald.actors.meta;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The routes that nodes announce over BGP. The allocator computes them, and each node applies its
- * own.
- */
-@NullMarked
-package io.herald.actors.routing;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Spreading an address over several nodes: the table that the allocator writes. */
-@NullMarked
-package io.herald.actors.spread;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Lets a parent actor learn why its child has failed. */
+@NullMarked
+package io.herald.actors.supervision;
+
+import org.jspecify.annotations.NullMarked;

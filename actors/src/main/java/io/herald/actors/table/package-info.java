@@ -1,5 +1,0 @@
-/** Tables of values by address, in the form in which the allocator replicates them. */
-@NullMarked
-package io.herald.actors.table;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Keeps secrets out of text that people read. */
-@NullMarked
-package io.herald.actors.text;
-
-import org.jspecify.annotations.NullMarked;

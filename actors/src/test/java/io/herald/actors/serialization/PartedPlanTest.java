@@ -1,0 +1,212 @@
+package io.herald.actors.serialization;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.PartedPlan;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanAssembly;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.testing.FrameSize;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PartedPlanTest {
+  /** The Akka frame size that speakers use. */
+  private static final int FRAME = FrameSize.BYTES;
+
+  private static final List<String> TEAMS = List.of("payments", "search", "web-shop", "logistics");
+  private static final List<String> APPS =
+      List.of("gateway", "inventory-api", "auth-proxy", "ledger", "recommendations", "mail-relay");
+
+  /** Returns a name of typical length. Such names have less in common than numbered ones. */
+  private static ServiceKey service(int number) {
+    Random random = new Random(number);
+    String id = Integer.toString(random.nextInt(1 << 20), 36);
+    return new ServiceKey(
+        TEAMS.get(random.nextInt(TEAMS.size())) + "-" + random.nextInt(40),
+        APPS.get(random.nextInt(APPS.size())) + "-" + id);
+  }
+
+  private static Assignment assignment(IpAddress address, int nodes, long epoch) {
+    List<Integer> order = new ArrayList<>(IntStream.range(0, nodes).boxed().toList());
+    Collections.shuffle(order, new Random(address.low()));
+    return new Assignment(
+        address,
+        new TreeSet<>(List.of(service((int) address.low()))),
+        order.stream()
+            .limit(6)
+            .map(n -> new Candidate("worker-%02d.example.net".formatted(n), links()))
+            .toList(),
+        epoch);
+  }
+
+  private static LinkSelection links() {
+    return LinkSelection.of(List.of("enp1s0f0"));
+  }
+
+  private static Plan plan(long sequence, int addresses, int nodes, long epochOfFirst) {
+    List<Assignment> assignments = new ArrayList<>();
+    IpAddress address = IpAddress.parse("10.0.0.0");
+    for (int i = 0; i < addresses; i++, address = address.next()) {
+      assignments.add(assignment(address, nodes, i == 0 ? epochOfFirst : 1));
+    }
+    return Plan.of(new PlanVersion(1, sequence), assignments, List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10000, 3", "10000, 12", "100000, 12"})
+  @Tag("scale")
+  void of_thousandsOfServices_noMessageIsLarge_andAChangeCostsOnePart(int addresses, int nodes) {
+    PartedPlan first = PartedPlan.of(plan(1, addresses, nodes, 1), Optional.empty());
+    assertThat(first.parts())
+        .allSatisfy(
+            part -> assertThat(ReplicatedBytes.PLAN_PART.write(part).length).isLessThan(FRAME / 4));
+    assertThat(ReplicatedBytes.PLAN_HEAD.write(first.head()).length).isLessThan(FRAME / 4);
+    assertThat(first.changed()).hasSameSizeAs(first.parts());
+
+    PartedPlan second = PartedPlan.of(plan(2, addresses, nodes, 2), Optional.of(first));
+    assertThat(second.changed()).hasSize(1);
+  }
+
+  /**
+   * Otherwise one tenant's Services on one address could keep the plan from reaching any speaker.
+   */
+  @ParameterizedTest
+  @CsvSource({"1, 10000", "200, 100"})
+  void of_thousandsOfServicesThatShareAddresses_noMessageIsTooLarge(int addresses, int services) {
+    Random random = new Random(1);
+    List<Assignment> assignments = new ArrayList<>();
+    IpAddress address = IpAddress.parse("10.0.0.0");
+    for (int i = 0; i < addresses; i++, address = address.next()) {
+      TreeSet<ServiceKey> keys = new TreeSet<>();
+      for (int j = 0; j < services; j++) {
+        keys.add(new ServiceKey(name(random), name(random)));
+      }
+      assignments.add(new Assignment(address, keys, assignment(address, 3, 1).candidates(), 1));
+    }
+    PartedPlan parted =
+        PartedPlan.of(Plan.of(new PlanVersion(1, 1), assignments, List.of()), Optional.empty());
+
+    assertThat(parted.parts())
+        .allSatisfy(
+            part ->
+                assertThat(ReplicatedBytes.PLAN_PART.write(part).length).isLessThan(FRAME * 4 / 5));
+    assertThat(parted.parts().stream().flatMap(part -> part.assignments().stream()))
+        .hasSize(addresses)
+        .allSatisfy(each -> assertThat(each.services()).isNotEmpty());
+  }
+
+  /** Returns an incompressible name of maximum length. */
+  private static String name(Random random) {
+    return random
+        .ints(63, 0, 36)
+        .mapToObj(digit -> Integer.toString(digit, 36))
+        .collect(Collectors.joining());
+  }
+
+  @Test
+  void of_hundredNewServices_costsFewParts() {
+    PartedPlan first = PartedPlan.of(plan(1, 5000, 3, 1), Optional.empty());
+    PartedPlan second = PartedPlan.of(plan(2, 5100, 3, 1), Optional.of(first));
+    assertThat(first.parts()).hasSize(32);
+    assertThat(second.changed()).hasSizeLessThan(6);
+  }
+
+  @Test
+  void of_nextTerm_rewritesEveryPart() {
+    Plan plan = plan(1, 1000, 3, 1);
+    Plan next = Plan.of(new PlanVersion(2, 1), plan.assignments().values(), plan.pools());
+    assertThat(PartedPlan.of(next, Optional.empty()).changed()).hasSizeGreaterThan(1);
+  }
+
+  /** Parts arrive in any order, mixed with parts of the previous or the next plan. */
+  @Test
+  void assembly_partsInAnyOrder_givesTheSamePlanOnlyWhenComplete() throws Exception {
+    PlanAssembly assembly = new PlanAssembly();
+    Optional<PartedPlan> before = Optional.empty();
+    int sequence = 0;
+    for (int addresses : new int[] {3, 700, 5000, 5001, 300, 0, 9000}) {
+      Plan plan = plan(++sequence, addresses, 5, sequence);
+      PartedPlan parted = PartedPlan.of(plan, before);
+      List<Integer> parts = new ArrayList<>(parted.changed());
+      Collections.shuffle(parts, new Random(sequence));
+      boolean headFirst = sequence % 2 == 0;
+      if (headFirst) {
+        assembly.add(
+            ReplicatedBytes.PLAN_HEAD.read(ReplicatedBytes.PLAN_HEAD.write(parted.head())));
+      }
+      for (int part : parts) {
+        assertThat(assembly.planAfter(new PlanVersion(1, sequence - 1))).isEmpty();
+        assembly.add(
+            part,
+            ReplicatedBytes.PLAN_PART.read(
+                ReplicatedBytes.PLAN_PART.write(parted.parts().get(part))));
+      }
+      if (!headFirst) {
+        assembly.add(
+            ReplicatedBytes.PLAN_HEAD.read(ReplicatedBytes.PLAN_HEAD.write(parted.head())));
+      }
+      assertThat(assembly.planAfter(new PlanVersion(1, sequence - 1))).contains(plan);
+      before = Optional.of(parted);
+    }
+  }
+
+  /**
+   * The allocator died while writing, so its successor starts from what is known about each
+   * address.
+   */
+  @Test
+  void assembly_partIsMissing_keepsThePreviousData() {
+    PartedPlan first = PartedPlan.of(plan(1, 1000, 3, 1), Optional.empty());
+    PartedPlan second = PartedPlan.of(plan(2, 1000, 3, 7), Optional.of(first));
+    PlanAssembly assembly = new PlanAssembly();
+    assembly.add(first.head());
+    IntStream.range(0, first.parts().size()).forEach(i -> assembly.add(i, first.parts().get(i)));
+    assembly.add(second.head());
+
+    assertThat(assembly.missing()).isEqualTo(second.changed());
+    assertThat(assembly.planAfter(PlanVersion.NONE)).isEmpty();
+    Plan remains = assembly.partialAfter(PlanVersion.NONE).orElseThrow();
+    assertThat(remains.version()).isEqualTo(new PlanVersion(1, 2));
+    assertThat(remains.assignments()).isEqualTo(plan(1, 1000, 3, 1).assignments());
+  }
+
+  /** With thousands of addresses, several copies would use too much memory. */
+  @Test
+  void take_laterPart_reusesUnchangedObjects() {
+    PlanAssembly assembly = new PlanAssembly();
+    take(assembly, plan(1, 3, 3, 1));
+    Plan first = assembly.planAfter(PlanVersion.NONE).orElseThrow();
+    take(assembly, plan(2, 3, 3, 2));
+    Plan second = assembly.planAfter(first.version()).orElseThrow();
+
+    List<Assignment> before = List.copyOf(first.assignments().values());
+    List<Assignment> after = List.copyOf(second.assignments().values());
+    assertThat(after.get(0).epoch()).isEqualTo(2);
+    assertThat(after.get(1)).isSameAs(before.get(1));
+    assertThat(after.get(0).candidates().get(0)).isSameAs(before.get(0).candidates().get(0));
+  }
+
+  private static void take(PlanAssembly assembly, Plan plan) {
+    PartedPlan parted = PartedPlan.of(plan, Optional.empty());
+    assembly.add(parted.head());
+    for (int i = 0; i < parted.parts().size(); i++) {
+      assembly.add(i, parted.parts().get(i));
+    }
+  }
+}

@@ -1,0 +1,212 @@
+package io.herald.allocator.noderules;
+
+import io.herald.allocator.allocation.Annotations;
+import io.herald.allocator.placement.AddressHolders;
+import io.herald.allocator.spread.SpreadInput;
+import io.herald.allocator.spread.SpreadSettings;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.noderules.VirtualMacUse;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.report.VirtualMacStatus;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.snapshot.ServiceKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Selects the addresses that get a virtual MAC address, and says whether they have it. Made for one
+ * pass.
+ */
+public final class VirtualMacRequests {
+  /** Each costs broadcasts, and an entry in the network card's unicast filter. */
+  public static final int MAX_ADDRESSES = 64;
+
+  private final SpreadInput input;
+  private final SpreadSettings settings;
+  private final Map<MacAddress, IpAddress> granted = new HashMap<>();
+  private final Map<ServiceKey, ServiceCondition> conditions = new HashMap<>();
+
+  /** The oldest Services come first. One request is enough for a shared address. */
+  public VirtualMacRequests(SpreadInput input, SpreadSettings settings) {
+    this.input = input;
+    this.settings = settings;
+    List<Service> asking =
+        input.snapshot().services().values().stream()
+            .filter(service -> !value(service).equalsIgnoreCase("false"))
+            .sorted(Comparator.comparing(Service::created).thenComparing(Service::key))
+            .toList();
+    if (!asking.isEmpty()) {
+      AddressHolders holders =
+          new AddressHolders(input.snapshot().nodes(), input.speakers().values());
+      asking.forEach(service -> conditions.put(service.key(), decide(service, holders)));
+    }
+  }
+
+  public Set<IpAddress> addresses() {
+    return Set.copyOf(granted.values());
+  }
+
+  /** The condition of each Service that has the annotation. */
+  public Map<ServiceKey, ServiceCondition> conditions() {
+    return conditions;
+  }
+
+  private static String value(Service service) {
+    return service.annotations().getOrDefault(Annotations.VIRTUAL_MAC, "false").strip();
+  }
+
+  private ServiceCondition decide(Service service, AddressHolders holders) {
+    if (!value(service).equalsIgnoreCase("true")) {
+      return refusal(
+          "InvalidAnnotation",
+          "metadata.annotations.%s is \"%s\"; write \"true\" or \"false\""
+              .formatted(Annotations.VIRTUAL_MAC, value(service)));
+    }
+    List<Assignment> planned =
+        Stream.concat(service.ingress().stream(), service.externalIps().stream())
+            .distinct()
+            .flatMap(address -> input.plan().assignment(address).stream())
+            .filter(each -> each.services().contains(service.key()))
+            .toList();
+    List<ServiceCondition> refusals = new ArrayList<>();
+    for (Assignment each : planned) {
+      grant(each.address(), holders).or(() -> objection(each)).ifPresent(refusals::add);
+    }
+    if (planned.isEmpty()) {
+      return notAnnounced();
+    }
+    String macs =
+        planned.stream()
+            .map(each -> each.address() + " is at " + VirtualMacUse.macOf(each.address()))
+            .collect(Collectors.joining(", "));
+    return refusals.stream()
+        .findFirst()
+        .orElse(new ServiceCondition(ServiceCondition.VIRTUAL_MAC, true, "PathVerified", macs));
+  }
+
+  private Optional<ServiceCondition> grant(IpAddress address, AddressHolders holders) {
+    if (!settings.enabled()) {
+      return Optional.of(
+          refusal(
+              "NotEnabled",
+              "virtual MAC addresses are turned off; run bin/install --spread, or set the Helm value speaker.spread.enabled"));
+    }
+    if (!isAllowed(address)) {
+      return Optional.of(
+          refusal(
+              "PoolNotAllowed",
+              address
+                  + " is in none of the pools that the speakers' setting herald.spread.virtual-mac-pools names; use an address from one of them, or have an administrator add this pool"));
+    }
+    if (!holders.of(address).isEmpty()) {
+      return Optional.of(
+          refusal(
+              "AddressOnNode",
+              "a node has "
+                  + address
+                  + " on an interface, and its kernel answers with its own MAC address"));
+    }
+    MacAddress mac = VirtualMacUse.macOf(address);
+    if (granted.size() < MAX_ADDRESSES) {
+      granted.putIfAbsent(mac, address);
+    }
+    return address.equals(granted.get(mac))
+        ? Optional.empty()
+        : Optional.of(
+            refusal(
+                "LimitReached",
+                "at most "
+                    + MAX_ADDRESSES
+                    + " addresses can have a virtual MAC address; remove the annotation from another Service"));
+  }
+
+  private boolean isAllowed(IpAddress address) {
+    Set<String> pools = settings.virtualMacPools();
+    return pools.isEmpty()
+        || input.snapshot().configuration().filter(all -> all.isInAny(pools, address)).isPresent();
+  }
+
+  /** A standby that cannot use the MAC address counts too, since a failover would change it. */
+  private Optional<ServiceCondition> objection(Assignment planned) {
+    Optional<String> lacking =
+        input.speakers().values().stream()
+            .filter(
+                speaker ->
+                    !speaker.followsServedAddresses() && !input.down().contains(speaker.node()))
+            .map(SpeakerReport::node)
+            .min(Comparator.naturalOrder());
+    if (lacking.isPresent()) {
+      return Optional.of(
+          refusal(
+              "NotEnabled",
+              "the speaker on "
+                  + lacking.get()
+                  + " is of an earlier release or lacks NET_ADMIN; run bin/install --spread, or set the Helm value speaker.spread.enabled"));
+    }
+    if (planned.owner().isEmpty()) {
+      return Optional.of(notAnnounced());
+    }
+    String owner = planned.owner().get().node();
+    return planned.candidates().stream()
+        .flatMap(candidate -> objection(planned.address(), candidate).stream())
+        .findFirst()
+        .or(
+            () ->
+                status(owner).inUse().containsKey(planned.address())
+                    ? Optional.empty()
+                    : Optional.of(
+                        refusal(
+                            "Verifying",
+                            "no other node has returned the probes of " + owner + " yet")));
+  }
+
+  private Optional<ServiceCondition> objection(IpAddress address, Candidate candidate) {
+    VirtualMacStatus status = status(candidate.node());
+    if (!status.problem().isEmpty()) {
+      return Optional.of(
+          refusal(
+              "NodeUnsupported", candidate.node() + " cannot load the rules: " + status.problem()));
+    }
+    List<Link> interfaces =
+        Optional.ofNullable(input.speakers().get(candidate.node()))
+            .map(SpeakerReport::links)
+            .orElse(List.of());
+    return new VirtualMacUse(Set.of(), status.links(), Map.of(), interfaces)
+        .link(address, candidate.links())
+        .filter(link -> !status.links().get(link))
+        .map(
+            link ->
+                refusal(
+                    "PathNotVerified",
+                    "the network drops foreign MAC addresses on %s of %s, which therefore announces with its own; Wi-Fi, port security or a hypervisor's MAC filter would cause this"
+                        .formatted(link, candidate.node())));
+  }
+
+  private VirtualMacStatus status(String node) {
+    return Optional.ofNullable(input.speakers().get(node))
+        .flatMap(SpeakerReport::dataPath)
+        .map(DataPathStatus::virtualMacs)
+        .orElse(VirtualMacStatus.NONE);
+  }
+
+  private static ServiceCondition notAnnounced() {
+    return refusal("NotAnnounced", "no node announces the Service at layer 2");
+  }
+
+  private static ServiceCondition refusal(String reason, String message) {
+    return new ServiceCondition(ServiceCondition.VIRTUAL_MAC, false, reason, message);
+  }
+}

@@ -1,5 +1,0 @@
-/** Computes the table of served addresses and the condition {@code VirtualMAC}. Pure. */
-@NullMarked
-package io.herald.allocator.served;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,88 @@
+package io.herald.announcer.arpndp;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The clients that asked for an address on one interface, whose caches must be updated when it
+ * moves. The least recent client is evicted first, so a flood of requests cannot exhaust memory.
+ *
+ * <p>The capture thread writes it, and the announcing thread reads it.
+ */
+public final class ClientCache {
+
+  /** The source addresses of a client's request. */
+  record Client(IpAddress address, MacAddress mac) {}
+
+  private record Pair(IpAddress address, Client client) {}
+
+  private static final int MAX_PER_ADDRESS = 32;
+
+  private final int capacity;
+  private final Set<Pair> byAge = Collections.newSetFromMap(new LinkedHashMap<>());
+  private final Map<IpAddress, LinkedHashSet<Client>> byAddress = new HashMap<>();
+
+  /** Remembers up to {@code capacity} pairs of address and client. */
+  public ClientCache(int capacity) {
+    this.capacity = capacity;
+  }
+
+  /** Records that {@code client} has just asked for {@code address}. */
+  synchronized void remember(IpAddress address, Client client) {
+    Pair pair = new Pair(address, client);
+    LinkedHashSet<Client> clients =
+        byAddress.computeIfAbsent(address, key -> new LinkedHashSet<>(4));
+    if (byAge.remove(pair)) {
+      clients.remove(client);
+    }
+    byAge.add(pair);
+    clients.add(client);
+    if (clients.size() > MAX_PER_ADDRESS) {
+      forget(new Pair(address, clients.iterator().next()));
+    }
+    if (byAge.size() > capacity) {
+      forget(byAge.iterator().next());
+    }
+  }
+
+  private void forget(Pair pair) {
+    byAge.remove(pair);
+    LinkedHashSet<Client> clients = byAddress.get(pair.address);
+    if (clients != null && clients.remove(pair.client) && clients.isEmpty()) {
+      byAddress.remove(pair.address);
+    }
+  }
+
+  public synchronized void forget(IpAddress address) {
+    Set<Client> clients = byAddress.remove(address);
+    if (clients != null) {
+      clients.forEach(client -> byAge.remove(new Pair(address, client)));
+    }
+  }
+
+  /** At most {@code limit} clients that asked for {@code address}, the latest first. */
+  synchronized List<Client> clientsOf(IpAddress address, int limit) {
+    Set<Client> clients = byAddress.getOrDefault(address, new LinkedHashSet<>());
+    List<Client> latest = new ArrayList<>(Math.min(limit, clients.size()));
+    Iterator<Client> oldestFirst = clients.iterator();
+    for (int skip = clients.size() - limit; skip > 0; skip--) {
+      oldestFirst.next();
+    }
+    oldestFirst.forEachRemaining(latest::add);
+    Collections.reverse(latest);
+    return latest;
+  }
+
+  synchronized int size() {
+    return byAge.size();
+  }
+}

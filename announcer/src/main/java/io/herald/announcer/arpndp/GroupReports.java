@@ -1,0 +1,90 @@
+package io.herald.announcer.arpndp;
+
+import io.herald.model.net.IpAddress;
+import io.herald.packets.frame.MulticastListenerReport;
+import io.herald.packets.frame.NeighborDiscovery;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Repeats the MLD report of an interface's multicast groups after it has come up. The kernel
+ * reports only once, when the carrier appears, and the switch may not forward yet. A snooping
+ * switch would then deliver no neighbor solicitation until its next query, which takes 10 s on a
+ * Linux bridge. {@code GroupMembership} joins the groups.
+ *
+ * <p>Not thread-safe; the caller supplies the time.
+ */
+public final class GroupReports {
+
+  private static final long MILLI = 1_000_000;
+  private static final long[] REPEATS_MILLIS = {50, 200, 500, 1000, 2000, 5000};
+
+  private static final class Repeats {
+    final long start;
+    int next;
+
+    Repeats(long start) {
+      this.start = start;
+    }
+
+    long due() {
+      return start + REPEATS_MILLIS[next] * MILLI;
+    }
+  }
+
+  private final Map<FramePort, Repeats> running = new HashMap<>();
+  private final Collection<IpAddress> groups;
+
+  /** {@code groups} is a live view, which other threads may change. */
+  public GroupReports(Collection<IpAddress> groups) {
+    this.groups = groups;
+  }
+
+  /** Starts the repeats for an interface that has come up. */
+  public void start(FramePort port, long now) {
+    running.put(port, new Repeats(now));
+  }
+
+  public void forget(FramePort port) {
+    running.remove(port);
+  }
+
+  /** Sends what is due. Returns when to call again, or {@link Long#MAX_VALUE} if idle. */
+  public long pump(long now) {
+    long next = Long.MAX_VALUE;
+    Iterator<Map.Entry<FramePort, Repeats>> entries = running.entrySet().iterator();
+    while (entries.hasNext()) {
+      Map.Entry<FramePort, Repeats> entry = entries.next();
+      Repeats repeats = entry.getValue();
+      if (repeats.due() - now <= 0) {
+        report(entry.getKey());
+        repeats.next++;
+      }
+      if (repeats.next == REPEATS_MILLIS.length) {
+        entries.remove();
+      } else {
+        next = Math.min(next, repeats.due());
+      }
+    }
+    return next;
+  }
+
+  private void report(FramePort port) {
+    IpAddress source = port.advertisementSource(NeighborDiscovery.UNSPECIFIED);
+    List<IpAddress> batch = new ArrayList<>();
+    for (IpAddress group : groups) {
+      batch.add(group);
+      if (batch.size() == MulticastListenerReport.MAX_GROUPS) {
+        port.send(MulticastListenerReport.of(port.mac(), source, batch).encode());
+        batch.clear();
+      }
+    }
+    if (!batch.isEmpty()) {
+      port.send(MulticastListenerReport.of(port.mac(), source, batch).encode());
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/** Connects the allocator to the Kubernetes API and kube-proxy, and reports when it fails. */
-@NullMarked
-package io.herald.bootstrap.allocation;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** A speaker's read-only HTTP endpoints: health checks, {@code /metrics} and {@code /state}. */
-@NullMarked
-package io.herald.bootstrap.http;
-
-import org.jspecify.annotations.NullMarked;

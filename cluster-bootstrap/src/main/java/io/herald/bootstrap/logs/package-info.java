@@ -1,5 +1,0 @@
-/** Structured logs: one JSON object per line, with the same keys as MetalLB's logs. */
-@NullMarked
-package io.herald.bootstrap.logs;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Compares what the speakers say, for the commands and for the page. Pure. */
-@NullMarked
-package io.herald.bootstrap.survey;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,181 @@
+package io.herald.commands.bundle;
+
+import io.herald.commands.client.HeraldClient;
+import io.herald.commands.client.Metrics;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.documents.TreeWriter;
+import io.herald.speaker.status.SpeakerPod;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Collects the files of a problem report. If a read fails, the file contains the error. */
+public final class Bundle {
+
+  /** The query for the tail of a log. */
+  private static final Map<String, String> LOG_QUERY =
+      Map.of("container", "speaker", "limitBytes", "10000000", "tailLines", "50000");
+
+  private static final Duration LOG_TIMEOUT = Duration.ofSeconds(30);
+  private static final String RESOURCES = "/apis/metallb.io/";
+
+  /** Files are limited because tenants may fill a cluster with objects. */
+  private static final int MAX_FILE_CHARACTERS = 20_000_000;
+
+  private final HeraldClient client;
+  private final Redaction redaction = new Redaction();
+  private final Map<String, String> files = new LinkedHashMap<>();
+
+  private Bundle(HeraldClient client) {
+    this.client = client;
+  }
+
+  /** Reads everything, and returns the redacted files by name. */
+  public static Map<String, String> gather(HeraldClient client, Consumer<String> progress)
+      throws IOException {
+    Bundle bundle = new Bundle(client);
+    progress.accept("reading the speakers' state");
+    // Logs and objects are useful even without the permission to query the speakers.
+    Speakers speakers = client.speakersEvenIfForbidden();
+    bundle.speakers(speakers);
+    progress.accept("reading objects");
+    bundle.objects();
+    for (SpeakerView view : speakers.all()) {
+      progress.accept("reading the log of " + view.pod().name());
+      bundle.log(view.pod());
+    }
+    return bundle.files;
+  }
+
+  private void speakers(Speakers speakers) throws IOException {
+    Map<String, Metrics> metrics = client.metrics(speakers);
+    Map<String, Tree> members = client.members(speakers);
+    for (SpeakerView view : speakers.all()) {
+      String folder = folder(view.pod());
+      if (!view.answers()) {
+        files.put(folder + "silent.txt", redaction.text(view.error()) + "\n");
+        continue;
+      }
+      add(folder + "state.json", TreeWriter.json(redaction.state(view.state())));
+      if (members.get(view.node()) != null) {
+        add(folder + "members.json", TreeWriter.json(redaction.state(members.get(view.node()))));
+      }
+      if (metrics.get(view.node()) != null) {
+        add(folder + "metrics.txt", metrics.get(view.node()).text());
+      }
+    }
+  }
+
+  private static String folder(SpeakerPod pod) {
+    return "speakers/" + (pod.node().isEmpty() ? pod.name() : pod.node()) + "/";
+  }
+
+  private void add(String name, String text) {
+    redaction.learn(text);
+    files.put(name, text);
+  }
+
+  private void objects() {
+    String own = "/namespaces/" + client.namespace() + "/";
+    object("versions/kubernetes", "/version");
+    list("objects/nodes", "/api/v1/nodes", node -> true);
+    list("objects/services", "/api/v1/services", Bundle::isLoadBalancer);
+    list("objects/pods", "/api/v1" + own + "pods", pod -> true);
+    list("objects/daemonsets", "/apis/apps/v1" + own + "daemonsets", set -> true);
+    list("objects/events", "/api/v1/events", Bundle::isFromHerald);
+    list("objects/configmaps", "/api/v1" + own + "configmaps", Bundle::isConfiguration);
+    list("objects/leases", "/apis/coordination.k8s.io/v1" + own + "leases", lease -> true);
+    for (String kind :
+        List.of(
+            "ipaddresspools",
+            "l2advertisements",
+            "bgpadvertisements",
+            "bfdprofiles",
+            "communities",
+            "servicel2statuses",
+            "servicebgpstatuses",
+            "configurationstates")) {
+      list("objects/" + kind, RESOURCES + "v1beta1" + own + kind, one -> true);
+    }
+    list("objects/bgppeers", RESOURCES + "v1beta2" + own + "bgppeers", one -> true);
+  }
+
+  private static boolean isLoadBalancer(Tree service) {
+    return service.at("spec").text("type").equals("LoadBalancer");
+  }
+
+  private static boolean isFromHerald(Tree event) {
+    return event.at("source").text("component").startsWith("herald")
+        || event.text("reportingComponent").startsWith("herald");
+  }
+
+  /** Skips the copy of the cluster's CA certificate that every namespace has. */
+  private static boolean isConfiguration(Tree configMap) {
+    return !configMap.at("metadata").text("name").equals("kube-root-ca.crt");
+  }
+
+  private void object(String name, String path) {
+    try {
+      add(name + ".yaml", TreeWriter.yaml(redaction.object(client.cluster().get(path))));
+    } catch (AccessException e) {
+      files.put(name + ".txt", e.getMessage() + "\n");
+    }
+  }
+
+  private void list(String name, String path, Predicate<Tree> filter) {
+    try {
+      StringBuilder file = new StringBuilder();
+      AtomicInteger more = new AtomicInteger();
+      client
+          .cluster()
+          .each(
+              path,
+              Map.of(),
+              json -> {
+                Tree object = Tree.of(json);
+                if (filter.test(object) && file.length() >= MAX_FILE_CHARACTERS) {
+                  more.incrementAndGet();
+                } else if (filter.test(object)) {
+                  file.append(TreeWriter.yamlDocuments(List.of(redaction.object(object))));
+                }
+              });
+      if (more.get() > 0) {
+        file.append("# and %d more%n".formatted(more.get()));
+      }
+      if (!file.isEmpty()) {
+        add(name + ".yaml", file.toString());
+      }
+    } catch (AccessException e) {
+      if (!e.isNotFound()) {
+        files.put(name + ".txt", e.getMessage() + "\n");
+      }
+    }
+  }
+
+  /** Also reads the log of the previous container, if there was one. */
+  private void log(SpeakerPod pod) {
+    ClusterAccess cluster = client.cluster();
+    String path = "/api/v1/namespaces/%s/pods/%s/log".formatted(pod.namespace(), pod.name());
+    String name = folder(pod) + "log";
+    try {
+      files.put(name + ".txt", redaction.log(cluster.text(path, LOG_QUERY, Map.of(), LOG_TIMEOUT)));
+      Map<String, String> previous = new HashMap<>(LOG_QUERY);
+      previous.put("previous", "true");
+      String before = cluster.text(path, previous, Map.of(), LOG_TIMEOUT);
+      files.put(name + "-before.txt", redaction.log(before));
+    } catch (AccessException e) {
+      // Usually there is no previous container.
+      files.putIfAbsent(name + ".txt", e.getMessage() + "\n");
+    }
+  }
+}

@@ -1,0 +1,317 @@
+package io.herald.commands.check;
+
+import io.herald.allocator.allocation.Unassigned;
+import io.herald.allocator.explain.TargetPorts;
+import io.herald.allocator.placement.Unannounced;
+import io.herald.commands.cli.Output;
+import io.herald.commands.preview.AllocatorDecisions;
+import io.herald.commands.preview.Preview;
+import io.herald.commands.preview.PreviewSettings;
+import io.herald.configuration.ConfigurationReader;
+import io.herald.configuration.CustomResourceReader;
+import io.herald.configuration.MistypedRanges;
+import io.herald.configuration.ResourceSource;
+import io.herald.kubernetes.documents.ClusterReading;
+import io.herald.kubernetes.documents.Document;
+import io.herald.kubernetes.documents.DocumentException;
+import io.herald.kubernetes.documents.DocumentProblems;
+import io.herald.kubernetes.documents.Documents;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.BgpConfiguration;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.snapshot.ServiceKey;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the problems of a cluster that was read from documents. */
+final class ConfigurationChecks {
+
+  private static final String VARIABLE_FIX =
+      "substitute the variable first, for example with envsubst";
+
+  private ConfigurationChecks() {}
+
+  /**
+   * Returns all problems, errors first.
+   *
+   * @throws DocumentException if an object does not match the schema of its kind
+   */
+  static List<ConfigurationProblem> of(
+      Documents documents, String namespace, String configMap, PreviewSettings settings)
+      throws DocumentException {
+    ClusterReading.State moment = new ClusterReading(namespace, configMap).read(documents);
+    ClusterSnapshot snapshot = moment.snapshot();
+    List<ConfigurationProblem> problems =
+        ofConfiguration(documents, documents, snapshot, namespace, configMap);
+    if (snapshot.problems().stream().anyMatch(ConfigurationReader::isLackOfPools)) {
+      problems = ofPartialConfiguration(problems, documents);
+    }
+    problems.replaceAll(problem -> withFileHint(problem, documents));
+    problems.addAll(likelyMistakes(documents.seenBy(namespace, configMap)));
+    problems.addAll(LabelChecks.of(snapshot));
+    problems.addAll(SubnetChecks.of(snapshot, documents, namespace, configMap));
+    problems.addAll(SpreadChecks.ofValues(snapshot));
+    AllocatorDecisions decisions = new Preview(settings, moment.announcers()).decisions(snapshot);
+    Map<BgpPeer, ObjectRef> peers = peers(documents.seenBy(namespace, configMap), snapshot);
+    problems.addAll(PeerLimits.of(peers, snapshot.nodes().values()));
+    MessageLimits.ofBgp(documents, namespace, peers.keySet()).ifPresent(problems::add);
+    problems.addAll(ClusterLimits.of(documents, decisions));
+    if (snapshot.configuration().isPresent()) {
+      List<AddressPool> pools = snapshot.configuration().get().pools();
+      MessageLimits.ofPools(pools, namespace).ifPresent(problems::add);
+      problems.addAll(PrefixLimits.ofPools(pools, namespace));
+      for (ServiceKey service : new TreeSet<>(snapshot.services().keySet())) {
+        problems.addAll(ofService(service, decisions, documents));
+      }
+      problems.addAll(SpreadChecks.ofSharing(decisions));
+    }
+    problems.sort(Comparator.comparing(problem -> !problem.isError()));
+    return problems;
+  }
+
+  /** Returns the peers with their objects, even from files without a pool. */
+  private static Map<BgpPeer, ObjectRef> peers(Documents seen, ClusterSnapshot snapshot) {
+    Map<BgpPeer, ObjectRef> peers = new LinkedHashMap<>();
+    if (snapshot.configuration().isPresent()) {
+      BgpConfiguration bgp = snapshot.configuration().get().bgp();
+      bgp.peers()
+          .forEach(
+              peer -> peers.put(peer, Objects.requireNonNull(bgp.peerObjects().get(peer.name()))));
+    } else {
+      for (ResourceSource source : seen.resources("BGPPeer")) {
+        CustomResourceReader.peer(source).ifPresent(peer -> peers.put(peer, source.ref()));
+      }
+    }
+    return peers;
+  }
+
+  /**
+   * Downgrades errors to warnings for files without pools. Such files are only part of a
+   * configuration, and the objects that they refer to may be in other files.
+   */
+  private static List<ConfigurationProblem> ofPartialConfiguration(
+      List<ConfigurationProblem> problems, Documents documents) {
+    Optional<Document> first =
+        documents.needingPools().stream().filter(Document::asWritten).findFirst();
+    if (first.isEmpty()) {
+      problems.replaceAll(problem -> ofUnrelatedFiles(problem, documents));
+      return problems;
+    }
+    List<ConfigurationProblem> downgraded = new ArrayList<>();
+    for (ConfigurationProblem problem : problems) {
+      if (ConfigurationReader.isLackOfPools(problem)) {
+        downgraded.add(
+            ConfigurationProblem.warning(
+                first.get().ref(),
+                "",
+                "the files have no IPAddressPool, so they were checked as part of a configuration",
+                "to check addresses and references too, add the other files with -f"));
+      } else if (ConfigurationReader.isMissingReference(problem)) {
+        downgraded.add(
+            ConfigurationProblem.warning(
+                    problem.object(), problem.field(), problem.reason(), problem.fix())
+                .atLine(problem.line()));
+      } else {
+        downgraded.add(problem);
+      }
+    }
+    return downgraded;
+  }
+
+  /** The speakers' own message names a ConfigMap, which the author of the files may not know. */
+  private static ConfigurationProblem ofUnrelatedFiles(
+      ConfigurationProblem problem, Documents documents) {
+    if (!ConfigurationReader.isLackOfPools(problem)
+        || documents.find(problem.object()).isPresent()) {
+      return problem;
+    }
+    return documents.all().stream()
+        .filter(Document::asWritten)
+        .findFirst()
+        .map(
+            first ->
+                new ConfigurationProblem(
+                    first.ref(),
+                    "",
+                    "there is no configuration of pools in the files",
+                    "add the file or directory of your IPAddressPool with -f, or " + problem.fix(),
+                    problem.severity()))
+        .orElse(problem);
+  }
+
+  private static ConfigurationProblem withFileHint(
+      ConfigurationProblem problem, Documents documents) {
+    if (!ConfigurationReader.isMissingReference(problem)
+        || documents.find(problem.object()).filter(Document::asWritten).isEmpty()) {
+      return problem;
+    }
+    return new ConfigurationProblem(
+            problem.object(),
+            problem.field(),
+            problem.reason(),
+            "if it is in another file, add that with -f; otherwise " + problem.fix(),
+            problem.severity())
+        .atLine(problem.line());
+  }
+
+  /** Finds configuration that the speakers accept, but that will not work as intended. */
+  private static List<ConfigurationProblem> likelyMistakes(Documents seen) {
+    List<ResourceSource> pools = seen.resources("IPAddressPool");
+    List<ConfigurationProblem> problems = new ArrayList<>(PeerChecks.of(seen));
+    problems.addAll(InterfacePatterns.of(seen));
+    pools.forEach(pool -> problems.addAll(MistypedRanges.of(pool)));
+    for (Document document : seen.configuration().all()) {
+      if (pools.isEmpty() && document.kind().equals("ConfigMap")) {
+        problems.addAll(MistypedRanges.of(Documents.configMap(document)));
+        problems.addAll(PeerChecks.of(Documents.configMap(document)));
+      }
+    }
+    return problems;
+  }
+
+  /**
+   * Returns the problems of the configuration, but not those of Services.
+   *
+   * @param given the files
+   * @param all the files merged with the cluster that they are meant for
+   * @param snapshot the allocator's view of {@code all}
+   */
+  static List<ConfigurationProblem> ofConfiguration(
+      Documents given, Documents all, ClusterSnapshot snapshot, String namespace, String configMap)
+      throws DocumentException {
+    List<ConfigurationProblem> problems =
+        new ArrayList<>(DocumentProblems.of(given, namespace, configMap));
+    // Omit "there is no configuration" if a misspelt kind or a wrong name explains it.
+    boolean isExplained = problems.stream().anyMatch(ConfigurationProblem::isError);
+    snapshot.problems().stream()
+        .filter(problem -> !isExplained || all.find(problem.object()).isPresent())
+        .forEach(problems::add);
+    problems.addAll(inOtherNamespaces(given, namespace, configMap));
+    return problems;
+  }
+
+  /** Returns the errors in objects that are also in the wrong namespace. */
+  private static List<ConfigurationProblem> inOtherNamespaces(
+      Documents documents, String namespace, String configMap) throws DocumentException {
+    List<ConfigurationProblem> problems = new ArrayList<>();
+    for (String other : new TreeSet<>(documents.configurationNamespaces(configMap))) {
+      if (!other.equals(namespace)) {
+        new ClusterReading(other, configMap)
+            .read(documents).snapshot().problems().stream()
+                .filter(ConfigurationProblem::isError)
+                .filter(
+                    problem ->
+                        documents.find(problem.object()).filter(Document::asWritten).isPresent())
+                .forEach(problems::add);
+      }
+    }
+    return problems;
+  }
+
+  /** Returns the problems that the allocator would report for a Service. */
+  private static List<ConfigurationProblem> ofService(
+      ServiceKey key, AllocatorDecisions decisions, Documents documents) {
+    ObjectRef service = new ObjectRef("v1", "Service", key.namespace(), key.name(), "");
+    List<ConfigurationProblem> problems = new ArrayList<>();
+    ClusterSnapshot snapshot = decisions.facts().snapshot();
+    decisions
+        .unassigned(key)
+        .filter(why -> why.cause() != Unassigned.Cause.WAITING_FOR_NETWORK)
+        .map(
+            why ->
+                Optional.ofNullable(snapshot.services().get(key))
+                    .flatMap(read -> LabelChecks.unassigned(service, read, snapshot))
+                    .orElseGet(
+                        () ->
+                            new ConfigurationProblem(
+                                service,
+                                why.field(),
+                                "has no address: " + why.reason(),
+                                why.reason().contains("${") ? VARIABLE_FIX : why.fix())))
+        .ifPresent(problems::add);
+    decisions
+        .unannounced(key)
+        .filter(
+            why ->
+                !snapshot.nodes().isEmpty()
+                    || why.cause() == Unannounced.Cause.SHARED_IP_WITH_SERVICE_SELECTOR)
+        .map(
+            why ->
+                ConfigurationProblem.warning(
+                    service, why.cause().field(), why.message(), why.fix()))
+        .ifPresent(problems::add);
+    Service read = snapshot.services().get(key);
+    if (read != null && decisions.isOurs(read)) {
+      TargetPorts.of(read, snapshot.endpointsOf(key), Set.of()).problems().stream()
+          .map(
+              problem ->
+                  ConfigurationProblem.warning(
+                      service, "spec.ports", problem.message(), problem.fix()))
+          .forEach(problems::add);
+      if (decisions.unannounced(key).isEmpty()
+          && documents.find(service).filter(Document::asWritten).isEmpty()) {
+        ofSpeakers(service, read).ifPresent(problems::add);
+      }
+    }
+    problems.addAll(decisions.unmet(key));
+    return problems;
+  }
+
+  /**
+   * Returns what a running cluster has recorded about the nodes' interfaces and FRR. The objects do
+   * not show either, so the check otherwise assumes that they exist.
+   */
+  private static Optional<ConfigurationProblem> ofSpeakers(ObjectRef object, Service service) {
+    Set<String> causes =
+        Set.of(
+            Unannounced.Cause.NO_SUCH_INTERFACE.toString(), Unannounced.Cause.NO_ROUTER.toString());
+    return Optional.ofNullable(service.conditions().get(ServiceCondition.ANNOUNCED))
+        .filter(condition -> !condition.holds() && causes.contains(condition.reason()))
+        .map(ServiceCondition::message)
+        .filter(message -> message.contains("; "))
+        .map(
+            message -> {
+              int end = message.lastIndexOf("; ");
+              return ConfigurationProblem.warning(
+                  object, "", message.substring(0, end), message.substring(end + 2));
+            });
+  }
+
+  /** Builds an output row, with the position of the problem in its file. */
+  static Map<String, Object> row(ConfigurationProblem problem, Documents documents) {
+    Optional<Document> document = documents.find(problem.object());
+    String field = problem.object().kind().equals("ConfigMap") ? "data.config" : problem.field();
+    // A problem in a ConfigMap has a line number relative to the embedded text.
+    Optional<String> exact =
+        document
+            .filter(one -> problem.line() > 0)
+            .flatMap(one -> one.positionInText(problem.line()));
+    String source = exact.or(() -> document.map(one -> one.position(field))).orElse("");
+    String reason = exact.isPresent() ? problem.reason() : problem.message();
+    return Output.row(
+        "severity",
+        problem.isError() ? "error" : "warning",
+        "object",
+        problem.object().toString(),
+        "field",
+        problem.field(),
+        "reason",
+        reason,
+        "fix",
+        problem.fix(),
+        "source",
+        source);
+  }
+}

@@ -1,0 +1,41 @@
+package io.herald.commands.check;
+
+import io.herald.configuration.BgpExtras;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.documents.Documents;
+import io.herald.kubernetes.documents.LiveCluster;
+import io.herald.model.meta.ObjectRef;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The ConfigMap {@code bgpextras} among the documents of a cluster. */
+final class ExtrasDocument {
+  private ExtrasDocument() {}
+
+  /** Adds the extra FRR configuration. It may contain passwords, so not every user can read it. */
+  static Documents addTo(
+      Documents live, ClusterOptions cluster, String namespace, Consumer<String> notes)
+      throws IOException {
+    if (live.all().stream().noneMatch(document -> document.kind().equals("BGPPeer"))) {
+      return live;
+    }
+    try {
+      return live.with(
+          Documents.of(LiveCluster.readConfigMap(cluster.kubeconfig(), namespace, BgpExtras.NAME)));
+    } catch (AccessException e) {
+      if (!e.isForbidden()) {
+        throw e;
+      }
+      notes.accept("the ConfigMap " + BgpExtras.NAME + " was not read: " + e.getMessage());
+      return live;
+    }
+  }
+
+  static Optional<String> text(Documents documents, String namespace) {
+    return documents
+        .find(new ObjectRef("v1", "ConfigMap", namespace, BgpExtras.NAME, ""))
+        .map(found -> Tree.of(found.content()).at("data").text(BgpExtras.KEY));
+  }
+}

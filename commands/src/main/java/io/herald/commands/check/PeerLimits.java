@@ -1,0 +1,71 @@
+package io.herald.commands.check;
+
+import io.herald.bgp.PeerRefusal;
+import io.herald.bgp.PeerRules;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.meta.LabelSelector;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.snapshot.Node;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Warns about valid peers that FRR cannot use together, or as intended. Pure. */
+final class PeerLimits {
+
+  private PeerLimits() {}
+
+  static List<ConfigurationProblem> of(Map<BgpPeer, ObjectRef> peers, Collection<Node> nodes) {
+    Map<String, PeerRefusal> conflicts = new TreeMap<>();
+    groups(peers.keySet(), nodes).forEach(group -> conflicts.putAll(PeerRules.conflicts(group)));
+    List<ConfigurationProblem> problems = new ArrayList<>();
+    peers.forEach(
+        (peer, object) -> {
+          PeerRefusal conflict = conflicts.get(peer.name());
+          if (conflict != null) {
+            problems.add(
+                ConfigurationProblem.warning(
+                    object,
+                    "",
+                    "gets no session on a node that has both peers: " + conflict.description(),
+                    conflict.fix()));
+          }
+          if (peer.gracefulRestart() && peer.bfdProfile().isPresent()) {
+            problems.add(
+                ConfigurationProblem.warning(
+                    object,
+                    "spec.enableGracefulRestart",
+                    "is combined with bfdProfile, so an FRR router drops the routes when a speaker's pod returns",
+                    "remove one of the two, or run FRR on the node"));
+          }
+        });
+    return problems;
+  }
+
+  /** Returns the sets of peers that one node has. Without Nodes, the selectors suggest them. */
+  private static Stream<List<BgpPeer>> groups(Collection<BgpPeer> peers, Collection<Node> nodes) {
+    if (nodes.isEmpty()) {
+      return peers.stream()
+          .map(BgpPeer::nodeSelectors)
+          .distinct()
+          .map(selectors -> peers.stream().filter(peer -> overlaps(peer, selectors)).toList());
+    }
+    return nodes.stream()
+        .map(node -> peers.stream().filter(peer -> selects(peer, node)).toList())
+        .distinct();
+  }
+
+  private static boolean overlaps(BgpPeer peer, List<LabelSelector> selectors) {
+    return peer.nodeSelectors().isEmpty()
+        || (!selectors.isEmpty() && peer.nodeSelectors().containsAll(selectors));
+  }
+
+  private static boolean selects(BgpPeer peer, Node node) {
+    return peer.nodeSelectors().isEmpty()
+        || LabelSelector.anyMatches(peer.nodeSelectors(), node.labels());
+  }
+}

@@ -1,0 +1,209 @@
+package io.herald.commands.check;
+
+import io.herald.commands.cli.Output;
+import io.herald.commands.cli.Subcommand;
+import io.herald.commands.preview.Preview;
+import io.herald.commands.preview.ServiceChange;
+import io.herald.commands.preview.SessionChange;
+import io.herald.kubernetes.documents.ClusterReading;
+import io.herald.kubernetes.documents.Documents;
+import io.herald.kubernetes.documents.LiveCluster;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.net.IpAddress;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code herald plan}: shows what a new configuration would change. */
+@Command(
+    name = "plan",
+    description = {
+      "Shows which Services would change their address or their node under a new configuration, and which BGP sessions would be reset."
+          + " Changes nothing.",
+      "",
+      "It compares with the running cluster, or with one in files (--cluster), such as the output"
+          + " of 'kubectl get services,nodes,endpointslices,servicel2statuses -A -o yaml'. From the files given with -f it uses only the configuration, and lists the kinds that it ignores.",
+      "",
+      "The present node of an address is known from ServiceL2Status objects and events. In JSON, '?' is an"
+          + " unknown node, and '-' is none. The command assumes that every Node has a speaker that"
+          + " reaches every address, that every named interface exists, and that there are endpoints everywhere if there is no"
+          + " EndpointSlice.",
+      "",
+      "If the new configuration is invalid, its problems come first, and then the changes that its valid parts would cause."
+    },
+    exitCodeList = {
+      "0:nothing would change",
+      "1:something would change",
+      "2:the new configuration is invalid or empty, the arguments are invalid, a file is unreadable, or the cluster does not answer",
+      Subcommand.INTERNAL_ERROR
+    })
+public final class PlanCommand extends Subcommand {
+
+  @Option(
+      names = {"-f", "--filename"},
+      required = true,
+      paramLabel = "FILE",
+      description =
+          "The new configuration: custom resources or the v0.9 ConfigMap, in files, directories or"
+              + " - for standard input. Repeatable.")
+  private List<String> files = new ArrayList<>();
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "FILE",
+      description = "The current cluster, from files instead of the Kubernetes API. Repeatable.")
+  private List<String> clusterFiles = new ArrayList<>();
+
+  @Option(
+      names = "--prune",
+      description =
+          "The files are the whole configuration: everything else is deleted. Without this option"
+              + " they are added to the present one, as with 'kubectl apply'.")
+  private boolean prune;
+
+  @Mixin private Output output = new Output();
+
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
+
+  @Override
+  protected int run() throws IOException {
+    Documents given =
+        prune
+            ? FileOptions.documents(files, System.in, cluster.configMap(), this::printNote)
+            : FileOptions.given(files, System.in, cluster.configMap(), this::printNote);
+    if (given.all().isEmpty()) {
+      printNote(
+          "there are no objects in %s, so --prune deletes the whole configuration"
+              .formatted(String.join(", ", files)));
+    }
+    if (!given.otherKinds().isEmpty()) {
+      printNote(
+          "ignored %s in the files: to compare with a cluster in files, name these with --cluster"
+              .formatted(String.join(", ", given.otherKinds())));
+    }
+    Documents saved =
+        FileOptions.documents(clusterFiles, System.in, cluster.configMap(), this::printNote).held();
+    String namespace = cluster.namespace(given.all().isEmpty() ? saved : given);
+    cluster.assumption(given).ifPresent(this::printNote);
+    Documents now =
+        clusterFiles.isEmpty()
+            ? ExtrasDocument.addTo(
+                LiveCluster.read(cluster.kubeconfig(), namespace, cluster.configMap()).documents(),
+                cluster,
+                namespace,
+                this::printNote)
+            : saved;
+    int status = compare(namespace, now.placedIn(namespace), given.placedIn(namespace));
+    // A pipeline must not pass because its template step has produced nothing.
+    return given.all().isEmpty() ? INVALID_INPUT : status;
+  }
+
+  private int compare(String namespace, Documents now, Documents given) throws IOException {
+    Documents then = (prune ? now.withoutConfiguration() : now).with(given.configuration());
+    ClusterReading reading = new ClusterReading(namespace, cluster.configMap());
+    ClusterReading.State before = reading.read(now);
+    ClusterReading.State after = reading.read(then);
+    List<ConfigurationProblem> problems =
+        ConfigurationChecks.ofConfiguration(
+                given.without("Service"), then, after.snapshot(), namespace, cluster.configMap())
+            .stream()
+            .filter(ConfigurationProblem::isError)
+            .toList();
+    boolean isInvalid = problems.stream().anyMatch(ConfigurationProblem::isInvalidating);
+    Documents all = then.with(given);
+    List<Map<String, Object>> found =
+        problems.stream().map(one -> ConfigurationChecks.row(one, all)).toList();
+    List<ServiceChange> changes =
+        new Preview(cluster.preview(), before.announcers())
+            .changes(before.snapshot(), after.snapshot());
+    List<SessionChange> sessions =
+        SessionChange.between(
+            before.snapshot(),
+            ExtrasDocument.text(now, namespace).orElse(""),
+            after.snapshot(),
+            ExtrasDocument.text(all, namespace).orElse(""));
+    List<ConfigurationProblem> known =
+        SubnetChecks.of(before.snapshot(), now, namespace, cluster.configMap());
+    List<Map<String, Object>> warnings =
+        SubnetChecks.of(after.snapshot(), then, namespace, cluster.configMap()).stream()
+            .filter(problem -> !known.contains(problem))
+            .map(problem -> ConfigurationChecks.row(problem, all))
+            .toList();
+    InterfacePatterns.of(given)
+        .forEach(
+            one ->
+                printNote(
+                    "%s: %s %s; %s"
+                        .formatted(one.object(), one.field(), one.message(), one.fix())));
+    if (output.isTable()) {
+      print(isInvalid, found, changes, after.snapshot().services().size());
+      sessions.forEach(session -> PlanText.sessions(session).forEach(this::printLine));
+      if (!warnings.isEmpty()) {
+        out().println();
+        printLine("Warning: some clients may not reach these addresses.");
+        warnings.forEach(warning -> PlanText.problem(warning).forEach(this::printLine));
+      }
+    } else {
+      output.print(
+          out(),
+          Output.row(
+              "problems",
+              found,
+              "warnings",
+              warnings,
+              "changes",
+              changes.stream().map(PlanCommand::row).toList(),
+              "sessions",
+              sessions.stream().map(PlanCommand::sessionRow).toList()));
+    }
+    if (isInvalid) {
+      return INVALID_INPUT;
+    }
+    return changes.isEmpty() && sessions.isEmpty() ? SUCCESS : PROBLEMS;
+  }
+
+  private void print(
+      boolean isInvalid,
+      List<Map<String, Object>> problems,
+      List<ServiceChange> changes,
+      int services) {
+    if (!problems.isEmpty()) {
+      printLine(
+          isInvalid
+              ? "The new configuration is invalid; its invalid parts keep their last valid state."
+              : "These parts of the new configuration are ignored, and the rest takes effect:");
+      problems.forEach(problem -> PlanText.problem(problem).forEach(this::printLine));
+      out().println();
+    }
+    if (changes.isEmpty()) {
+      printLine("Nothing would change for " + count(services, "Service") + ".");
+    } else {
+      changes.forEach(change -> PlanText.change(change).forEach(this::printLine));
+      out().println();
+      printLine(count(changes.size(), "Service") + " would change.");
+    }
+  }
+
+  private static Map<String, Object> row(ServiceChange change) {
+    return Output.row(
+        "service", change.service().toString(),
+        "address", texts(change.before()),
+        "newAddress", texts(change.after()),
+        "node", change.nodeBefore(),
+        "newNode", change.nodeAfter(),
+        "reason", change.reason());
+  }
+
+  private static Map<String, Object> sessionRow(SessionChange change) {
+    return Output.row(
+        "peer", change.peer(), "effect", PlanText.effect(change), "nodes", change.nodes());
+  }
+
+  private static List<String> texts(List<IpAddress> addresses) {
+    return addresses.stream().map(IpAddress::toString).toList();
+  }
+}

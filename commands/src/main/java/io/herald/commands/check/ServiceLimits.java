@@ -1,0 +1,131 @@
+package io.herald.commands.check;
+
+import io.herald.allocator.allocation.Annotations;
+import io.herald.allocator.noderules.ServedTable;
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.net.IpFamily;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.ReadyPods;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServicePort;
+import io.herald.model.spread.Ports;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Warns about the limits that one Service exceeds by itself. Pure. */
+final class ServiceLimits {
+
+  private static final String PORTS = "spec.ports";
+  private static final String SPLIT = "divide the ports among several Services";
+  private static final String RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges";
+  private static final String NOT_WITHDRAWN =
+      ", so Herald cannot withdraw the Service's pods when their node dies";
+
+  private final Service service;
+  private final Tree object;
+  private final ClusterSnapshot snapshot;
+  private final List<ConfigurationProblem> problems = new ArrayList<>();
+
+  private ServiceLimits(Service service, Tree object, ClusterSnapshot snapshot) {
+    this.service = service;
+    this.object = object;
+    this.snapshot = snapshot;
+  }
+
+  /** Needs the whole {@code object}, because {@code service} omits what exceeds a limit. */
+  static List<ConfigurationProblem> of(Service service, Tree object, ClusterSnapshot snapshot) {
+    ServiceLimits limits = new ServiceLimits(service, object, snapshot);
+    limits.ports();
+    limits.sourceRanges();
+    // Under policy Local, no node sends clients to the pods of another.
+    if (!service.localTrafficOnly()) {
+      limits.skipping();
+      limits.withdrawal();
+    }
+    return limits.problems;
+  }
+
+  /** Returns the number of ready pods times the number of ports, as the allocator counts them. */
+  static int podPorts(Service service, IpFamily family, ClusterSnapshot snapshot) {
+    return service.exposure().ports().size()
+        * snapshot.endpointsOf(service.key()).readyPods().stream()
+            .filter(slice -> slice.family() == family)
+            .mapToInt(ReadyPods::size)
+            .sum();
+  }
+
+  private int portCount() {
+    return object.at("spec").objects("ports").size();
+  }
+
+  private void ports() {
+    if (portCount() > ServicePort.MAX_PORTS) {
+      warn(
+          PORTS,
+          "has more than %d ports, so the address can be neither shared nor spread"
+              .formatted(ServicePort.MAX_PORTS),
+          SPLIT);
+    } else if (Annotations.wantsSpreading(service)
+        && !service.ports().stream().allMatch(Ports::isTcpOrUdp)) {
+      warn(
+          PORTS,
+          "has an SCTP port, and only TCP and UDP are spread",
+          "move that port to a Service that is not spread");
+    }
+  }
+
+  private void sourceRanges() {
+    int inField = object.at("spec").texts("loadBalancerSourceRanges").size();
+    int ranges =
+        inField > 0
+            ? inField
+            : object.at("metadata", "annotations").text(RANGES).split(",", -1).length;
+    if (ranges > Exposure.MAX_RANGES) {
+      warn(
+          inField > 0 ? "spec.loadBalancerSourceRanges" : "metadata.annotations." + RANGES,
+          "has %d ranges, and the node rules answer ping only from the first %d"
+              .formatted(ranges, Exposure.MAX_RANGES),
+          "merge some ranges, or put those first that need ping");
+    }
+  }
+
+  private void skipping() {
+    if (Stream.of(IpFamily.values())
+        .anyMatch(family -> podPorts(service, family, snapshot) > ServedTable.MAX_PER_SERVICE)) {
+      warn(
+          PORTS,
+          "pods times ports is more than %d, so the node rules do not skip dead pods"
+              .formatted(ServedTable.MAX_PER_SERVICE),
+          SPLIT + ", or run fewer pods");
+    } else if (portCount() > Exposure.MAX_PORTS) {
+      warn(
+          PORTS,
+          "has %d ports, and the node rules skip dead pods only for the first %d"
+              .formatted(portCount(), Exposure.MAX_PORTS),
+          SPLIT);
+    }
+  }
+
+  private void withdrawal() {
+    Tree spec = object.at("spec");
+    if (spec.flag("publishNotReadyAddresses")) {
+      warn(
+          "spec.publishNotReadyAddresses",
+          "is true" + NOT_WITHDRAWN,
+          "remove it, unless clients must reach pods that are not ready");
+    } else if (spec.at("selector").fields().isEmpty()
+        && !snapshot.endpointsOf(service.key()).readyPods().isEmpty()) {
+      warn(
+          "spec.selector",
+          "is missing" + NOT_WITHDRAWN,
+          "add a selector if the endpoints are pods");
+    }
+  }
+
+  private void warn(String field, String message, String fix) {
+    problems.add(ConfigurationProblem.warning(service.ref(), field, message, fix));
+  }
+}

@@ -1,0 +1,101 @@
+package io.herald.commands.check;
+
+import io.herald.allocator.allocation.Annotations;
+import io.herald.commands.preview.AllocatorDecisions;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Finds mistakes in the annotations for spreading and virtual MAC addresses. Pure. */
+final class SpreadChecks {
+
+  private SpreadChecks() {}
+
+  /** Warns about values other than true and false. */
+  static List<ConfigurationProblem> ofValues(ClusterSnapshot snapshot) {
+    List<ConfigurationProblem> problems = new ArrayList<>();
+    for (Service service : services(snapshot)) {
+      checkFlag(service, Annotations.SPREAD, "is not spread").ifPresent(problems::add);
+      checkFlag(service, Annotations.VIRTUAL_MAC, "gets no virtual MAC address")
+          .ifPresent(problems::add);
+    }
+    return problems;
+  }
+
+  private static Optional<ConfigurationProblem> checkFlag(
+      Service service, String annotation, String effect) {
+    return Optional.of(value(service, annotation))
+        .filter(value -> !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false"))
+        .map(
+            value ->
+                warning(
+                    service,
+                    annotation,
+                    "is \"" + value + "\", so the Service " + effect,
+                    "write \"true\" or \"false\""));
+  }
+
+  /** Warns about each Service that asks for spreading, and shares with one that does not. */
+  static List<ConfigurationProblem> ofSharing(AllocatorDecisions decisions) {
+    Collection<Service> services = services(decisions.facts().snapshot());
+    Map<IpAddress, Service> unwilling = new HashMap<>();
+    for (Service service : services) {
+      if (!isWanted(service)) {
+        decisions.held(service.key()).forEach(address -> unwilling.putIfAbsent(address, service));
+      }
+    }
+    List<ConfigurationProblem> problems = new ArrayList<>();
+    for (Service service : services) {
+      if (isWanted(service)) {
+        decisions.held(service.key()).stream()
+            .flatMap(
+                address ->
+                    Optional.ofNullable(unwilling.get(address))
+                        .map(other -> shared(service, address, other))
+                        .stream())
+            .findFirst()
+            .ifPresent(problems::add);
+      }
+    }
+    return problems;
+  }
+
+  private static ConfigurationProblem shared(Service service, IpAddress address, Service other) {
+    return warning(
+        service,
+        Annotations.SPREAD,
+        "has no effect, because %s shares %s and does not ask for spreading"
+            .formatted(other.key(), address),
+        "set %s: \"true\" on every Service of this address".formatted(Annotations.SPREAD));
+  }
+
+  private static Collection<Service> services(ClusterSnapshot snapshot) {
+    return new TreeMap<>(snapshot.services()).values();
+  }
+
+  private static boolean isWanted(Service service) {
+    return value(service, Annotations.SPREAD).equalsIgnoreCase("true");
+  }
+
+  private static String value(Service service, String annotation) {
+    return service.annotations().getOrDefault(annotation, "false").strip();
+  }
+
+  private static ConfigurationProblem warning(
+      Service service, String annotation, String message, String fix) {
+    return ConfigurationProblem.warning(
+        new ObjectRef("v1", "Service", service.key().namespace(), service.key().name(), ""),
+        "metadata.annotations." + annotation,
+        message,
+        fix);
+  }
+}

@@ -1,0 +1,142 @@
+package io.herald.commands.client;
+
+import io.herald.allocator.explain.DecisionPass;
+import io.herald.allocator.explain.PlacementAnswer;
+import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.allocator.explain.ServiceExplainer;
+import io.herald.commands.preview.AllocatorDecisions;
+import io.herald.commands.preview.PreviewSettings;
+import io.herald.configuration.ConfigurationReader;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.client.Kubeconfig;
+import io.herald.kubernetes.documents.ClusterReading;
+import io.herald.kubernetes.documents.LiveCluster;
+import io.herald.model.json.Records;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Asks the running allocator about its last decision, and estimates that if it does not answer. */
+public final class AllocatorClient {
+
+  /** The allocator may need this long to see a change that the command has already seen. */
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
+  private static final int ATTEMPTS = 8;
+
+  /**
+   * The result of one request.
+   *
+   * @param undecided whether the allocator has not seen the Service yet, or has made no decision
+   */
+  private record Reply<R>(Optional<R> answer, boolean undecided) {}
+
+  private final SpeakerClient client;
+  private final Speakers speakers;
+  private final Kubeconfig kubeconfig;
+  private final String namespace;
+  private final Consumer<String> note;
+
+  AllocatorClient(
+      SpeakerClient client,
+      Speakers speakers,
+      Kubeconfig kubeconfig,
+      String namespace,
+      Consumer<String> note) {
+    this.client = client;
+    this.speakers = speakers;
+    this.kubeconfig = kubeconfig;
+    this.namespace = namespace;
+    this.note = note;
+  }
+
+  /**
+   * Returns the decision for a Service, if possible for one of the versions that {@code isCurrent}
+   * accepts.
+   */
+  public ServiceAnswer service(ServiceKey key, Predicate<String> isCurrent) throws IOException {
+    String query = "namespace=" + key.namespace() + "&service=" + key.name();
+    Reply<ServiceAnswer> reply = ask(query, ServiceAnswer.class);
+    for (int i = 1; i < ATTEMPTS && isBehind(reply, isCurrent); i++) {
+      LockSupport.parkNanos(PAUSE.toNanos());
+      reply = ask(query, ServiceAnswer.class);
+    }
+    Optional<ServiceAnswer> answer = reply.answer();
+    return answer.isPresent()
+        ? answer.get()
+        : ServiceExplainer.explain(estimate(), key)
+            .orElseThrow(() -> new IOException("there is no Service " + key));
+  }
+
+  /**
+   * Returns where the addresses would be without a node, or where they are if the name is empty.
+   */
+  public SortedMap<IpAddress, PlacementAnswer.Situation> placement(String without)
+      throws IOException {
+    Optional<PlacementAnswer> answer = reportedPlacement(without);
+    return (answer.isPresent() ? answer.get() : PlacementAnswer.of(estimate(), without))
+        .byAddress();
+  }
+
+  /** Works like {@link #placement}, but does not estimate. */
+  public Optional<PlacementAnswer> reportedPlacement(String without) {
+    return ask("without=" + without, PlacementAnswer.class).answer();
+  }
+
+  private static boolean isBehind(Reply<ServiceAnswer> reply, Predicate<String> isCurrent) {
+    return reply.undecided()
+        || reply.answer().filter(answer -> !isCurrent.test(answer.version())).isPresent();
+  }
+
+  private <R extends Record> Reply<R> ask(String query, Class<R> type) {
+    Optional<SpeakerView> allocator = speakers.allocator();
+    if (allocator.isEmpty()) {
+      return new Reply<>(Optional.empty(), false);
+    }
+    try {
+      Tree answer = client.decision(allocator.get().pod(), query);
+      return new Reply<>(
+          answer.has("decision")
+              ? Optional.of(Records.read(answer.at("decision").fields(), type))
+              : Optional.empty(),
+          false);
+    } catch (AccessException e) {
+      // A speaker before 0.4.0 has neither the route nor the section "problems".
+      return new Reply<>(
+          Optional.empty(), e.isNotFound() && allocator.get().state().has("problems"));
+    } catch (IllegalArgumentException e) {
+      return new Reply<>(Optional.empty(), false);
+    }
+  }
+
+  private DecisionPass estimate() throws IOException {
+    note.accept(
+        "the allocator's decisions are estimated, because it has made none yet, cannot be reached, or is older than 0.4.0");
+    Tree own = speakers.settings();
+    String configMap =
+        own.text("configMap").isEmpty() ? ConfigurationReader.CONFIG_MAP : own.text("configMap");
+    return new AllocatorDecisions(
+            new AllocatorDecisions.Facts(
+                new ClusterReading(namespace, configMap)
+                    .read(LiveCluster.read(kubeconfig, namespace, configMap).documents())
+                    .snapshot(),
+                speakers.reports(),
+                speakers.plan(),
+                speakers.quarantined(),
+                Optional.of(speakers.routers()),
+                new PreviewSettings(
+                    Optional.of(own.text("loadBalancerClass")).filter(text -> !text.isEmpty()),
+                    own.flag("ignoreExcludeLabel"),
+                    own.flag("honourExcludeLabelStrictly"))))
+        .pass();
+  }
+}

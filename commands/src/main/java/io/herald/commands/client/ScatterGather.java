@@ -1,0 +1,96 @@
+package io.herald.commands.client;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Runs requests in parallel, so that a slow speaker causes no timeout and a dead node causes little
+ * delay. It waits {@code timeout} for a response that is expected, and {@code linger} for others.
+ */
+record ScatterGather(ExecutorService threads, Duration timeout, Duration linger) {
+
+  /** More open requests for the same answer would only congest a slow network. */
+  private static final int MAX_IN_TURN = 3;
+
+  /**
+   * Sends all requests, and returns the results that arrived in time.
+   *
+   * @param expectsMore tells from the results so far whether another response is expected
+   */
+  <A, B> Map<A, B> ask(
+      Collection<A> targets, Function<A, B> request, Predicate<Map<A, B>> expectsMore)
+      throws IOException {
+    var running = new ExecutorCompletionService<Map.Entry<A, B>>(threads);
+    List<Future<Map.Entry<A, B>>> all =
+        targets.stream()
+            .map(one -> running.submit(() -> Map.entry(one, request.apply(one))))
+            .toList();
+    Map<A, B> results = new HashMap<>();
+    long deadline = System.nanoTime() + timeout.toNanos();
+    try {
+      while (results.size() < all.size()) {
+        long remaining = expectsMore.test(results) ? deadline - System.nanoTime() : 0;
+        var next = running.poll(Math.max(remaining, linger.toNanos()), TimeUnit.NANOSECONDS);
+        if (next == null) {
+          break;
+        }
+        results.put(next.get().getKey(), next.get().getValue());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    } finally {
+      all.forEach(one -> one.cancel(true));
+    }
+    return results;
+  }
+
+  /**
+   * Returns the first answer, or else the last error. The targets are asked in order, and the next
+   * one is asked after an error or after {@code linger}. Each request must have its own timeout.
+   *
+   * @param targets at least one
+   */
+  <A, B> B askInTurn(List<A> targets, Function<A, B> request, Predicate<B> isAnswer)
+      throws IOException {
+    var running = new ExecutorCompletionService<B>(threads);
+    List<Future<B>> all = new ArrayList<>();
+    int finished = 0;
+    try {
+      while (true) {
+        if (all.size() < Math.min(targets.size(), finished + MAX_IN_TURN)) {
+          A target = targets.get(all.size());
+          all.add(running.submit(() -> request.apply(target)));
+        }
+        Future<B> next = running.poll(linger.toNanos(), TimeUnit.NANOSECONDS);
+        if (next != null) {
+          finished++;
+          if (isAnswer.test(next.get()) || finished == targets.size()) {
+            return next.get();
+          }
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    } finally {
+      all.forEach(one -> one.cancel(true));
+    }
+  }
+}

@@ -1,0 +1,210 @@
+package io.herald.commands.client;
+
+import io.herald.bootstrap.keys.Keyring;
+import io.herald.bootstrap.keys.SpeakerKey;
+import io.herald.bootstrap.keys.TokenSecret;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.kubernetes.access.Tree;
+import io.herald.speaker.status.SpeakerPod;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Queries speakers through the API server's proxy, so that users need no access to the nodes. They
+ * need the permission to {@code get pods/proxy}.
+ */
+final class SpeakerClient {
+
+  /** This suits a slow network; {@link ScatterGather} gives up on a dead node sooner. */
+  static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final String ACCEPTED = "application/json, text/*";
+
+  private final ClusterAccess cluster;
+  private final Map<String, Token> tokens = new ConcurrentHashMap<>();
+  private final Map<String, Tree> podOfNamespace = new ConcurrentHashMap<>();
+
+  /** A token, or the reason why there is none. */
+  private record Token(String value, String problem) {}
+
+  SpeakerClient(ClusterAccess cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Caches a speaker's pod, whose spec names the key's Secret. */
+  void remember(Tree pod) {
+    podOfNamespace.putIfAbsent(pod.at("metadata").text("namespace"), pod);
+  }
+
+  /** Returns the name of the allocator's Lease. */
+  String leaseName(String namespace) {
+    String name =
+        new SpeakerContainer(cluster, podOfNamespace.getOrDefault(namespace, Tree.EMPTY))
+            .variable("HERALD_ALLOCATOR_LEASE_NAME");
+    return name.isEmpty() ? "herald-allocator" : name;
+  }
+
+  Tree state(SpeakerPod pod) throws AccessException {
+    return Tree.parse(get(pod, "/state"));
+  }
+
+  /**
+   * Returns the number of connections through the node, or empty if it cannot count them. A speaker
+   * before 0.5.0 reports only the total, which then includes the {@code ignored} addresses.
+   */
+  OptionalLong connections(SpeakerPod pod, Set<String> ignored) throws AccessException {
+    Tree answer = Tree.parse(get(pod, "/state?section=connectionsByAddress"));
+    if (answer.has("connectionsByAddress")) {
+      Tree counts = answer.at("connectionsByAddress");
+      return OptionalLong.of(
+          counts.json().keySet().stream()
+              .filter(address -> !ignored.contains(address))
+              .mapToLong(counts::number)
+              .sum());
+    }
+    Tree total = Tree.parse(get(pod, "/state?section=connections"));
+    return total.has("connections")
+        ? OptionalLong.of(total.number("connections"))
+        : OptionalLong.empty();
+  }
+
+  /** Returns the Akka cluster as this speaker sees it. */
+  Tree members(SpeakerPod pod) throws AccessException {
+    return Tree.parse(get(pod, "/cluster/members"));
+  }
+
+  /** Asks the allocator about its last decision. */
+  Tree decision(SpeakerPod pod, String query) throws AccessException {
+    return Tree.parse(get(pod, "/herald/decision?" + query));
+  }
+
+  /** Returns the metrics in the Prometheus text format. */
+  String metrics(SpeakerPod pod) throws AccessException {
+    return get(pod, "/metrics");
+  }
+
+  /** Returns a file of the status page. */
+  String page(SpeakerPod pod, String path) throws AccessException {
+    return get(pod, "/herald/ui/" + path);
+  }
+
+  private String get(SpeakerPod pod, String path) throws AccessException {
+    String token = token(pod.namespace()).value();
+    Map<String, String> headers =
+        token.isEmpty()
+            ? Map.of("Accept", ACCEPTED)
+            : Map.of("Accept", ACCEPTED, SpeakerKey.TOKEN_HEADER, token);
+    return cluster.text(pod.proxyPath() + path, Map.of(), headers, REQUEST_TIMEOUT);
+  }
+
+  /** Speakers without a key need no token. */
+  private Token token(String namespace) {
+    return tokens.computeIfAbsent(
+        namespace,
+        unused -> {
+          try {
+            return new Token(readToken(namespace), "");
+          } catch (IOException e) {
+            return new Token("", String.valueOf(e.getMessage()));
+          }
+        });
+  }
+
+  /** Reads the token now instead of during the first request. */
+  void loadToken(String namespace) {
+    token(namespace);
+  }
+
+  boolean hasToken(String namespace) {
+    return !token(namespace).value().isEmpty();
+  }
+
+  /** Explains a 403 response and how to fix it. */
+  String explainForbidden(String namespace, String reason) {
+    // The API server and the speaker use the same status, so only the body tells who refused.
+    if (reason.contains("pods/proxy")) {
+      return "you lack the permission to get pods/proxy in namespace %s; ask for the Role herald-viewer"
+          .formatted(namespace);
+    }
+    return hasToken(namespace)
+        ? "the speakers reject the token from their Secret; if it was just replaced, try again in a"
+            + " few minutes. The answer was: "
+            + reason.strip()
+        : "the speakers require a token, and " + token(namespace).problem();
+  }
+
+  /**
+   * Reads the token for the management port. The speakers' key is tried first, because the
+   * published token is missing or stale while an older release runs.
+   */
+  String readToken(String namespace) throws IOException {
+    try {
+      return tokenFromKey(namespace);
+    } catch (IOException noKey) {
+      return publishedToken(namespace).orElseThrow(() -> noKey);
+    }
+  }
+
+  private Optional<String> publishedToken(String namespace) throws IOException {
+    String path = "/api/v1/namespaces/" + namespace + "/secrets/" + TokenSecret.NAME;
+    try {
+      byte[] token = Base64.getDecoder().decode(cluster.get(path).at("data").text(TokenSecret.KEY));
+      // It goes into a header, and anyone who may write Secrets can have edited it.
+      return Optional.of(new String(token, StandardCharsets.US_ASCII))
+          .filter(text -> text.matches("\\p{XDigit}+"));
+    } catch (AccessException e) {
+      if (e.isForbidden() || e.isNotFound()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private String tokenFromKey(String namespace) throws IOException {
+    String secret = KeySecret.name(cluster, podOfNamespace.getOrDefault(namespace, Tree.EMPTY));
+    Tree data = secret(namespace, secret).at("data");
+    Map<String, byte[]> files = new HashMap<>();
+    try {
+      for (String file : data.fields().keySet()) {
+        files.put(file, Base64.getDecoder().decode(data.text(file)));
+      }
+      // Speakers that have not loaded the newest key yet also know the current one.
+      return Keyring.read(files).current(Instant.now()).token();
+    } catch (IOException | IllegalArgumentException e) {
+      throw new IOException("Secret " + namespace + "/" + secret + ": " + e.getMessage(), e);
+    }
+  }
+
+  private Tree secret(String namespace, String name) throws IOException {
+    try {
+      return cluster.get("/api/v1/namespaces/" + namespace + "/secrets/" + name);
+    } catch (AccessException e) {
+      if (e.isDenied()) {
+        throw new IOException(
+            ("you cannot read the Secret %1$s/%2$s; ask for the Role and the ClusterRole herald-viewer"
+                    + " (docs/security.md). Speakers before version 0.1.0 do not create that Secret; with"
+                    + " them you need the permission to get the Secret %1$s/%3$s")
+                .formatted(namespace, TokenSecret.NAME, name),
+            e);
+      }
+      if (e.isNotFound()) {
+        throw new IOException(
+            ("the Secret %s/%s does not exist; speakers recreate a deleted Secret within five"
+                    + " minutes, otherwise check HERALD_ENCRYPTION_SECRET on their DaemonSet")
+                .formatted(namespace, name),
+            e);
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.herald.commands.client;
+
+import io.herald.commands.cli.ProgressLine;
+import io.herald.commands.cli.Subcommand;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+
+/** {@code herald token}: prints the token for direct requests to the speakers. */
+@Command(
+    name = "token",
+    description = {
+      "Prints the token for requests to a speaker's management port. Send it in the header Herald-Token to read anything other than probes and metrics. It changes with the speakers' key.",
+      "",
+      "You need the Role herald-viewer, or the permission to get the speakers' own Secret."
+    },
+    exitCodeList = {
+      "0:printed",
+      "2:invalid arguments, no answer from the cluster, or there is no key",
+      Subcommand.INTERNAL_ERROR
+    })
+public final class TokenCommand extends OperatorCommand {
+
+  @Override
+  protected int run(HeraldClient client, ProgressLine progress) throws IOException {
+    printLine(client.token());
+    return SUCCESS;
+  }
+}

@@ -1,0 +1,114 @@
+package io.herald.commands.doctor;
+
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.problem.Problem;
+import io.herald.speaker.status.Speakers;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Checks whether the speakers are allowed to mark a dead node's pods as not ready. Pure. */
+public final class DeadEndpointsCheck {
+
+  private static final String POLICY = "herald-dead-endpoints";
+  private static final String FOLDER = "kubectl apply -k manifests/dead-endpoints/";
+  private static final String CONSEQUENCE =
+      ": when a node dies, Services send connections to its pods for about 50 s";
+
+  private static final String UNRESTRICTED =
+      "the speakers may change the status of every pod: the admission policy "
+          + POLICY
+          + " is missing";
+
+  private DeadEndpointsCheck() {}
+
+  /**
+   * The objects that determine the speakers' permissions.
+   *
+   * @param account the speakers' service account in {@code namespace}
+   * @param policyBindings empty if the API server does not support admission policies
+   * @param roles all ClusterRoles
+   * @param roleBindings all ClusterRoleBindings
+   */
+  public record Permissions(
+      String namespace,
+      String account,
+      Optional<List<Tree>> policyBindings,
+      List<Tree> roles,
+      List<Tree> roleBindings) {
+
+    private boolean hasPolicy() {
+      return policyBindings.orElse(List.of()).stream()
+          .anyMatch(binding -> binding.at("spec").text("policyName").equals(POLICY));
+    }
+
+    private boolean mayPatch() {
+      Set<String> able =
+          roles.stream()
+              .filter(
+                  role -> role.objects("rules").stream().anyMatch(Permissions::allowsStatusPatch))
+              .map(role -> role.at("metadata").text("name"))
+              .collect(Collectors.toSet());
+      return roleBindings.stream()
+          .filter(binding -> able.contains(binding.at("roleRef").text("name")))
+          .flatMap(binding -> binding.objects("subjects").stream())
+          .anyMatch(
+              subject ->
+                  subject.text("kind").equals("ServiceAccount")
+                      && subject.text("name").equals(account)
+                      && subject.text("namespace").equals(namespace));
+    }
+
+    private static boolean allowsStatusPatch(Tree rule) {
+      return rule.texts("resources").stream().anyMatch(Set.of("pods/status", "*")::contains)
+          && rule.texts("verbs").stream().anyMatch(Set.of("patch", "*")::contains);
+    }
+  }
+
+  /** Returns whether the feature is enabled on any speaker. */
+  public static boolean isEnabled(Speakers speakers) {
+    return speakers.answering().stream()
+        .anyMatch(view -> view.state().at("speaker").flag("withdrawDeadEndpoints"));
+  }
+
+  /** Checks that disabling the feature has not left the permission without its policy. */
+  public static Optional<Problem> leftover(Permissions permissions) {
+    if (!permissions.mayPatch() || permissions.hasPolicy()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Problem.warning(
+            "DeadEndpointsSetup",
+            "cluster",
+            UNRESTRICTED,
+            "kubectl delete clusterrolebinding "
+                + POLICY
+                + ", or whichever binding lets the speakers patch pods/status"));
+  }
+
+  /** Checks that the permission and its policy are both installed. */
+  public static Optional<Problem> finding(Permissions permissions) {
+    if (permissions.policyBindings().isEmpty()) {
+      return Optional.of(
+          Problem.warning(
+              "DeadEndpointsSetup",
+              "cluster",
+              "withdrawing dead endpoints needs Kubernetes 1.30 or newer" + CONSEQUENCE,
+              "update Kubernetes, or set HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS to false"));
+    }
+    boolean permitted = permissions.mayPatch();
+    if (permitted && permissions.hasPolicy()) {
+      return Optional.empty();
+    }
+    String reason =
+        permitted
+            ? UNRESTRICTED
+            : "the speakers have no permission to withdraw dead endpoints" + CONSEQUENCE;
+    String folder =
+        permissions.namespace().equals("metallb-system") ? "right-in-metallb-system" : "right";
+    return Optional.of(
+        Problem.warning(
+            "DeadEndpointsSetup", "cluster", reason, FOLDER + "policy && " + FOLDER + folder));
+  }
+}

@@ -1,0 +1,261 @@
+package io.herald.commands.doctor;
+
+import io.herald.allocator.explain.AllocatorProblems;
+import io.herald.commands.cli.Output;
+import io.herald.commands.cli.ProgressLine;
+import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.HeraldClient;
+import io.herald.commands.client.OperatorCommand;
+import io.herald.commands.report.ProblemOutput;
+import io.herald.commands.report.Recorded;
+import io.herald.commands.report.ReplyPaths;
+import io.herald.commands.report.RulesStatus;
+import io.herald.commands.report.Strictness;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.watch.StoredCluster;
+import io.herald.model.problem.Problem;
+import io.herald.speaker.status.Attendance;
+import io.herald.speaker.status.ReportedChecks;
+import io.herald.speaker.status.SpeakerUpdate;
+import io.herald.speaker.status.Speakers;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code herald doctor}: diagnoses speakers, nodes, the network and settings. */
+@Command(
+    name = "doctor",
+    description = {
+      "Lists the problems that 'status' shows, each with its fix. It also checks what takes longer or needs more permissions: the settings, the pod network, interfaces that receive nothing, a second load balancer, and mixed versions.",
+      "",
+      "It changes nothing, and connects only to the API server."
+    },
+    exitCodeList = {
+      "0:no errors; there may be other problems",
+      "1:errors were found; with --strict, any problem was found",
+      OperatorCommand.NO_ANSWER,
+      Subcommand.INTERNAL_ERROR
+    })
+public final class DoctorCommand extends OperatorCommand {
+
+  private static final String DAEMON_SETS = "/apis/apps/v1/daemonsets";
+
+  /** The API paths in which to search for other load balancers. */
+  private static final List<String> WORKLOADS =
+      List.of(DAEMON_SETS, "/apis/apps/v1/deployments", "/api/v1/namespaces/kube-system/pods");
+
+  @Mixin private Output output = new Output();
+  @Mixin private Strictness strictness = new Strictness();
+
+  @Override
+  protected int run(HeraldClient client, ProgressLine progress) throws IOException {
+    Speakers speakers = client.speakersAndNodes();
+    Attendance attendance = speakers.attendance();
+    Set<String> nodes =
+        list(client, progress, "/api/v1/nodes").stream()
+            .map(node -> node.at("metadata").text("name"))
+            .collect(Collectors.toSet());
+    List<Tree> workloads = workloads(client, progress);
+    Optional<Problem> refusal = client.refusedPods(speakers, progress::note);
+    List<Problem> findings = new ArrayList<>(refusal.stream().toList());
+    findings.addAll(settings(client, progress, workloads));
+    findings.addAll(
+        DoctorChecks.findings(
+            new DoctorChecks.Evidence(speakers, nodes, client.metrics(speakers), workloads)));
+    // A refusal explains why nodes have no speaker.
+    findings.removeIf(
+        problem -> refusal.isPresent() && problem.code().equals("NodeWithoutSpeaker"));
+    Optional<String> update =
+        new SpeakerUpdate(speakers).note().filter(unused -> refusal.isEmpty());
+    deadEndpointPermissions(client, progress, workloads)
+        .flatMap(
+            DeadEndpointsCheck.isEnabled(speakers)
+                ? DeadEndpointsCheck::finding
+                : DeadEndpointsCheck::leftover)
+        .ifPresent(findings::add);
+    findings.addAll(CiliumPools.findings(client.cluster(), progress));
+    if (speakers.allocator().filter(view -> view.state().has("problems")).isEmpty()) {
+      findings.addAll(
+          Problem.summarize(
+              list(client, progress, "/api/v1/services").stream()
+                  .flatMap(
+                      one -> AllocatorProblems.ofObject(StoredCluster.service(one.json())).stream())
+                  .toList()));
+    }
+    List<String> notes = new ArrayList<>(replies(client, progress, speakers));
+    RulesStatus.note(speakers).ifPresent(notes::add);
+    ApiServerAddress.finding(kubeProxyConfig(client), speakers.plan()).ifPresent(findings::add);
+    findings.sort(Comparator.comparing(Problem::severity));
+    ReportedChecks checks = new ReportedChecks(speakers);
+    Recorded recorded = Recorded.read(client, progress, attendance);
+    if (findings.isEmpty() && output.isTable()) {
+      printLine("No problems found with " + count(speakers.all().size(), "speaker") + ".");
+    }
+    if (output.isTable()) {
+      ProblemOutput.print(out(), findings);
+      recorded.print(out());
+      checks.note().ifPresent(this::printLine);
+      notes.forEach(this::printLine);
+      update.ifPresent(this::printLine);
+    } else {
+      output.print(
+          out(),
+          recorded.addTo(
+              Output.row(
+                  "problems",
+                  findings.stream().map(ProblemOutput::row).toList(),
+                  "replies",
+                  notes,
+                  "forwardingUnknown",
+                  checks.unknown(),
+                  "notes",
+                  update.stream().toList())));
+    }
+    return strictness.exitStatus(findings, Problem.Severity.ERROR);
+  }
+
+  /** The other checks are still useful if the configuration cannot be read. */
+  private static List<String> replies(
+      HeraldClient client, ProgressLine progress, Speakers speakers) {
+    if (speakers.answering().isEmpty()) {
+      return List.of();
+    }
+    try {
+      return ReplyPaths.notes(client.allocator(speakers, progress::note).placement(""), speakers);
+    } catch (IOException e) {
+      progress.note("not checked: the return paths of the replies; " + e.getMessage());
+      return List.of();
+    }
+  }
+
+  /** Returns an empty tree if there is no such ConfigMap, or if the user may not read it. */
+  private static Tree kubeProxyConfig(HeraldClient client) throws AccessException {
+    try {
+      return client.cluster().get(ApiServerAddress.KUBE_PROXY_CONFIG);
+    } catch (AccessException e) {
+      if (e.isForbidden() || e.isNotFound()) {
+        return Tree.EMPTY;
+      }
+      throw e;
+    }
+  }
+
+  /** Lists the workloads that the user may see. A viewer sees only Herald's own DaemonSets. */
+  private static List<Tree> workloads(HeraldClient client, ProgressLine progress)
+      throws IOException {
+    List<Tree> workloads = new ArrayList<>();
+    List<String> forbidden = new ArrayList<>();
+    for (String path : WORKLOADS) {
+      try {
+        workloads.addAll(client.cluster().list(path));
+      } catch (AccessException e) {
+        if (!e.isForbidden()) {
+          throw e;
+        }
+        forbidden.add(path);
+      }
+    }
+    if (!forbidden.isEmpty()) {
+      progress.note(
+          "not checked: whether another load balancer runs; that needs the permission to list"
+              + " DaemonSets and Deployments in all namespaces, and pods in kube-system");
+    }
+    if (forbidden.contains(DAEMON_SETS)) {
+      String own = "/apis/apps/v1/namespaces/" + client.namespace() + "/daemonsets";
+      workloads.addAll(list(client, progress, own));
+    }
+    return workloads;
+  }
+
+  /** Checks the settings that the speakers' DaemonSet takes from a ConfigMap. */
+  private static List<Problem> settings(
+      HeraldClient client, ProgressLine progress, List<Tree> workloads) throws IOException {
+    String namespacePath = "/namespaces/" + client.namespace();
+    Optional<Tree> daemonSet = daemonSet(client, workloads);
+    if (daemonSet.isEmpty()) {
+      return List.of();
+    }
+    String name = SettingsCheck.source(daemonSet.get()).orElseThrow();
+    List<Tree> roles =
+        list(client, progress, "/apis/rbac.authorization.k8s.io/v1" + namespacePath + "/roles");
+    // With the selector, a permission for this one ConfigMap is enough.
+    Map<String, String> byName = Map.of("fieldSelector", "metadata.name=" + name);
+    return list(client, progress, "/api/v1" + namespacePath + "/configmaps", byName).stream()
+        .filter(one -> one.at("metadata").text("name").equals(name))
+        .flatMap(one -> SettingsCheck.findings(daemonSet.get(), one, roles).stream())
+        .toList();
+  }
+
+  private static Optional<Tree> daemonSet(HeraldClient client, List<Tree> workloads) {
+    return workloads.stream()
+        .filter(one -> one.at("metadata").text("namespace").equals(client.namespace()))
+        .filter(one -> SettingsCheck.source(one).isPresent())
+        .findFirst();
+  }
+
+  /** Reads the RBAC objects and policy bindings; returns empty if that is forbidden. */
+  private static Optional<DeadEndpointsCheck.Permissions> deadEndpointPermissions(
+      HeraldClient client, ProgressLine progress, List<Tree> workloads) throws IOException {
+    String account =
+        daemonSet(client, workloads)
+            .map(one -> one.at("spec", "template", "spec").text("serviceAccountName"))
+            .orElse("speaker");
+    try {
+      String roles = "/apis/rbac.authorization.k8s.io/v1/clusterrole";
+      return Optional.of(
+          new DeadEndpointsCheck.Permissions(
+              client.namespace(),
+              account,
+              policyBindings(client),
+              client.cluster().list(roles + "s"),
+              client.cluster().list(roles + "bindings")));
+    } catch (AccessException e) {
+      if (!e.isForbidden()) {
+        throw e;
+      }
+      progress.note("not checked: " + e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Returns empty if the API server does not support admission policies. */
+  private static Optional<List<Tree>> policyBindings(HeraldClient client) throws AccessException {
+    String path = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings";
+    try {
+      return Optional.of(client.cluster().list(path));
+    } catch (AccessException e) {
+      if (e.isNotFound()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private static List<Tree> list(HeraldClient client, ProgressLine progress, String path)
+      throws IOException {
+    return list(client, progress, path, Map.of());
+  }
+
+  /** Skips a forbidden list with a note, because the other checks are still useful. */
+  private static List<Tree> list(
+      HeraldClient client, ProgressLine progress, String path, Map<String, String> query)
+      throws IOException {
+    try {
+      return client.cluster().list(path, query);
+    } catch (AccessException e) {
+      if (!e.isForbidden()) {
+        throw e;
+      }
+      progress.note("not checked: " + e.getMessage());
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package io.herald.commands.doctor;
+
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.problem.Problem;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Recognises other load balancers by the images of their containers. Pure. */
+final class OtherLoadBalancers {
+
+  /** Maps a part of an image name to the product. */
+  private static final Map<String, String> IMAGES =
+      Map.of(
+          "metallb", "MetalLB",
+          "kube-vip", "kube-vip",
+          "klipper-lb", "K3s' ServiceLB",
+          "openelb", "OpenELB",
+          "purelb", "PureLB",
+          "loxilb", "LoxiLB");
+
+  private OtherLoadBalancers() {}
+
+  /** Searches DaemonSets, Deployments and pods, and reports each product once. */
+  static List<Problem> in(List<Tree> workloads) {
+    Map<String, String> found = new LinkedHashMap<>();
+    for (Tree workload : workloads) {
+      program(workload)
+          .ifPresent(
+              program -> {
+                Tree metadata = workload.at("metadata");
+                found.putIfAbsent(
+                    program, metadata.text("namespace") + "/" + metadata.text("name"));
+              });
+    }
+    return found.entrySet().stream()
+        .map(
+            entry ->
+                Problem.warning(
+                    "OtherLoadBalancer",
+                    entry.getValue(),
+                    entry.getKey()
+                        + " runs as well: both would assign addresses to the same Services",
+                    fix(entry.getKey())))
+        .toList();
+  }
+
+  private static String fix(String program) {
+    return program.startsWith("K3s")
+        ? "start the K3s servers with --disable=servicelb"
+        : "remove it, or let one of the two serve a spec.loadBalancerClass of its own";
+  }
+
+  private static Optional<String> program(Tree workload) {
+    return containers(workload)
+        .flatMap(
+            container ->
+                IMAGES.entrySet().stream()
+                    .filter(entry -> container.text("image").contains(entry.getKey()))
+                    .map(Map.Entry::getValue)
+                    .filter(name -> !name.equals("kube-vip") || servesServices(container)))
+        .findFirst();
+  }
+
+  /** Returns the containers of a pod or of a workload's template. */
+  private static Stream<Tree> containers(Tree workload) {
+    return Stream.concat(
+        workload.at("spec").objects("containers").stream(),
+        workload.at("spec", "template", "spec").objects("containers").stream());
+  }
+
+  /** kube-vip may run only for the control plane's address. */
+  private static boolean servesServices(Tree container) {
+    return container.texts("args").contains("--services")
+        || container.objects("env").stream()
+            .anyMatch(
+                variable ->
+                    variable.text("name").equals("svc_enable")
+                        && variable.text("value").equals("true"));
+  }
+}

@@ -1,0 +1,73 @@
+package io.herald.commands.doctor;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.problem.Problem;
+import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.PodReach;
+import io.herald.model.report.ReachComparison;
+import io.herald.model.state.StateDocument.PodProbe;
+import io.herald.speaker.status.ReportedChecks;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+
+/** Finds announcing nodes whose pod network is broken, from the forwarding check's probes. Pure. */
+final class PodNetworkCheck {
+
+  private PodNetworkCheck() {}
+
+  /** These are warnings, because a NetworkPolicy can have the same effect on the probes. */
+  static List<Problem> findings(Speakers speakers) {
+    ReachComparison comparison = compare(speakers);
+    return speakers.answering().stream()
+        .filter(view -> !view.announced().isEmpty() || !view.routes().isEmpty())
+        .flatMap(
+            view ->
+                Stream.of(IpFamily.values())
+                    .flatMap(family -> comparison.brokenNetwork(view.node(), family).stream())
+                    .limit(1)
+                    .map(deficit -> finding(view.node(), deficit)))
+        .toList();
+  }
+
+  /** The best result of a node's probers counts. */
+  private static ReachComparison compare(Speakers speakers) {
+    ReportedChecks checks = new ReportedChecks(speakers);
+    SortedMap<String, Map<IpAddress, PodReach>> byNode = new TreeMap<>();
+    for (SpeakerView view : speakers.answering()) {
+      for (PodProbe probe : view.document().podProbes()) {
+        // Unless the check works, a firewall or kube-proxy explains a silence just as well.
+        Stream.of(PodReach.values())
+            .filter(reach -> reach.label().equals(probe.reach()))
+            .filter(reach -> reach != PodReach.SILENT || checks.has(probe.node(), Result.WORKS))
+            .forEach(
+                reach ->
+                    byNode
+                        .computeIfAbsent(probe.node(), unused -> new HashMap<>())
+                        .merge(
+                            IpAddress.parse(probe.address()),
+                            reach,
+                            BinaryOperator.maxBy(Comparator.<PodReach>naturalOrder())));
+      }
+    }
+    return new ReachComparison(byNode);
+  }
+
+  private static Problem finding(String node, ReachComparison.Deficit deficit) {
+    return Problem.warning(
+        "PodNetworkBroken",
+        node,
+        "its pod network seems broken: probes for %s reach no pod on another node, and do better through %s"
+            .formatted(deficit.address(), deficit.reference()),
+        "check the network plugin, the routes and the firewall on that node, and the Service's"
+            + " NetworkPolicies; \"kubectl herald drain\" moves the node's addresses");
+  }
+}

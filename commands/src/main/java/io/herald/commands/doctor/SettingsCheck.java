@@ -1,0 +1,161 @@
+package io.herald.commands.doctor;
+
+import io.herald.bootstrap.settings.MetalLbVariables;
+import io.herald.bootstrap.settings.SettingsException;
+import io.herald.bootstrap.settings.SettingsLoader;
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.problem.Problem;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Finds settings that are invalid, have no effect, or need a change of the manifests. Pure. */
+public final class SettingsCheck {
+
+  private static final String PORT = "HERALD_NETWORK_MANAGEMENT_PORT";
+
+  /** Maps settings that name an object to its resource type. The Role must name the object too. */
+  private static final Map<String, String> OBJECTS =
+      Map.of(
+          "HERALD_ALLOCATOR_LEASE_NAME", "leases",
+          "HERALD_SERVICES_CONFIG_MAP", "configmaps");
+
+  /** Placeholders for the variables that each pod sets, which the loader requires. */
+  private static final Map<String, String> POD_VARIABLES =
+      Map.of("HERALD_NODE_NAME", "node", "HERALD_NETWORK_HOST", "192.0.2.1");
+
+  private final Tree container;
+  private final Map<String, String> settings;
+  private final List<Tree> roles;
+  private final String about;
+  private final List<Problem> findings = new ArrayList<>();
+
+  private SettingsCheck(Tree daemonSet, Tree configMap, List<Tree> roles) {
+    container = container(daemonSet);
+    Tree data = configMap.at("data");
+    settings = data.fields().keySet().stream().collect(Collectors.toMap(name -> name, data::text));
+    this.roles = roles;
+    about = "ConfigMap " + configMap.at("metadata").text("name");
+  }
+
+  /** Checks the speakers' DaemonSet against its settings ConfigMap and the namespace's Roles. */
+  public static List<Problem> findings(Tree daemonSet, Tree configMap, List<Tree> roles) {
+    SettingsCheck check = new SettingsCheck(daemonSet, configMap, roles);
+    check.names();
+    check.values();
+    check.overridden();
+    check.port();
+    check.objects();
+    return check.findings;
+  }
+
+  private void error(String reason, String fix) {
+    findings.add(Problem.error("InvalidSetting", about, reason, fix));
+  }
+
+  private static Tree container(Tree daemonSet) {
+    return daemonSet.at("spec", "template", "spec").objects("containers").stream()
+        .filter(container -> container.text("name").equals("speaker"))
+        .findFirst()
+        .orElse(Tree.EMPTY);
+  }
+
+  /** Returns the name of the ConfigMap that a DaemonSet's speakers take variables from. */
+  public static Optional<String> source(Tree daemonSet) {
+    return container(daemonSet).objects("envFrom").stream()
+        .map(from -> from.at("configMapRef").text("name"))
+        .filter(name -> !name.isEmpty())
+        .findFirst();
+  }
+
+  private static SettingsLoader loader(Map<String, String> variables) {
+    return new SettingsLoader(variables, Map.of(), Optional.empty());
+  }
+
+  private void names() {
+    findings.addAll(loader(settings).suspectVariables(about));
+    MetalLbVariables.WITHOUT_EFFECT.stream()
+        .filter(settings::containsKey)
+        .forEach(
+            name ->
+                findings.add(
+                    Problem.warning(
+                        "InvalidSetting",
+                        about,
+                        name + " is MetalLB's, and has no effect here",
+                        "remove it; docs/settings.md lists the settings")));
+    settings.keySet().stream()
+        .filter(name -> !MetalLbVariables.WITHOUT_EFFECT.contains(name))
+        .filter(name -> !name.matches("(HERALD|METALLB)_.*"))
+        .sorted()
+        .forEach(
+            name ->
+                error(
+                    name + " is not a Herald variable",
+                    "remove it, or rename it to the variable that docs/settings.md gives for the setting"));
+  }
+
+  private void values() {
+    Map<String, String> all = new HashMap<>(settings);
+    all.putAll(POD_VARIABLES);
+    try {
+      loader(all).load();
+    } catch (SettingsException e) {
+      e.problems()
+          .forEach(problem -> error(problem, "correct it: no speaker starts with this value"));
+    }
+  }
+
+  private void overridden() {
+    container.objects("env").stream()
+        .map(variable -> variable.text("name"))
+        .filter(settings::containsKey)
+        .forEach(
+            name ->
+                error(
+                    name + " has no effect: the DaemonSet sets it as well, which takes precedence",
+                    "change it there, and remove it here"));
+  }
+
+  private void port() {
+    @Nullable String configured = settings.get(PORT);
+    container.objects("ports").stream()
+        .filter(port -> port.text("name").equals("management"))
+        .map(port -> String.valueOf(port.number("containerPort")))
+        .filter(port -> configured != null && !port.equals(configured))
+        .forEach(
+            port ->
+                error(
+                    "%s is %s, but the kubelet's liveness probe uses port %s"
+                        .formatted(PORT, configured, port),
+                    "set the containerPort \"management\" of the DaemonSet to " + configured));
+  }
+
+  private void objects() {
+    OBJECTS.forEach(
+        (variable, resource) -> {
+          @Nullable String name = settings.get(variable);
+          if (name != null && !roles.isEmpty() && !isGranted(resource, name)) {
+            error(
+                "%s is %s, which the speakers have no permission to read".formatted(variable, name),
+                "add %s to the resourceNames of %s in the Role herald-speaker"
+                    .formatted(name, resource));
+          }
+        });
+  }
+
+  private boolean isGranted(String resource, String name) {
+    return roles.stream()
+        .flatMap(role -> role.objects("rules").stream())
+        .filter(rule -> rule.texts("resources").contains(resource))
+        .filter(rule -> !Collections.disjoint(List.of("get", "list"), rule.texts("verbs")))
+        .map(rule -> Set.copyOf(rule.texts("resourceNames")))
+        .anyMatch(names -> names.isEmpty() || names.contains(name));
+  }
+}

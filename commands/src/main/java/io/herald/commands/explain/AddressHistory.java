@@ -1,0 +1,56 @@
+package io.herald.commands.explain;
+
+import io.herald.commands.client.HeraldClient;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.speaker.status.Speakers;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * The last move of an address. Unknown fields are empty.
+ *
+ * @param since when the current node began to announce it, in RFC 3339 format
+ * @param from the previous node
+ */
+public record AddressHistory(String since, String from, String reason) {
+
+  private static final AddressHistory UNKNOWN = new AddressHistory("", "", "");
+
+  /** Uses the allocator's record of moves, or else the age of the Service's status object. */
+  public static AddressHistory of(
+      String address, ServiceKey service, HeraldClient client, Speakers speakers)
+      throws AccessException {
+    Optional<Tree> move =
+        speakers.allocation().objects("moves").stream()
+            .filter(one -> one.text("address").equals(address))
+            .findFirst();
+    return move.isPresent()
+        ? new AddressHistory(
+            move.get().text("at").replaceAll("\\.\\d+Z$", "Z"),
+            move.get().text("from"),
+            move.get().text("reason"))
+        : announced(service, client.cluster(), client.namespace());
+  }
+
+  private static AddressHistory announced(
+      ServiceKey service, ClusterAccess cluster, String namespace) throws AccessException {
+    try {
+      String path = "/apis/metallb.io/v1beta1/namespaces/" + namespace + "/servicel2statuses";
+      return cluster.list(path).stream()
+          .filter(one -> one.at("status").text("serviceName").equals(service.name()))
+          .filter(one -> one.at("status").text("serviceNamespace").equals(service.namespace()))
+          .map(one -> one.at("metadata").text("creationTimestamp"))
+          .max(Comparator.naturalOrder())
+          .map(time -> new AddressHistory(time, "", ""))
+          .orElse(UNKNOWN);
+    } catch (AccessException e) {
+      if (e.isNotFound() || e.isForbidden()) {
+        return UNKNOWN;
+      }
+      throw e;
+    }
+  }
+}

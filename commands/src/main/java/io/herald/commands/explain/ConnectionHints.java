@@ -1,0 +1,119 @@
+package io.herald.commands.explain;
+
+import io.herald.allocator.placement.Unannounced;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.watch.StoredCluster;
+import io.herald.model.json.Records;
+import io.herald.model.snapshot.Exposure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Names the settings of a Service that may keep clients out. Herald cannot tell whether they are
+ * mistakes, so only {@code explain} mentions them.
+ */
+public final class ConnectionHints {
+
+  private static final String TCP = "TCP";
+
+  private ConnectionHints() {}
+
+  /** Reads the Service's pods, and returns the hints. */
+  public static List<String> read(ClusterAccess cluster, Tree service) {
+    Tree selector = service.at("spec", "selector");
+    List<Tree> pods = List.of();
+    if (!selector.fields().isEmpty()) {
+      try {
+        pods =
+            cluster.list(
+                "/api/v1/namespaces/" + service.at("metadata").text("namespace") + "/pods",
+                Map.of(
+                    "labelSelector",
+                    selector.fields().keySet().stream()
+                        .map(key -> key + "=" + selector.text(key))
+                        .collect(Collectors.joining(","))));
+      } catch (AccessException e) {
+        // A user who may not list the pods still gets the other hints.
+      }
+    }
+    return of(service, pods);
+  }
+
+  static List<String> of(Tree service, List<Tree> pods) {
+    List<String> hints = new ArrayList<>();
+    List<Tree> ports = pods.isEmpty() ? List.of() : service.at("spec").objects("ports");
+    Set<Declared> declared =
+        pods.stream().flatMap(ConnectionHints::declared).collect(Collectors.toSet());
+    for (int i = 0; i < ports.size(); i++) {
+      ofPort(ports.get(i), "spec.ports[" + i + "].targetPort", declared).ifPresent(hints::add);
+    }
+    Exposure exposure = StoredCluster.service(service.json()).exposure();
+    if (exposure.restricted()) {
+      hints.add(
+          "Only clients in %s can connect. If yours times out, add its address to spec.loadBalancerSourceRanges."
+              .formatted(Unannounced.names(Records.texts(exposure.sourceRanges()))));
+    }
+    return hints;
+  }
+
+  /** A port of a container or of one of its probes. The name may be empty. */
+  private record Declared(String protocol, String number, String name) {}
+
+  private static Optional<String> ofPort(Tree port, String field, Set<Declared> all) {
+    String target = port.has("targetPort") ? port.text("targetPort") : port.text("port");
+    List<Declared> declared =
+        all.stream().filter(other -> other.protocol().equals(protocol(port))).toList();
+    // If the pods declare nothing, only a targetPort that differs from the port is worth a hint.
+    if (declared.isEmpty()
+        ? target.equals(port.text("port"))
+        : declared.stream()
+            .anyMatch(other -> target.equals(other.number()) || target.equals(other.name()))) {
+      return Optional.empty();
+    }
+    List<String> numbers = declared.stream().map(Declared::number).sorted().distinct().toList();
+    return Optional.of(
+        "Port %s leads to the pods' port %s, %s. If connections are refused, correct %s."
+            .formatted(
+                port.text("port"),
+                target,
+                numbers.isEmpty()
+                    ? "which they do not declare"
+                    : "but they declare only " + Unannounced.names(numbers),
+                field));
+  }
+
+  private static Stream<Declared> declared(Tree pod) {
+    return Stream.of("containers", "initContainers")
+        .flatMap(list -> pod.at("spec").objects(list).stream())
+        .flatMap(
+            container ->
+                Stream.concat(
+                    container.objects("ports").stream()
+                        .map(
+                            port ->
+                                new Declared(
+                                    protocol(port), port.text("containerPort"), port.text("name"))),
+                    probed(container)));
+  }
+
+  private static Stream<Declared> probed(Tree container) {
+    return Stream.of("readinessProbe", "livenessProbe", "startupProbe")
+        .flatMap(
+            probe ->
+                Stream.of("httpGet", "tcpSocket", "grpc")
+                    .map(action -> container.at(probe, action).number("port")))
+        .filter(number -> number > 0)
+        .map(number -> new Declared(TCP, number.toString(), ""));
+  }
+
+  private static String protocol(Tree port) {
+    return port.has("protocol") ? port.text("protocol") : TCP;
+  }
+}

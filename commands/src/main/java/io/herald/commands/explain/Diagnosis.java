@@ -1,0 +1,206 @@
+package io.herald.commands.explain;
+
+import io.herald.allocator.allocation.Annotations;
+import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.net.IpAddress;
+import io.herald.model.problem.Problem;
+import io.herald.model.snapshot.Service;
+import io.herald.speaker.status.Attendance;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * States whether a Service is announced, and why not. Pure.
+ *
+ * @param cause a one-word code
+ * @param fix may be empty
+ */
+public record Diagnosis(String cause, String message, String fix) {
+
+  public static final String ANNOUNCED = "Announced";
+
+  private static final String UNKNOWN = "Unknown";
+
+  /** Returns whether the answer depends on a speaker that cannot be reached. */
+  public boolean isUnknown() {
+    return cause.equals(UNKNOWN);
+  }
+
+  public boolean isAnnounced() {
+    return cause.equals(ANNOUNCED);
+  }
+
+  /** Returns the message and the fix in one line. */
+  public String line() {
+    return fix.isEmpty() ? message : message + "; " + fix;
+  }
+
+  public static Diagnosis of(Service service, ServiceAnswer decision, Speakers speakers) {
+    Attendance attendance = speakers.attendance();
+    // Without any answer, not even the class that Herald serves is known.
+    if (attendance.isAllUnknown() && (service.loadBalancer() || !decision.foreign().isEmpty())) {
+      return unknown(
+          decision.asAnnounced(service), "no speaker can be reached", attendance.unknown().get(0));
+    }
+    Diagnosis diagnosis = ofKnown(service, decision, speakers);
+    return !decision.foreignRefused().isEmpty() && (diagnosis.isAnnounced() || !decision.ours())
+        ? new Diagnosis(
+            "ForeignAddressRefused",
+            service.key() + " has an address from elsewhere: " + decision.foreignRefused(),
+            "")
+        : diagnosis;
+  }
+
+  private static Diagnosis ofKnown(Service service, ServiceAnswer decision, Speakers speakers) {
+    String name = service.key().toString();
+    if (!decision.foreign().isEmpty()) {
+      return announced(decision.asAnnounced(service), decision, speakers);
+    }
+    if (!service.loadBalancer()) {
+      return new Diagnosis(
+          "NotLoadBalancer",
+          name + " asks for no address: it is not of type LoadBalancer",
+          "set spec.type to LoadBalancer");
+    }
+    if (!decision.ours()) {
+      return otherClass(
+          service,
+          Optional.of(speakers.settings().text("loadBalancerClass"))
+              .filter(text -> !text.isEmpty()));
+    }
+    return announced(service, decision, speakers);
+  }
+
+  private static Diagnosis announced(Service service, ServiceAnswer decision, Speakers speakers) {
+    String name = service.key().toString();
+    String summary = service.ingress().isEmpty() ? " has no address: " : " is not announced: ";
+    if (speakers.answering().isEmpty()) {
+      return noSpeaker(name + summary, speakers);
+    }
+    return service.ingress().isEmpty()
+        ? unassigned(service, name + summary, decision, speakers)
+        : new AnnouncementDiagnosis(service, name + summary, decision, speakers).diagnose();
+  }
+
+  /** Returns a hint if the Service has spec.externalIPs that Herald does not announce. */
+  public static Optional<String> ofExternalIps(Tree service) {
+    List<String> own = service.at("spec").texts("externalIPs");
+    String annotation = service.at("metadata").at("annotations").text(Annotations.ANNOUNCE_FOREIGN);
+    return own.isEmpty() || annotation.equalsIgnoreCase("true")
+        ? Optional.empty()
+        : Optional.of(
+            ("Nobody announces its spec.externalIPs %s: put them into a pool, and ask for them with"
+                    + " the annotation metallb.io/loadBalancerIPs of a Service of type LoadBalancer,"
+                    + " or have them announced as they are with %s: \"true\"")
+                .formatted(String.join(", ", own), Annotations.ANNOUNCE_FOREIGN));
+  }
+
+  private static Diagnosis otherClass(Service service, Optional<String> served) {
+    String own =
+        service.loadBalancerClass().map(text -> "is \"" + text + "\"").orElse("is not set");
+    return new Diagnosis(
+        "OtherLoadBalancerClass",
+        "%s is left to another load balancer: its spec.loadBalancerClass %s, and Herald serves %s"
+            .formatted(
+                service.key(),
+                own,
+                served.map(text -> "\"" + text + "\"").orElse("Services without one")),
+        "delete it and create it with the right class, which cannot be changed, or set"
+            + " herald.services.load-balancer-class; if another controller gives it an address of a"
+            + " pool, Herald announces that with the annotation "
+            + Annotations.ANNOUNCE_FOREIGN
+            + ": \"true\"");
+  }
+
+  static Diagnosis unknown(Service service, String why, SpeakerView example) {
+    String subject =
+        service.ingress().isEmpty()
+            ? service.key() + " has no address, and the reason is unknown"
+            : "whether %s is announced at %s is unknown"
+                .formatted(service.key(), join(service.ingress()));
+    return new Diagnosis(
+        UNKNOWN,
+        "%s: %s (%s: %s)".formatted(subject, why, example.node(), example.error()),
+        Attendance.advice(example));
+  }
+
+  /** Returns a result if the allocator may be among the speakers that cannot be reached. */
+  static Optional<Diagnosis> unknownAllocator(Service service, Speakers speakers) {
+    return speakers.attendance().unknown().stream()
+        .findFirst()
+        .filter(view -> speakers.allocator().isEmpty())
+        .map(view -> unknown(service, "the allocator cannot be reached", view));
+  }
+
+  static String join(List<IpAddress> addresses) {
+    return addresses.stream().map(IpAddress::toString).collect(Collectors.joining(", "));
+  }
+
+  private static Diagnosis noSpeaker(String about, Speakers speakers) {
+    if (speakers.all().isEmpty()) {
+      return new Diagnosis(
+          "NoSpeaker",
+          about + "no speaker of Herald runs in this cluster",
+          "install Herald, or look at what keeps the DaemonSet \"speaker\" from creating pods");
+    }
+    String pods =
+        speakers.all().stream()
+            .map(view -> view.pod().name() + " (" + view.error() + ")")
+            .limit(3)
+            .collect(Collectors.joining(", "));
+    return new Diagnosis(
+        "NoSpeaker", about + "no speaker answers: " + pods, "look at the logs of these pods");
+  }
+
+  private static Diagnosis unassigned(
+      Service service, String about, ServiceAnswer decision, Speakers speakers) {
+    Optional<Problem> refusal =
+        speakers.answering().stream()
+            .flatMap(view -> view.problems().stream())
+            .filter(found -> Set.of("WritesRefused", "PermissionMissing").contains(found.code()))
+            .findFirst();
+    if (speakers.attendance().lacksAllocator()) {
+      return new Diagnosis(
+          "NoAllocator",
+          about
+              + "no speaker holds the Lease herald-allocator, so no addresses are allocated"
+              + refusal.map(found -> "; " + found.message()).orElse(""),
+          refusal
+              .map(Problem::fix)
+              .orElse(
+                  "if that lasts longer than 20 s, see in the speakers' logs whether they can write to the API server"));
+    }
+    if (decision.unassigned().exists()) {
+      return because(about, decision.unassigned());
+    }
+    if (refusal.isPresent()) {
+      return new Diagnosis("Pending", about + refusal.get().message(), refusal.get().fix());
+    }
+    Optional<Diagnosis> unknown = unknownAllocator(service, speakers);
+    if (unknown.isPresent()) {
+      return unknown.get();
+    }
+    Optional<String> reported = speakers.unassigned(service.key());
+    if (reported.isPresent()) {
+      return new Diagnosis("Unassigned", about + reported.get(), "");
+    }
+    return speakers.allocation().flag("apiReachable")
+        ? new Diagnosis(
+            "Pending",
+            about + "allocation is pending",
+            "it gets one within a second; if not, its events say what the API server refuses")
+        : new Diagnosis(
+            "NoAllocator",
+            about + "the allocator cannot reach the API server",
+            "check the connection between the allocator's node and the API server");
+  }
+
+  static Diagnosis because(String about, ServiceAnswer.Reason reason) {
+    return new Diagnosis(reason.cause(), about + reason.message(), reason.fix());
+  }
+}

@@ -1,0 +1,246 @@
+package io.herald.commands.explain;
+
+import io.herald.allocator.allocation.Annotations;
+import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.commands.cli.Output;
+import io.herald.commands.cli.ProgressLine;
+import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.HeraldClient;
+import io.herald.commands.client.OperatorCommand;
+import io.herald.commands.report.NetworkRows;
+import io.herald.commands.report.ProblemOutput;
+import io.herald.commands.report.Recorded;
+import io.herald.commands.report.ReplyPaths;
+import io.herald.commands.report.RulesStatus;
+import io.herald.commands.report.SpreadStatus;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.client.ApiConnection;
+import io.herald.kubernetes.watch.StoredCluster;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Candidate;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.speaker.status.Speakers;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code herald explain}: shows whether a Service is announced, and why not. */
+@Command(
+    name = "explain",
+    description = {
+      "Says whether a Service is announced, and where; if not, the reason and what to do.",
+      "",
+      "It also lists the Service's addresses with their owners and standbys, and all nodes, with"
+          + " the reason if a node may not announce it. If the Service has no address, it lists all"
+          + " pools with the reason why each cannot serve it."
+    },
+    exitCodeList = {
+      "0:it is announced",
+      "1:it is not, or none of its ports leads to a pod",
+      OperatorCommand.NO_ANSWER,
+      Subcommand.INTERNAL_ERROR
+    })
+public final class ExplainCommand extends OperatorCommand {
+
+  private static final Pattern NAME =
+      Pattern.compile("(?:(?:service|services|svc)/)?(?:([^/]+)/)?([^/]+)");
+
+  @Parameters(
+      paramLabel = "SERVICE",
+      description = "service/NAME, svc/NAME, NAME or NAMESPACE/NAME.")
+  private String service = "";
+
+  @Option(
+      names = {"-n", "--namespace"},
+      paramLabel = "NAME",
+      description = "The Service's namespace. Default: that of the kubeconfig's context.")
+  private @Nullable String namespace;
+
+  @Mixin private Output output = new Output();
+
+  @Override
+  protected int run(HeraldClient client, ProgressLine progress) throws IOException {
+    ServiceKey key = key();
+    Speakers speakers = client.speakersAndNodes();
+    Tree object = read(client, key);
+    Service written = StoredCluster.service(object.json());
+    ServiceAnswer decision =
+        client.allocator(speakers, progress::note).service(key, written.resourceVersion()::equals);
+    Diagnosis diagnosis = Diagnosis.of(written, decision, speakers);
+    Service found = decision.asAnnounced(written);
+    List<Map<String, Object>> addresses = new ArrayList<>();
+    for (IpAddress address : found.ingress()) {
+      addresses.add(address(address, found, client, speakers));
+    }
+    Optional<String> externalIps = Diagnosis.ofExternalIps(object);
+
+    List<Map<String, Object>> nodes =
+        decision.ours() || !decision.foreign().isEmpty()
+            ? NodeEligibility.of(found, decision, speakers).stream()
+                .map(ExplainCommand::node)
+                .toList()
+            : List.of();
+    List<Map<String, Object>> pools = decision.pools().stream().map(ExplainCommand::pool).toList();
+    List<Map<String, Object>> shares =
+        SpreadStatus.shares(found, speakers).stream().map(ExplainCommand::share).toList();
+    List<Map<String, Object>> leases = new NetworkRows(speakers.allocation()).leases(found);
+    List<String> replies = ReplyPaths.explain(found, decision, speakers);
+    List<String> hints =
+        decision.ours() ? ConnectionHints.read(client.cluster(), object) : List.of();
+    Recorded recorded =
+        diagnosis.isUnknown()
+            ? Recorded.read(client, progress, one -> one.service().equals(key.toString()))
+            : Recorded.NONE;
+    if (output.isTable()) {
+      printLine(diagnosis.line());
+      ProblemOutput.print(out(), decision.problems());
+      hints.forEach(this::printLine);
+      found
+          .failure(ServiceCondition.SPREAD)
+          .ifPresent(cause -> printLine("It is not spread: " + cause));
+      decision.leftOut().forEach(cause -> printLine("A node is left out: " + cause));
+      RulesStatus.explain(found, speakers).forEach(this::printLine);
+      replies.forEach(this::printLine);
+      if (!speakers.attendance().isAllUnknown()) {
+        List.of(pools, addresses, leases, shares, nodes)
+            .forEach(rows -> Output.section(out(), rows));
+      }
+      recorded.print(out());
+      externalIps.ifPresent(this::printLine);
+    } else {
+      output.print(
+          out(),
+          recorded.addTo(
+              Output.row(
+                  "service",
+                  key.toString(),
+                  "cause",
+                  diagnosis.cause(),
+                  "message",
+                  diagnosis.message(),
+                  "fix",
+                  diagnosis.fix(),
+                  "problems",
+                  decision.problems().stream().map(ProblemOutput::row).toList(),
+                  "hints",
+                  hints,
+                  "addresses",
+                  addresses,
+                  "nodes",
+                  nodes,
+                  "pools",
+                  pools,
+                  "leases",
+                  leases,
+                  "shares",
+                  shares,
+                  "rules",
+                  RulesStatus.explain(found, speakers),
+                  "replies",
+                  replies,
+                  "leftOut",
+                  decision.leftOut(),
+                  "notSpread",
+                  found.failure(ServiceCondition.SPREAD).orElse(""))));
+    }
+    if (diagnosis.isUnknown()) {
+      return UNKNOWN;
+    }
+    return diagnosis.isAnnounced() && !decision.refusesConnections() ? SUCCESS : PROBLEMS;
+  }
+
+  private static Tree read(HeraldClient client, ServiceKey key) throws IOException {
+    try {
+      return client
+          .cluster()
+          .get("/api/v1/namespaces/%s/services/%s".formatted(key.namespace(), key.name()));
+    } catch (AccessException e) {
+      throw e.isNotFound()
+          ? new IOException("there is no Service " + key + "; name its namespace with -n", e)
+          : e;
+    }
+  }
+
+  private ServiceKey key() throws IOException {
+    Matcher name = NAME.matcher(service);
+    if (!name.matches()) {
+      throw new IOException(
+          "\"" + service + "\" is not of the form service/NAME, NAME or NAMESPACE/NAME");
+    }
+    String before = name.group(1);
+    if (before != null && namespace != null && !before.equals(namespace)) {
+      throw new IOException("\"%s\" conflicts with -n %s".formatted(service, namespace));
+    }
+    String where = Optional.ofNullable(before).or(() -> Optional.ofNullable(namespace)).orElse("");
+    return new ServiceKey(
+        where.isEmpty() ? ApiConnection.defaultNamespace(kubeconfig()) : where, name.group(2));
+  }
+
+  private Map<String, Object> address(
+      IpAddress address, Service service, HeraldClient client, Speakers speakers)
+      throws IOException {
+    List<String> candidates =
+        speakers.plan().assignment(address).stream()
+            .flatMap(one -> one.candidates().stream())
+            .map(Candidate::node)
+            .toList();
+    List<String> down =
+        candidates.stream().filter(speakers.attendance().down()::containsKey).toList();
+    // Scripts get plain names, and the field "down".
+    List<String> names =
+        candidates.stream()
+            .map(node -> output.isTable() && down.contains(node) ? node + " (down)" : node)
+            .toList();
+    AddressHistory history = AddressHistory.of(address.toString(), service.key(), client, speakers);
+    Map<String, Object> row =
+        Output.row(
+            "address", address.toString(),
+            "pool", Annotations.allocatedFrom(service).orElse(""),
+            "node", names.isEmpty() ? "" : names.get(0),
+            "standbys", names.stream().skip(1).toList(),
+            "since", history.since(),
+            "movedFrom", history.from(),
+            "because", history.reason());
+    if (!output.isTable()) {
+      row.put("down", down);
+    }
+    return row;
+  }
+
+  private static Map<String, Object> share(SpreadStatus.Share one) {
+    return Output.row(
+        "address",
+        one.address(),
+        "spreadTo",
+        one.node(),
+        "percent",
+        one.percent(),
+        "packets",
+        one.packets(),
+        "bytes",
+        one.bytes());
+  }
+
+  private static Map<String, Object> node(ServiceAnswer.Eligibility one) {
+    return Output.row("node", one.node(), "mayAnnounce", one.may(), "reason", one.reason());
+  }
+
+  private static Map<String, Object> pool(ServiceAnswer.Pool verdict) {
+    return Output.row(
+        "pool", verdict.pool(),
+        "usable", verdict.objection().isEmpty() ? "yes" : "no",
+        "reason", verdict.objection());
+  }
+}

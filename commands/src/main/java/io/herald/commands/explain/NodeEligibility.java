@@ -1,0 +1,57 @@
+package io.herald.commands.explain;
+
+import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.allocator.explain.ServiceAnswer.Eligibility;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.snapshot.Service;
+import io.herald.speaker.status.Attendance;
+import io.herald.speaker.status.DepartingNodes;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Adds the state of the speakers to the allocator's answer about which nodes may announce a
+ * Service. Pure.
+ */
+public final class NodeEligibility {
+
+  private NodeEligibility() {}
+
+  /** Returns one entry per node, or none if the Service has no address. */
+  public static List<Eligibility> of(Service service, ServiceAnswer decision, Speakers speakers) {
+    if (service.ingress().isEmpty() || decision.nodes().isEmpty()) {
+      return List.of();
+    }
+    Map<String, String> problems = new TreeMap<>();
+    decision.nodes().forEach(one -> problems.put(one.node(), "it has no speaker"));
+    Attendance attendance = speakers.attendance();
+    List<String> reporting = speakers.reports().stream().map(SpeakerReport::node).toList();
+    for (SpeakerView view : speakers.all()) {
+      boolean mayWork = view.answers() || attendance.isUnknown(view.node());
+      problems.put(view.node(), mayWork ? "" : "its speaker does not answer");
+      if (view.answers() && !reporting.contains(view.node())) {
+        problems.put(view.node(), "its speaker has not joined the others");
+      }
+    }
+    problems.putAll(DepartingNodes.describeStandIns(speakers));
+    problems.putAll(speakers.deadNodes());
+    speakers.failedNodes().values().stream()
+        .filter(failed -> service.ingress().stream().anyMatch(failed::affects))
+        .forEach(failed -> problems.put(failed.node(), failed.line()));
+    problems.putAll(attendance.down());
+    Map<String, Eligibility> all = new TreeMap<>();
+    decision.nodes().forEach(one -> all.put(one.node(), one));
+    problems.forEach(
+        (node, problem) -> {
+          if (!problem.isEmpty()) {
+            all.put(node, new Eligibility(node, "no", problem));
+          } else if (attendance.isUnknown(node)) {
+            all.put(node, new Eligibility(node, "unknown", "its speaker cannot be reached"));
+          }
+        });
+    return List.copyOf(all.values());
+  }
+}

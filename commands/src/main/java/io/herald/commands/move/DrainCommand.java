@@ -1,0 +1,375 @@
+package io.herald.commands.move;
+
+import io.herald.allocator.allocation.Annotations;
+import io.herald.allocator.explain.PlacementAnswer.Situation;
+import io.herald.commands.cli.DurationConverter;
+import io.herald.commands.cli.Output;
+import io.herald.commands.cli.ProgressLine;
+import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.HeraldClient;
+import io.herald.commands.client.OperatorCommand;
+import io.herald.commands.move.Rebalancer.Move;
+import io.herald.commands.report.SpreadStatus;
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.Node;
+import io.herald.speaker.status.SpeakerPod;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code herald drain}: moves every address away from a node before it goes down. */
+@Command(
+    name = "drain",
+    description = {
+      "Moves every address away from a node before it goes down.",
+      "",
+      "It gives the node the label "
+          + Node.EXCLUDE_LABEL
+          + " and waits until the node announces nothing. If no other node may announce an address,"
+          + " it stays, and the command says why. The label stays until --undo removes it, even if"
+          + " the node restarts. Pods stay too: to move them, use 'kubectl drain'.",
+      "",
+      "kubeadm and Talos put that label on control plane nodes. If only such nodes are left, the"
+          + " addresses are moved to them. --undo leaves a label that was there before.",
+      "",
+      "With the node rules, open TCP connections survive the move, but still pass through the node. --wait then waits for them to end.",
+      "",
+      "Without the node rules, a move cuts the connections of an address. With --wait they can finish first: the node keeps its current clients, and another node gets the new ones. After Ctrl-C the node stays in that state until this"
+          + " command runs again without --wait or with --undo."
+    },
+    exitCodeList = {
+      "0:the node announces nothing, or the drain is undone",
+      "1:the node still announces something, or the label has no effect",
+      OperatorCommand.NO_ANSWER,
+      Subcommand.INTERNAL_ERROR
+    })
+public final class DrainCommand extends OperatorCommand {
+
+  @Parameters(paramLabel = "NODE", description = "The node.")
+  private String node = "";
+
+  @Option(names = "--undo", description = "Let the node announce addresses again.")
+  private boolean undo;
+
+  @Option(
+      names = "--wait",
+      arity = "0..1",
+      paramLabel = "DURATION",
+      fallbackValue = DurationConverter.TEN_MINUTES,
+      preprocessor = DurationConverter.AttachedValue.class,
+      converter = DurationConverter.class,
+      description =
+          "How long to wait for connections to end, as in --wait=1h30m"
+              + " (without a value: ${FALLBACK-VALUE}).")
+  private @Nullable Duration retireTimeout;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "60",
+      description = "How long to wait for the addresses to leave (default: ${DEFAULT-VALUE}).")
+  private int seconds = 60;
+
+  @Override
+  protected int run(HeraldClient client, ProgressLine progress) throws IOException {
+    if (undo && retireTimeout != null) {
+      throw new IOException("--undo cannot be used with --wait");
+    }
+    Map<String, DrainLabels> nodes = new HashMap<>();
+    for (Tree one : client.cluster().list("/api/v1/nodes")) {
+      nodes.put(one.at("metadata").text("name"), new DrainLabels(one));
+    }
+    DrainLabels labels = nodes.get(node);
+    if (labels == null) {
+      throw new IOException("there is no node \"" + node + "\"; see 'kubectl get nodes'");
+    }
+    if (undo) {
+      patch(client, labels.undo());
+      printLine(
+          labels.keepsLabel()
+              ? "%s is not drained, and keeps the label that it had before. To remove that too: kubectl label node %s %s-"
+                  .formatted(node, node, Node.EXCLUDE_LABEL)
+              : "%s may announce addresses again. To give it some, use '%s rebalance'."
+                  .formatted(node, program()));
+      return SUCCESS;
+    }
+    Speakers before = client.speakers();
+    if (before.settings().flag("ignoreExcludeLabel")) {
+      printLine(
+          "The label has no effect in this cluster: herald.services.ignore-exclude-label is set."
+              + " Cordon the node and delete its speaker's pod instead: the speaker then hands its addresses over.");
+      return PROBLEMS;
+    }
+    Map<IpAddress, Situation> without = client.allocator(before, progress::note).placement(node);
+    Map<String, String> unmovable = unmovableAddresses(without);
+    List<Move> moves = Rebalancer.movesOffNode(node, before.plan(), targets(without, nodes));
+    moves.forEach(move -> move.addresses().forEach(at -> unmovable.remove(at.toString())));
+    boolean survive = forecast(before, without, moves, progress);
+    boolean retires = retireTimeout != null && !survive;
+    if (retires) {
+      patch(client, labels.retire());
+      retire(client, before, unmovable.keySet(), retireTimeout, progress);
+    }
+    // The node's speaker may have been replaced during the wait.
+    Speakers speakers = retires ? client.speakers() : before;
+    patch(client, labels.drain());
+    move(moves, speakers, new Mover(client, progress, seconds));
+    boolean done =
+        progress.await(
+            "the addresses to leave " + node,
+            seconds,
+            () -> {
+              Optional<List<String>> remaining = remaining(client, speakers);
+              remaining.ifPresent(all -> progress.update(node + " still announces " + all.size()));
+              return remaining.filter(unmovable.keySet()::containsAll).isPresent();
+            });
+    if (retireTimeout != null && survive && done) {
+      awaitConnections(client, speakers, unmovable.keySet(), retireTimeout, progress);
+    }
+    Optional<List<String>> last = remaining(client, speakers);
+    if (last.isEmpty()) {
+      printLine(
+          "The speaker of %s does not answer, so what it announces is unknown. The label stays."
+              .formatted(node));
+      return PROBLEMS;
+    }
+    List<String> remaining = last.get();
+    if (remaining.isEmpty()) {
+      printLine(
+          node + " announces nothing. Afterwards: " + program() + " drain " + node + " --undo");
+      if (!moves.isEmpty()) {
+        printLine(
+            "The other nodes have the exclude label too, so "
+                + node
+                + " can still get new addresses.");
+      }
+      return SUCCESS;
+    }
+    printLine(
+        "%s still announces %s%s:"
+            .formatted(
+                node, count(remaining.size(), "address"), done ? "" : " after " + seconds + " s"));
+    Output.table(
+        out(),
+        remaining.stream()
+            .map(
+                at ->
+                    Output.row(
+                        "address", at, "reason", unmovable.getOrDefault(at, "it is on its way")))
+            .toList());
+    return PROBLEMS;
+  }
+
+  /**
+   * Says what happens to the open connections, and returns whether all outlast the node's
+   * announcements.
+   */
+  private boolean forecast(
+      Speakers speakers,
+      Map<IpAddress, Situation> without,
+      List<Move> moves,
+      ProgressLine progress) {
+    Map<IpAddress, String> targets = new TreeMap<>();
+    speakers
+        .plan()
+        .assignments()
+        .forEach(
+            (address, planned) ->
+                Optional.ofNullable(without.get(address))
+                    .map(Situation::owner)
+                    .filter(to -> planned.isOwnedBy(node) && !to.equals(node))
+                    .ifPresent(to -> targets.put(address, to)));
+    moves.forEach(move -> move.addresses().forEach(address -> targets.put(address, move.to())));
+    MoveForecast forecast = new MoveForecast(speakers);
+    Optional<String> obstacle =
+        targets.entrySet().stream()
+            .flatMap(each -> forecast.obstacle(List.of(each.getKey()), each.getValue()).stream())
+            .findFirst();
+    if (!targets.isEmpty()) {
+      progress.note(MoveForecast.describe(obstacle));
+    }
+    return obstacle.isEmpty()
+        && speakers
+            .on(node)
+            .filter(
+                view -> view.routes().isEmpty() && !view.document().rings().segments().isEmpty())
+            .isPresent();
+  }
+
+  /**
+   * Waits for the connections that other nodes still pass to this one. Those of an address that
+   * stays would be replaced by new ones, so they do not count.
+   */
+  private void awaitConnections(
+      HeraldClient client,
+      Speakers speakers,
+      Set<String> unmovable,
+      Duration limit,
+      ProgressLine progress)
+      throws IOException {
+    SpeakerPod pod = speakers.on(node).orElseThrow().pod();
+    noteIfUncounted(client.connections(pod, unmovable), limit, progress);
+    boolean ended =
+        progress.await(
+            "connections to end",
+            (int) Math.min(limit.toSeconds(), Integer.MAX_VALUE),
+            () -> {
+              OptionalLong open = client.connections(pod, unmovable);
+              open.ifPresent(
+                  count -> progress.update(node + " keeps its clients, connections: " + count));
+              return open.equals(OptionalLong.of(0));
+            });
+    if (!ended) {
+      progress.note(
+          "Connections may still pass through " + node + ". They break when it goes down.");
+    }
+  }
+
+  private void noteIfUncounted(OptionalLong connections, Duration limit, ProgressLine progress) {
+    if (connections.isEmpty()) {
+      progress.note(
+          ("The connections through %s cannot be counted, so the wait can take the whole %s. Its speaker must run, and"
+                  + " needs the node rules or the file /proc/net/nf_conntrack.")
+              .formatted(node, DurationConverter.text(limit)));
+    }
+  }
+
+  /** Waits for connections to close, unless no address can leave the node. */
+  private void retire(
+      HeraldClient client,
+      Speakers speakers,
+      Set<String> unmovable,
+      Duration limit,
+      ProgressLine progress)
+      throws IOException {
+    long end = System.nanoTime() + limit.toNanos();
+    ConnectionDrain connectionDrain = new ConnectionDrain();
+    Optional<SpeakerPod> pod = speakers.on(node).map(SpeakerView::pod);
+    Supplier<OptionalLong> connections =
+        () ->
+            pod.map(speaker -> client.connections(speaker, unmovable)).orElse(OptionalLong.empty());
+    noteIfUncounted(connections.get(), limit, progress);
+    progress.await(
+        "connections to end",
+        (int) Math.min(limit.toSeconds(), Integer.MAX_VALUE),
+        () -> {
+          OptionalLong open = connections.get();
+          progress.update(
+              "%s keeps its clients for another %s%s"
+                  .formatted(
+                      node,
+                      DurationConverter.text(
+                          Duration.ofNanos(Math.max(0, end - System.nanoTime()))),
+                      open.isPresent() ? ", connections: " + open.getAsLong() : ""));
+          List<SpreadStatus.Share> shares =
+              pod.map(client::view).stream()
+                  .flatMap(view -> SpreadStatus.shares(view).stream())
+                  .filter(share -> !unmovable.contains(share.address()))
+                  .toList();
+          return connectionDrain.isComplete(
+              open, shares, remaining(client, speakers).filter(unmovable::containsAll).isPresent());
+        });
+  }
+
+  /**
+   * Returns what the node announces at layer 2 and over BGP, or empty if its speaker runs but does
+   * not respond. If no speaker runs there, the plan is used, because others stand in for the node.
+   */
+  private Optional<List<String>> remaining(HeraldClient client, Speakers speakers)
+      throws IOException {
+    Optional<SpeakerView> found =
+        speakers.on(node).filter(view -> view.pod().notRunningReason().isEmpty());
+    if (found.isEmpty()) {
+      Speakers others = client.speakers();
+      return others.answering().isEmpty()
+          ? Optional.empty()
+          : Optional.of(
+              others.plan().assignments().values().stream()
+                  .filter(assignment -> assignment.isOwnedBy(node))
+                  .map(assignment -> assignment.address().toString())
+                  .toList());
+    }
+    SpeakerView now = client.view(found.get().pod());
+    return now.answers()
+        ? Optional.of(Stream.concat(now.announced().stream(), now.routes().stream()).toList())
+        : Optional.empty();
+  }
+
+  /** Returns the addresses that no other node may announce, with the reason. */
+  private Map<String, String> unmovableAddresses(Map<IpAddress, Situation> without) {
+    Map<String, String> unmovable = new HashMap<>();
+    without.forEach(
+        (address, situation) -> {
+          if (situation.owner().equals(node)) {
+            unmovable.put(address.toString(), reason(situation));
+          }
+        });
+    return unmovable;
+  }
+
+  /**
+   * Returns target nodes for the addresses that the label does not move because the other nodes
+   * have it too. Only control plane nodes qualify, because a drained node is about to go down.
+   */
+  private Map<IpAddress, Set<String>> targets(
+      Map<IpAddress, Situation> without, Map<String, DrainLabels> nodes) {
+    Set<String> others = new HashSet<>();
+    nodes.forEach(
+        (name, labels) -> {
+          if (labels.isExcludedByPlatform() && !name.equals(node)) {
+            others.add(name);
+          }
+        });
+    Map<IpAddress, Set<String>> targets = new HashMap<>();
+    without.forEach(
+        (address, situation) -> {
+          // A move would overwrite the annotation with which a user chose a node.
+          if (situation.owner().equals(node) && !situation.pinned()) {
+            targets.put(
+                address,
+                situation.best().stream().filter(others::contains).collect(Collectors.toSet()));
+          }
+        });
+    return targets;
+  }
+
+  /** Moves addresses. Those that stay are reported later, with all that the node announces. */
+  private static void move(List<Move> moves, Speakers speakers, Mover mover) throws IOException {
+    for (Move move : moves) {
+      Optional<SpeakerView> target = speakers.on(move.to()).filter(SpeakerView::answers);
+      if (target.isPresent()) {
+        mover.move(move.services(), move.addresses(), target.get().pod(), false);
+      }
+    }
+  }
+
+  private static String reason(Situation situation) {
+    if (situation.pinned()) {
+      return "no other node is better, and its Service has the annotation "
+          + Annotations.PREFERRED_NODE;
+    }
+    String why = situation.refusals();
+    return "no other node is better" + (why.isEmpty() ? "" : ": " + why);
+  }
+
+  private void patch(HeraldClient client, Map<String, ?> change) throws IOException {
+    client.cluster().patch("/api/v1/nodes/" + node, change);
+  }
+}

@@ -1,0 +1,105 @@
+package io.herald.commands.move;
+
+import io.herald.commands.cli.Output;
+import io.herald.commands.cli.ProgressLine;
+import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.HeraldClient;
+import io.herald.commands.client.OperatorCommand;
+import io.herald.commands.move.Rebalancer.Move;
+import io.herald.model.net.IpAddress;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code herald rebalance}: distributes the addresses evenly over the nodes. */
+@Command(
+    name = "rebalance",
+    description = {
+      "Moves addresses, one at a time, until they are distributed evenly over the eligible nodes.",
+      "",
+      "Herald never moves addresses just to distribute them, since a move can cut connections."
+          + " So a node that was down has no addresses when it returns."
+    },
+    exitCodeList = {
+      "0:nothing has to move, or everything has moved",
+      "1:something would move (--dry-run), or did not move in time",
+      OperatorCommand.NO_ANSWER,
+      Subcommand.INTERNAL_ERROR
+    })
+public final class RebalanceCommand extends OperatorCommand {
+
+  @Option(names = "--dry-run", description = "Only show what would move.")
+  private boolean dryRun;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      description = "How long to wait for each move (default: ${DEFAULT-VALUE}).")
+  private int seconds = 30;
+
+  @Mixin private Output output = new Output();
+
+  @Override
+  protected int run(HeraldClient client, ProgressLine progress) throws IOException {
+    Speakers speakers = client.speakers().requireAnswer();
+    SortedMap<IpAddress, Set<String>> bestRanked =
+        Rebalancer.bestRanked(client.allocator(speakers, progress::note).placement(""));
+    List<Move> moves = Rebalancer.moves(speakers.plan(), bestRanked);
+    List<Map<String, Object>> rows = new ArrayList<>();
+    boolean complete = !dryRun;
+    Mover mover = new Mover(client, progress, seconds);
+    MoveForecast forecast = new MoveForecast(speakers);
+    List<String> obstacles = new ArrayList<>();
+    for (Move move : moves) {
+      Optional<String> obstacle = forecast.obstacle(move.addresses(), move.to());
+      obstacle.ifPresent(obstacles::add);
+      boolean moved = !dryRun && move(mover, move, speakers);
+      complete &= moved;
+      rows.add(
+          row(
+              move,
+              dryRun ? "would move" : moved ? "moved" : "did not move in time",
+              obstacle.isEmpty()));
+    }
+    if (moves.isEmpty() && output.isTable()) {
+      printLine("Nothing has to move.");
+    }
+    output.print(out(), "moves", rows);
+    if (!obstacles.isEmpty() && output.isTable()) {
+      printLine(MoveForecast.describe(obstacles.stream().findFirst()));
+    }
+    return moves.isEmpty() || complete ? SUCCESS : PROBLEMS;
+  }
+
+  private static boolean move(Mover mover, Move move, Speakers speakers) throws IOException {
+    Optional<SpeakerView> target = speakers.on(move.to()).filter(SpeakerView::answers);
+    return target.isPresent()
+        && mover.move(move.services(), move.addresses(), target.get().pod(), false);
+  }
+
+  private static Map<String, Object> row(Move move, String result, boolean survive) {
+    return Output.row(
+        "address",
+        move.addresses().stream().map(IpAddress::toString).toList(),
+        "service",
+        move.services().stream().map(Object::toString).toList(),
+        "from",
+        move.from(),
+        "to",
+        move.to(),
+        "result",
+        result,
+        "connections",
+        survive ? "survive" : "cut");
+  }
+}

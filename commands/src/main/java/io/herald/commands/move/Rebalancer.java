@@ -1,0 +1,176 @@
+package io.herald.commands.move;
+
+import io.herald.allocator.explain.PlacementAnswer;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.ServiceKey;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Computes the moves that distribute addresses evenly over the nodes. Pure. */
+public final class Rebalancer {
+
+  private Rebalancer() {}
+
+  /** A move of addresses that belong together because they have Services in common. */
+  public record Move(List<IpAddress> addresses, Set<ServiceKey> services, String from, String to) {}
+
+  private record Group(
+      Set<IpAddress> addresses, Set<ServiceKey> services, String owner, Set<String> nodes) {}
+
+  /**
+   * Returns the moves that even out the load.
+   *
+   * @param bestRanked the best-ranked nodes for each address
+   */
+  public static List<Move> moves(Plan plan, SortedMap<IpAddress, Set<String>> bestRanked) {
+    List<Group> groups = new ArrayList<>(groups(plan.assignments().values(), bestRanked));
+    Map<String, Integer> load = load(plan);
+    List<Move> moves = new ArrayList<>();
+    for (Optional<Move> next = next(groups, load); next.isPresent(); next = next(groups, load)) {
+      Move move = next.get();
+      moves.add(move);
+      load.merge(move.from(), -move.addresses().size(), Integer::sum);
+      load.merge(move.to(), move.addresses().size(), Integer::sum);
+      groups.removeIf(group -> group.addresses().contains(move.addresses().get(0)));
+    }
+    return moves;
+  }
+
+  /**
+   * Returns whether a node has so many addresses that another, eligible or not, should get some.
+   */
+  public static boolean looksUneven(Plan plan, Collection<String> nodes) {
+    Map<String, Integer> load = load(plan);
+    IntSummaryStatistics range =
+        nodes.stream().mapToInt(node -> load.getOrDefault(node, 0)).summaryStatistics();
+    return !nodes.isEmpty() && isVeryUneven(range.getMax(), range.getMin());
+  }
+
+  /** Returns a hint if one of the {@link #moves} is between very unevenly loaded nodes. */
+  public static Optional<String> hint(Plan plan, SortedMap<IpAddress, Set<String>> bestRanked) {
+    Map<String, Integer> load = load(plan);
+    return moves(plan, bestRanked).stream()
+        .filter(
+            move ->
+                isVeryUneven(load.getOrDefault(move.from(), 0), load.getOrDefault(move.to(), 0)))
+        .findFirst()
+        .map(
+            move ->
+                "Note: %s announces %d addresses, and %s announces %d. To even that out, run kubectl herald rebalance."
+                    .formatted(
+                        move.from(),
+                        load.getOrDefault(move.from(), 0),
+                        move.to(),
+                        load.getOrDefault(move.to(), 0)));
+  }
+
+  /** Returns the best-ranked nodes for each address. */
+  public static SortedMap<IpAddress, Set<String>> bestRanked(
+      Map<IpAddress, PlacementAnswer.Situation> placement) {
+    SortedMap<IpAddress, Set<String>> bestRanked = new TreeMap<>();
+    placement.forEach(
+        (address, situation) -> bestRanked.put(address, Set.copyOf(situation.best())));
+    return bestRanked;
+  }
+
+  private static boolean isVeryUneven(int most, int fewest) {
+    return most > 1 && most > 2 * fewest;
+  }
+
+  /** Returns the number of addresses of each node that has any. */
+  private static Map<String, Integer> load(Plan plan) {
+    Map<String, Integer> load = new HashMap<>();
+    plan.assignments().values().stream()
+        .flatMap(assignment -> assignment.owner().stream())
+        .forEach(owner -> load.merge(owner.node(), 1, Integer::sum));
+    return load;
+  }
+
+  /**
+   * Distributes the addresses of a node over the others, with one move per new owner.
+   *
+   * @param targets the eligible nodes for each address that has to move
+   */
+  public static List<Move> movesOffNode(
+      String node, Plan plan, Map<IpAddress, Set<String>> targets) {
+    List<Assignment> owned =
+        plan.assignments().values().stream().filter(one -> one.isOwnedBy(node)).toList();
+    Map<String, Integer> load = load(plan);
+    SortedMap<String, Move> byTarget = new TreeMap<>();
+    for (Group group : groups(owned, targets)) {
+      Optional<String> target =
+          group.nodes().stream().min(Comparator.comparing(one -> load.getOrDefault(one, 0)));
+      if (target.isPresent()) {
+        load.merge(target.get(), group.addresses().size(), Integer::sum);
+        Move move =
+            byTarget.computeIfAbsent(
+                target.get(), to -> new Move(new ArrayList<>(), new TreeSet<>(), node, to));
+        move.addresses().addAll(group.addresses());
+        move.services().addAll(group.services());
+      }
+    }
+    return List.copyOf(byTarget.values());
+  }
+
+  /** Returns the move that most reduces the difference between two nodes. */
+  private static Optional<Move> next(List<Group> groups, Map<String, Integer> load) {
+    Optional<Move> best = Optional.empty();
+    int gained = 0;
+    for (Group group : groups) {
+      int size = group.addresses().size();
+      for (String node : group.nodes()) {
+        int gain = load.getOrDefault(group.owner(), 0) - load.getOrDefault(node, 0) - size;
+        if (gain > gained) {
+          gained = gain;
+          best =
+              Optional.of(
+                  new Move(List.copyOf(group.addresses()), group.services(), group.owner(), node));
+        }
+      }
+    }
+    return best;
+  }
+
+  /** Groups addresses that move together. A group with several owners is left out. */
+  private static List<Group> groups(
+      Collection<Assignment> assignments, Map<IpAddress, Set<String>> bestRanked) {
+    List<Assignment> left = new ArrayList<>(assignments);
+    left.sort(Comparator.comparing(Assignment::address));
+    List<Group> groups = new ArrayList<>();
+    while (!left.isEmpty()) {
+      Set<ServiceKey> services = new TreeSet<>(left.get(0).services());
+      Set<Assignment> linked = new HashSet<>();
+      while (left.removeIf(
+          one -> one.services().stream().anyMatch(services::contains) && linked.add(one))) {
+        linked.forEach(one -> services.addAll(one.services()));
+      }
+      Set<IpAddress> addresses = new TreeSet<>();
+      Set<String> owners = new TreeSet<>();
+      Set<String> nodes = new TreeSet<>();
+      linked.forEach(one -> nodes.addAll(bestRanked.getOrDefault(one.address(), Set.of())));
+      for (Assignment one : linked) {
+        addresses.add(one.address());
+        owners.add(one.owner().map(Candidate::node).orElse(""));
+        nodes.retainAll(bestRanked.getOrDefault(one.address(), Set.of()));
+      }
+      if (owners.size() == 1 && !owners.contains("")) {
+        groups.add(new Group(addresses, services, owners.iterator().next(), nodes));
+      }
+    }
+    return groups;
+  }
+}

@@ -1,0 +1,120 @@
+package io.herald.commands.report;
+
+import io.herald.allocator.explain.PlacementAnswer;
+import io.herald.allocator.explain.ServiceAnswer;
+import io.herald.model.config.AddressPool;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.noderules.GatewayStatus;
+import io.herald.model.snapshot.Service;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Says by which way the replies from announced addresses leave the nodes. Pure. */
+public final class ReplyPaths {
+
+  private ReplyPaths() {}
+
+  /** Describes the way back from each of a Service's addresses, unless it is the obvious one. */
+  public static List<String> explain(Service service, ServiceAnswer decision, Speakers speakers) {
+    Announcers announcers = new Announcers(speakers);
+    List<String> lines = new ArrayList<>();
+    for (IpAddress address : service.ingress()) {
+      Optional<IpAddress> gateway =
+          decision.address(address).flatMap(one -> IpAddress.tryParse(one.gateway()));
+      announcers
+          .of(address)
+          .flatMap(
+              view ->
+                  gateway.isPresent()
+                      ? Optional.of(throughGateway(view, gateway.get()))
+                      : byDefaultRoute(view, address))
+          .ifPresent(way -> lines.add("Replies from %s %s.".formatted(address, way)));
+    }
+    return lines;
+  }
+
+  /** Returns a note for each pool without a gateway that is announced beside the default route. */
+  public static List<String> notes(
+      Map<IpAddress, PlacementAnswer.Situation> placement, Speakers speakers) {
+    Announcers announcers = new Announcers(speakers);
+    Map<String, String> notes = new TreeMap<>();
+    placement.forEach(
+        (address, situation) ->
+            announcers
+                .of(address)
+                .filter(view -> situation.gateway().isEmpty())
+                .flatMap(view -> byDefaultRoute(view, address))
+                .ifPresent(
+                    way ->
+                        notes.putIfAbsent(
+                            situation.pool(),
+                            "Note: replies from the pool %s %s."
+                                .formatted(situation.pool(), way))));
+    return List.copyOf(notes.values());
+  }
+
+  private record Announcers(SortedMap<IpAddress, SpeakerView> byAddress) {
+    Announcers(Speakers speakers) {
+      this(new TreeMap<>());
+      for (SpeakerView view : speakers.answering()) {
+        view.announced().stream()
+            .flatMap(text -> IpAddress.tryParse(text).stream())
+            .forEach(address -> byAddress.put(address, view));
+      }
+    }
+
+    Optional<SpeakerView> of(IpAddress address) {
+      return Optional.ofNullable(byAddress.get(address));
+    }
+  }
+
+  /** A gateway that is wrong for some of the addresses has a second entry, which comes first. */
+  private static Optional<GatewayStatus> status(SpeakerView view, IpAddress gateway) {
+    return view.document().rules().gateways().stream()
+        .filter(one -> one.gateway().equals(gateway.toString()))
+        .min(Comparator.comparing(GatewayStatus::active));
+  }
+
+  private static String throughGateway(SpeakerView view, IpAddress gateway) {
+    GatewayStatus status =
+        status(view, gateway)
+            .orElse(
+                new GatewayStatus(
+                    "", "", false, "its speaker has no rules for it", "turn on the node rules"));
+    String problem =
+        status.problem().isEmpty() ? "" : ": " + status.problem() + "; " + status.fix();
+    return status.active()
+        ? "leave %s through the gateway %s on %s%s"
+            .formatted(view.node(), gateway, status.link(), problem)
+        : "follow the routes of %s, which does not use the gateway %s%s"
+            .formatted(view.node(), gateway, problem.isEmpty() ? " yet" : problem);
+  }
+
+  /** Returns a description if the address's subnet is not on the interface of the default route. */
+  private static Optional<String> byDefaultRoute(SpeakerView view, IpAddress address) {
+    List<String> arrival =
+        view.document().speakers().stream()
+            .filter(report -> report.node().equals(view.node()))
+            .flatMap(report -> report.toReport().stream())
+            .flatMap(report -> report.links().stream())
+            .filter(link -> link.isOnLink(address))
+            .map(Link::name)
+            .toList();
+    return view.document().defaultRoutes().stream()
+        .filter(route -> route.family().equals(address.family().toString()))
+        .filter(route -> !arrival.isEmpty() && !arrival.contains(route.link()))
+        .findFirst()
+        .map(
+            route ->
+                ("leave %s by its default route on %s, although the requests arrive on %s. If a firewall discards them, give the pool the annotation %s")
+                    .formatted(view.node(), route.link(), arrival.get(0), AddressPool.GATEWAY));
+  }
+}

@@ -1,0 +1,98 @@
+package io.herald.commands.report;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.state.StateDocument;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Reads what speakers and Services say about skipped pods, virtual MAC addresses and ping. Pure.
+ */
+public final class RulesStatus {
+  private static final String RULES_ARE_OFF =
+      "Note: the node rules are off, so every move of an address cuts its connections, even after a short silence."
+          + " Turn them on with bin/install --node-rules, or the Helm value speaker.nodeRules.enabled.";
+
+  private RulesStatus() {}
+
+  /** Describes in sentences what applies to a Service. */
+  public static List<String> explain(Service service, Speakers speakers) {
+    List<String> lines = new ArrayList<>(withoutKubeProxy(speakers));
+    ServiceCondition mac = service.conditions().get(ServiceCondition.VIRTUAL_MAC);
+    if (mac != null) {
+      lines.add(
+          (mac.holds()
+                  ? "Its MAC address moves with it: "
+                  : "Its MAC address may change in a failover: ")
+              + mac.message());
+    }
+    Set<String> addresses =
+        service.ingress().stream().map(IpAddress::toString).collect(Collectors.toSet());
+    for (SpeakerView view : speakers.answering()) {
+      view.document().rules().skipped().stream()
+          .filter(one -> addresses.contains(one.address()))
+          .mapToLong(StateDocument.Skipped::pods)
+          .max()
+          .ifPresent(
+              pods ->
+                  lines.add(
+                      "%s skips %d of its pods, which are on dead nodes."
+                          .formatted(view.node(), pods)));
+    }
+    if (!addresses.isEmpty()
+        && speakers.answering().stream().anyMatch(view -> view.document().rules().pinged() > 0)) {
+      lines.add(
+          "While it is announced, it answers ping"
+              + (service.exposure().restricted() ? " from its source ranges" : "")
+              + ", except from the announcing node and its pods.");
+    }
+    return lines;
+  }
+
+  /** Returns a note if the node rules are off, or if they are on by default but do not work. */
+  public static Optional<String> note(Speakers speakers) {
+    return speakers.answering().stream()
+        .filter(RulesStatus::lacksOptionalRules)
+        .findFirst()
+        .map(
+            view ->
+                "Note: moving an address cuts its connections, because the node rules do not work on %s: %s."
+                    .formatted(view.node(), view.document().rings().problem()))
+        .or(() -> areOff(speakers) ? Optional.of(RULES_ARE_OFF) : Optional.empty());
+  }
+
+  /** Speakers before 0.4.0 have the node rules only with spreading, and report no rings. */
+  private static boolean areOff(Speakers speakers) {
+    return speakers.answering().size() > 1
+        && speakers.answering().stream()
+            .noneMatch(view -> view.document().rings().enabled() || view.state().has("spread"));
+  }
+
+  /**
+   * A platform that cannot run the rules is a fault only if the operator has asked for spreading.
+   */
+  private static boolean lacksOptionalRules(SpeakerView view) {
+    return !view.document().rings().problem().isEmpty()
+        && view.document().spread().problem().isEmpty();
+  }
+
+  private static List<String> withoutKubeProxy(Speakers speakers) {
+    return speakers.answering().stream()
+            .filter(view -> !view.document().rules().failures().isEmpty())
+            .flatMap(view -> view.document().speakers().stream())
+            .anyMatch(report -> report.checks().kubeProxy() == KubeProxy.ABSENT)
+        ? List.of(
+            "Spreading, skipping dead pods, virtual MAC addresses and ping are unsupported, because "
+                + KubeProxy.REPLACED
+                + ".")
+        : List.of();
+  }
+}

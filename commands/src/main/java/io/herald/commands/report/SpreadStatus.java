@@ -1,0 +1,58 @@
+package io.herald.commands.report;
+
+import io.herald.model.snapshot.Service;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.util.Comparator;
+import java.util.List;
+
+/** Reads the state of spread addresses from speakers and Services. Pure. */
+public final class SpreadStatus {
+  private SpreadStatus() {}
+
+  /** One node's share of an address; {@code percent} refers to new connections. */
+  public record Share(String address, String node, long percent, long packets, long bytes) {
+    private Share minus(int points) {
+      return new Share(address, node, percent - points, packets, bytes);
+    }
+  }
+
+  /** Returns the spread addresses for which the speaker's node may have connections. */
+  public static List<Share> shares(SpeakerView view) {
+    return view.document().spread().addresses().stream()
+        .map(
+            one -> new Share(one.address(), view.node(), one.percent(), one.packets(), one.bytes()))
+        .toList();
+  }
+
+  /** Returns the shares of all nodes in the addresses of a Service. */
+  public static List<Share> shares(Service service, Speakers speakers) {
+    List<Share> all = speakers.answering().stream().flatMap(view -> shares(view).stream()).toList();
+    return service.ingress().stream()
+        .map(
+            address ->
+                all.stream().filter(one -> one.address().equals(address.toString())).toList())
+        .flatMap(shares -> evenedOut(shares).stream())
+        .toList();
+  }
+
+  /**
+   * Makes the shares of one address add up to 100, since each speaker rounds its own. A difference
+   * that rounding cannot explain is kept, because it means that a speaker is missing or behind.
+   */
+  static List<Share> evenedOut(List<Share> shares) {
+    long excess = shares.stream().mapToLong(Share::percent).sum() - 100;
+    List<Share> largest =
+        shares.stream()
+            .filter(one -> one.percent() > 0)
+            .sorted(Comparator.comparingLong(Share::percent).reversed())
+            .toList();
+    if (2 * Math.abs(excess) > largest.size()) {
+      return shares;
+    }
+    List<Share> corrected = largest.subList(0, (int) Math.abs(excess));
+    return shares.stream()
+        .map(one -> corrected.contains(one) ? one.minus(Long.signum(excess)) : one)
+        .toList();
+  }
+}

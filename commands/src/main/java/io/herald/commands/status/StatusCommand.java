@@ -1,0 +1,194 @@
+package io.herald.commands.status;
+
+import io.herald.commands.cli.Output;
+import io.herald.commands.cli.ProgressLine;
+import io.herald.commands.cli.Subcommand;
+import io.herald.commands.cli.Terminal;
+import io.herald.commands.client.HeraldClient;
+import io.herald.commands.client.OperatorCommand;
+import io.herald.commands.move.Rebalancer;
+import io.herald.commands.report.NetworkRows;
+import io.herald.commands.report.ProblemOutput;
+import io.herald.commands.report.Recorded;
+import io.herald.commands.report.Strictness;
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.plan.Plan;
+import io.herald.model.problem.Problem;
+import io.herald.model.state.FailedNode;
+import io.herald.speaker.status.Attendance;
+import io.herald.speaker.status.ClusterProblems;
+import io.herald.speaker.status.DepartingNodes;
+import io.herald.speaker.status.ReportedChecks;
+import io.herald.speaker.status.SpeakerUpdate;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code herald status}: shows the state of speakers and pools. */
+@Command(
+    name = "status",
+    description = {
+      "Shows every node with its speaker and the number of addresses that it announces, the"
+          + " allocator, how full the pools are, and what is wrong.",
+      "",
+      "It asks the speakers through the API server, so you need the permission to get pods/proxy."
+    },
+    exitCodeList = {
+      "0:nothing is wrong; there may be warnings",
+      "1:there is an error or something is degraded; with --strict, there is any problem",
+      OperatorCommand.NO_ANSWER,
+      Subcommand.INTERNAL_ERROR
+    })
+public final class StatusCommand extends OperatorCommand {
+
+  @Mixin private Output output = new Output();
+  @Mixin private Strictness strictness = new Strictness();
+
+  @Override
+  protected int run(HeraldClient client, ProgressLine progress) throws IOException {
+    Speakers speakers = client.speakersAndNodes();
+    Attendance attendance = speakers.attendance();
+    List<Problem> problems = new ArrayList<>();
+    client.refusedPods(speakers, progress::note).ifPresent(problems::add);
+    Optional<String> update =
+        new SpeakerUpdate(speakers).note().filter(unused -> problems.isEmpty());
+    problems.addAll(ClusterProblems.of(speakers));
+    List<String> notes =
+        update.or(() -> rebalanceHint(client, progress, speakers)).stream().toList();
+    List<Map<String, Object>> nodes =
+        speakers.all().stream()
+            .map(view -> node(view, speakers, attendance.status(view), problems))
+            .toList();
+    List<Map<String, Object>> pools =
+        speakers.allocation().objects("pools").stream().map(StatusCommand::pool).toList();
+    List<Map<String, Object>> retiring =
+        DepartingNodes.retiring(speakers).stream().map(StatusCommand::retiring).toList();
+    ReportedChecks checks = new ReportedChecks(speakers);
+    NetworkRows network = new NetworkRows(speakers.allocation());
+    Recorded recorded = Recorded.read(client, progress, attendance);
+    if (output.isTable()) {
+      printLine(summary(client.namespace(), speakers, attendance));
+      List.of(nodes, pools, network.leases(), network.prefixes(), retiring)
+          .forEach(rows -> Output.section(out(), rows));
+      if (!problems.isEmpty()) {
+        out().println();
+        ProblemOutput.print(out(), problems);
+      }
+      recorded.print(out());
+      Stream.concat(checks.note().stream(), notes.stream())
+          .forEach(note -> out().printf("%n%s%n", Terminal.line(note)));
+    } else {
+      Map<String, Object> document =
+          Output.row(
+              "namespace",
+              client.namespace(),
+              "allocator",
+              speakers.allocator().map(SpeakerView::node).orElse(""),
+              "addresses",
+              speakers.plan().assignments().size(),
+              "nodes",
+              nodes,
+              "pools",
+              pools,
+              "leases",
+              network.leases(),
+              "prefixes",
+              network.prefixes(),
+              "retiring",
+              retiring,
+              "failedNodes",
+              speakers.failedNodes().values().stream().map(StatusCommand::failedNode).toList(),
+              "forwardingUnknown",
+              checks.unknown(),
+              "problems",
+              problems.stream().map(ProblemOutput::row).toList(),
+              "notes",
+              notes);
+      if (attendance.isAllUnknown()) {
+        document.remove("addresses");
+      }
+      output.print(out(), recorded.addTo(document));
+    }
+    return strictness.exitStatus(problems, Problem.Severity.DEGRADED);
+  }
+
+  /** Asks the allocator only if the numbers suggest it, because that places all addresses again. */
+  private static Optional<String> rebalanceHint(
+      HeraldClient client, ProgressLine progress, Speakers speakers) {
+    Plan plan = speakers.plan();
+    return Rebalancer.looksUneven(
+            plan, speakers.answering().stream().map(SpeakerView::node).toList())
+        ? client
+            .allocator(speakers, progress::note)
+            .reportedPlacement("")
+            .flatMap(
+                placement -> Rebalancer.hint(plan, Rebalancer.bestRanked(placement.byAddress())))
+        : Optional.empty();
+  }
+
+  private static String summary(String namespace, Speakers speakers, Attendance attendance) {
+    String pods = count(speakers.all().size(), "speaker") + " in namespace " + namespace;
+    if (attendance.isAllUnknown()) {
+      return pods + "; none can be reached, so the addresses and the allocator are unknown";
+    }
+    String allocator =
+        speakers
+            .allocator()
+            .map(
+                view ->
+                    view.node()
+                        + (view.allocates() ? " allocates" : " plans, and waits for the Lease"))
+            .orElse(
+                attendance.lacksAllocator() ? "no speaker allocates" : "the allocator is unknown");
+    return "%s, %s; %s"
+        .formatted(pods, count(speakers.plan().assignments().size(), "address"), allocator);
+  }
+
+  private Map<String, Object> node(
+      SpeakerView view, Speakers speakers, Attendance.Status status, List<Problem> problems) {
+    Map<String, Object> row =
+        Output.row(
+            "node", view.node(),
+            "speaker", status.label(),
+            "version", speakers.version(view),
+            "addresses", view.announced().size() + view.routes().size(),
+            "problems", problems.stream().filter(one -> view.node().equals(one.subject())).count());
+    if (status == Attendance.Status.UNKNOWN) {
+      // Scripts expect a number or nothing.
+      row.compute("addresses", (name, number) -> output.isTable() ? status.label() : null);
+    }
+    return row;
+  }
+
+  private static Map<String, Object> failedNode(FailedNode one) {
+    return Output.row(
+        "node", one.node(),
+        "check", one.check(),
+        "families", one.families(),
+        "message", one.message(),
+        "fix", one.fix());
+  }
+
+  private static Map<String, Object> retiring(DepartingNodes.Retiring one) {
+    return Output.row(
+        "retiringNode", one.node(),
+        "addresses", one.addresses(),
+        "newClientsGoTo", String.join(", ", one.successors()));
+  }
+
+  private static Map<String, Object> pool(Tree pool) {
+    return Output.row(
+        "pool", pool.text("pool"),
+        "ipv4InUse", pool.number("assignedIPv4"),
+        "ipv4Free", pool.number("availableIPv4"),
+        "ipv6InUse", pool.number("assignedIPv6"),
+        "ipv6Free", pool.number("availableIPv6"));
+  }
+}

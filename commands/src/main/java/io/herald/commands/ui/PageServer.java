@@ -1,0 +1,110 @@
+package io.herald.commands.ui;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.herald.speaker.page.PageFile;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Serves the speakers' status page to local browsers only. */
+public final class PageServer implements AutoCloseable {
+  private static final int THREADS = 4;
+
+  private final HttpServer server;
+  private final Pages pages;
+  private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+
+  private PageServer(HttpServer server, Pages pages) {
+    this.server = server;
+    this.pages = pages;
+  }
+
+  /** Starts the server on a loopback port; 0 selects a free one. */
+  public static PageServer open(int port, Pages pages) throws IOException {
+    try {
+      InetSocketAddress here = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+      PageServer server = new PageServer(HttpServer.create(here, 0), pages);
+      server.server.setExecutor(server.threads);
+      server.server.createContext("/", server::handle);
+      server.server.start();
+      return server;
+    } catch (BindException e) {
+      throw new IOException(
+          "port %d of this machine is in use: choose another with --port".formatted(port), e);
+    }
+  }
+
+  public String url() {
+    return "http://" + host();
+  }
+
+  private String host() {
+    return server.getAddress().getHostString() + ":" + server.getAddress().getPort();
+  }
+
+  private void handle(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      String path = exchange.getRequestURI().getPath().substring(1);
+      Optional<String> type = type(path);
+      if (!hasLocalHostHeader(exchange) || !exchange.getRequestMethod().equals("GET")) {
+        send(exchange, 403, "text/plain", "Only for a browser on this machine.\n");
+      } else if (type.isEmpty()) {
+        send(exchange, 404, "text/plain", "There is no such page.\n");
+      } else {
+        String text;
+        try {
+          text = pages.read(path);
+        } catch (IOException e) {
+          send(exchange, 502, "text/plain", e.getMessage() + "\n");
+          return;
+        }
+        send(exchange, 200, type.get(), text);
+      }
+    }
+  }
+
+  /** Checks the Host header to prevent DNS rebinding attacks. */
+  private boolean hasLocalHostHeader(HttpExchange exchange) {
+    String host = String.valueOf(exchange.getRequestHeaders().getFirst("Host"));
+    return Set.of(host(), "localhost:" + server.getAddress().getPort()).contains(host);
+  }
+
+  private static Optional<String> type(String path) {
+    return path.equals(PageFile.DATA)
+        ? Optional.of("application/json")
+        : Arrays.stream(PageFile.values())
+            .filter(file -> file.path().equals(path))
+            .map(PageFile::type)
+            .findFirst();
+  }
+
+  private static void send(HttpExchange exchange, int status, String type, String text)
+      throws IOException {
+    PageFile.HEADERS.forEach(exchange.getResponseHeaders()::set);
+    exchange.getResponseHeaders().set("Content-Type", type + "; charset=utf-8");
+    byte[] body = text.getBytes(StandardCharsets.UTF_8);
+    exchange.sendResponseHeaders(status, body.length);
+    exchange.getResponseBody().write(body);
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    threads.shutdownNow();
+  }
+
+  /** The source of the page's files. */
+  @FunctionalInterface
+  public interface Pages {
+    /** Returns the file at a path relative to the page. */
+    String read(String path) throws IOException;
+  }
+}

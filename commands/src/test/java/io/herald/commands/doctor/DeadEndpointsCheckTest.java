@@ -1,0 +1,105 @@
+package io.herald.commands.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.commands.Scene;
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.problem.Problem;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DeadEndpointsCheckTest {
+  private static final Tree POLICY =
+      Tree.parse("{\"spec\": {\"policyName\": \"herald-dead-endpoints\"}}");
+  private static final Tree ROLE =
+      Tree.parse(
+          """
+          {"metadata": {"name": "herald-dead-endpoints"},
+           "rules": [{"resources": ["pods/status"], "verbs": ["patch"]}]}
+          """);
+
+  private static Optional<Problem> finding(
+      String namespace, boolean policy, String boundTo, String role) {
+    return DeadEndpointsCheck.finding(permissions(namespace, policy, boundTo, role));
+  }
+
+  private static DeadEndpointsCheck.Permissions permissions(
+      String namespace, boolean policy, String boundTo, String role) {
+    Tree binding =
+        Tree.parse(
+            """
+            {"roleRef": {"name": "%s"},
+             "subjects": [{"kind": "ServiceAccount", "name": "speaker", "namespace": "%s"}]}
+            """
+                .formatted(role, boundTo));
+    return new DeadEndpointsCheck.Permissions(
+        namespace,
+        "speaker",
+        Optional.of(policy ? List.of(POLICY) : List.of()),
+        List.of(ROLE),
+        List.of(binding));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, herald-system, true", "true, herald-system, false", "false, other, false"})
+  void featureOff_onlyAnUnrestrictedPermissionIsReported(
+      boolean policy, String boundTo, boolean reported) {
+    var permissions = permissions("herald-system", policy, boundTo, "herald-dead-endpoints");
+    assertThat(DeadEndpointsCheck.leftover(permissions).isPresent()).isEqualTo(reported);
+  }
+
+  @Test
+  void policyAndPermissionPresent_nothingIsReported() {
+    assertThat(finding("herald-system", true, "herald-system", "herald-dead-endpoints")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "herald-system, true, other, herald-dead-endpoints, have no permission, right",
+    "herald-system, true, herald-system, view, have no permission, right",
+    "herald-system, false, other, view, have no permission, right",
+    "herald-system, false, herald-system, herald-dead-endpoints, policy herald-dead-endpoints is missing, right",
+    "metallb-system, true, herald-system, herald-dead-endpoints, have no permission, right-in-metallb-system",
+  })
+  void anyOfThemMissing_isReportedWithTheCommandsThatFixIt(
+      String namespace, boolean policy, String boundTo, String role, String reason, String folder) {
+    assertThat(finding(namespace, policy, boundTo, role))
+        .hasValueSatisfying(
+            finding -> {
+              assertThat(finding.message()).contains(reason);
+              assertThat(finding.fix())
+                  .isEqualTo(
+                      "kubectl apply -k manifests/dead-endpoints/policy"
+                          + " && kubectl apply -k manifests/dead-endpoints/"
+                          + folder);
+            });
+  }
+
+  @Test
+  void kubernetesWithoutPolicies_reportsWhichVersionHasThem() {
+    assertThat(
+            DeadEndpointsCheck.finding(
+                new DeadEndpointsCheck.Permissions(
+                    "herald-system", "speaker", Optional.empty(), List.of(), List.of())))
+        .hasValueSatisfying(
+            finding ->
+                assertThat(finding.message() + finding.fix())
+                    .contains("1.30 or newer", "WITHDRAW_DEAD_ENDPOINTS to false"));
+  }
+
+  /** Speakers of earlier releases neither report the feature nor implement it. */
+  @Test
+  void wanted_followsWhatASpeakerReports() {
+    assertThat(DeadEndpointsCheck.isEnabled(new Scene().speaker("n1", "").asked())).isFalse();
+    assertThat(
+            DeadEndpointsCheck.isEnabled(
+                new Scene()
+                    .speaker("n1", "")
+                    .speaker("n2", "\"speaker\": {\"withdrawDeadEndpoints\": true}")
+                    .asked()))
+        .isTrue();
+  }
+}

@@ -1,0 +1,250 @@
+package io.herald.configuration;
+
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.BfdProfile;
+import io.herald.model.config.BgpAdvertisement;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.Configuration;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.meta.LabelSelector;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.net.IpFamily;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Checks the BGP rules that span several objects. For example, two peers on one node must differ in
+ * neighbor, port, VRF, AS number or router ID.
+ */
+final class BgpRules {
+
+  private final References references;
+  private final Collection<Map<String, String>> nodes;
+  private final List<ConfigurationProblem> problems = new ArrayList<>();
+
+  /**
+   * @param nodes the labels of each node. If no nodes are known, as when checking a file, only
+   *     equal selectors are assumed to select the same node.
+   */
+  BgpRules(References references, Collection<Map<String, String>> nodes) {
+    this.references = references;
+    this.nodes = nodes;
+  }
+
+  /** Returns at most {@link Problems#MAX_PROBLEMS} problems. */
+  List<ConfigurationProblem> check(Configuration read) {
+    checkSessions(read.bgp().peers());
+    checkDuplicates(read.bgp().advertisements());
+    for (AddressPool pool : read.pools()) {
+      if (problems.size() >= Problems.MAX_PROBLEMS) {
+        break;
+      }
+      List<BgpAdvertisement> ads =
+          read.bgp().advertisements().stream().filter(ad -> ad.covers(pool)).toList();
+      checkAggregation(ads, pool);
+      checkLocalPref(ads, pool, read.pools());
+      checkEcho(ads, pool, read);
+    }
+    return problems.stream().distinct().limit(Problems.MAX_PROBLEMS).toList();
+  }
+
+  private void add(
+      String kind, String name, String field, String message, String fix, ObjectRef... others) {
+    if (problems.size() < 10 * Problems.MAX_PROBLEMS) {
+      problems.add(
+          new ConfigurationProblem(references.ref(kind, name), field, message, fix)
+              .conflictingWith(others));
+    }
+  }
+
+  private record Session(
+      BgpPeer.Neighbor neighbor, int port, String vrf, long asn, Optional<Object> routerId) {}
+
+  private void checkSessions(List<BgpPeer> peers) {
+    Map<Session, List<BgpPeer>> known = new HashMap<>();
+    for (BgpPeer peer : peers) {
+      Session session =
+          new Session(
+              peer.neighbor(),
+              peer.port(),
+              peer.vrf(),
+              peer.myAsn(),
+              peer.routerId().map(Object.class::cast));
+      List<BgpPeer> same = known.computeIfAbsent(session, key -> new ArrayList<>());
+      same.stream()
+          .filter(other -> shareNode(peer.nodeSelectors(), other.nodeSelectors()))
+          .findFirst()
+          .ifPresent(other -> duplicate(peer, other));
+      same.add(peer);
+    }
+  }
+
+  private void duplicate(BgpPeer peer, BgpPeer other) {
+    add(
+        "BGPPeer",
+        peer.name(),
+        peer.neighbor() instanceof BgpPeer.Neighbor.At ? "spec.peerAddress" : "spec.interface",
+        "is the same session as that of " + references.ref("BGPPeer", other.name()),
+        "remove one of them, or give them different nodeSelectors, vrf, myASN or routerID",
+        references.ref("BGPPeer", other.name()));
+  }
+
+  private boolean shareNode(List<LabelSelector> one, List<LabelSelector> other) {
+    return one.isEmpty()
+        || other.isEmpty()
+        || (nodes.isEmpty() && !Collections.disjoint(one, other))
+        || nodes.stream()
+            .anyMatch(
+                labels ->
+                    LabelSelector.anyMatches(one, labels)
+                        && LabelSelector.anyMatches(other, labels));
+  }
+
+  private void checkAggregation(List<BgpAdvertisement> ads, AddressPool pool) {
+    for (IpFamily family : IpFamily.values()) {
+      int minLength =
+          pool.ranges().stream()
+              .filter(range -> range.family() == family)
+              .mapToInt(Prefixes::shortest)
+              .max()
+              .orElse(0);
+      ads.stream()
+          .filter(ad -> ad.aggregationLength(family) < minLength)
+          .limit(Problems.MAX_PROBLEMS)
+          .forEach(ad -> tooWide(ad, family, minLength, pool));
+    }
+  }
+
+  private void tooWide(BgpAdvertisement ad, IpFamily family, int minLength, AddressPool pool) {
+    add(
+        "BGPAdvertisement",
+        ad.name(),
+        family == IpFamily.IPV4 ? "spec.aggregationLength" : "spec.aggregationLengthV6",
+        "/%d would announce more than the addresses of %s"
+            .formatted(ad.aggregationLength(family), references.ref("IPAddressPool", pool.name())),
+        "give at least " + minLength,
+        references.ref("IPAddressPool", pool.name()));
+  }
+
+  private void checkDuplicates(List<BgpAdvertisement> ads) {
+    Map<BgpAdvertisement, BgpAdvertisement> known = new HashMap<>();
+    for (BgpAdvertisement ad : ads) {
+      BgpAdvertisement same = known.putIfAbsent(unnamed(ad), ad);
+      if (same != null) {
+        problems.add(
+            ConfigurationProblem.warning(
+                references.ref("BGPAdvertisement", ad.name()),
+                "spec",
+                "duplicates " + references.ref("BGPAdvertisement", same.name()),
+                "remove one of them"));
+      }
+    }
+  }
+
+  private void checkLocalPref(
+      List<BgpAdvertisement> ads, AddressPool pool, List<AddressPool> pools) {
+    List<BgpAdvertisement> plain =
+        ads.stream().filter(ad -> ad.serviceSelectors().isEmpty()).toList();
+    boolean allTheSame =
+        plain.stream().mapToLong(BgpAdvertisement::localPref).distinct().limit(2).count() < 2;
+    for (int i = 1;
+        !allTheSame && i < plain.size() && problems.size() < Problems.MAX_PROBLEMS;
+        i++) {
+      BgpAdvertisement later = plain.get(i);
+      plain.subList(0, i).stream()
+          .filter(earlier -> conflict(earlier, later, pool))
+          .findFirst()
+          .ifPresent(earlier -> reportConflict(later, earlier, pools));
+    }
+  }
+
+  private static BgpAdvertisement unnamed(BgpAdvertisement ad) {
+    return new BgpAdvertisement(
+        "",
+        ad.aggregationLength(),
+        ad.aggregationLengthV6(),
+        ad.localPref(),
+        ad.communities(),
+        ad.pools(),
+        ad.poolSelectors(),
+        ad.nodeSelectors(),
+        ad.peers(),
+        ad.serviceSelectors());
+  }
+
+  private void reportConflict(
+      BgpAdvertisement ad, BgpAdvertisement other, List<AddressPool> pools) {
+    add(
+        "BGPAdvertisement",
+        ad.name(),
+        "spec.localPref",
+        "%d conflicts with %d of %s: both announce the same prefixes to the same peers"
+            .formatted(
+                ad.localPref(),
+                other.localPref(),
+                references.ref("BGPAdvertisement", other.name())),
+        "make them equal, or give the two different aggregation lengths, peers or nodeSelectors",
+        Stream.concat(
+                Stream.of(references.ref("BGPAdvertisement", other.name())),
+                pools.stream()
+                    .filter(pool -> ad.covers(pool) && other.covers(pool))
+                    .map(pool -> references.ref("IPAddressPool", pool.name())))
+            .toArray(ObjectRef[]::new));
+  }
+
+  private boolean conflict(BgpAdvertisement a, BgpAdvertisement b, AddressPool pool) {
+    return a.localPref() != b.localPref()
+        && announceTheSame(a, b, pool)
+        && sharePeer(a.peers(), b.peers())
+        && shareNode(a.nodeSelectors(), b.nodeSelectors());
+  }
+
+  private static boolean announceTheSame(BgpAdvertisement a, BgpAdvertisement b, AddressPool pool) {
+    return Arrays.stream(IpFamily.values())
+        .anyMatch(
+            family ->
+                pool.has(family) && a.aggregationLength(family) == b.aggregationLength(family));
+  }
+
+  private static boolean sharePeer(Set<String> one, Set<String> other) {
+    return one.isEmpty() || other.isEmpty() || !Collections.disjoint(one, other);
+  }
+
+  /** Rejects BFD echo mode (RFC 5880, section 6.4) for IPv6, where it is not supported. */
+  private void checkEcho(List<BgpAdvertisement> ads, AddressPool pool, Configuration read) {
+    if (!pool.has(IpFamily.IPV6)) {
+      return;
+    }
+    for (BgpPeer peer : read.bgp().peers()) {
+      Optional<BfdProfile> echo =
+          read.bgp().bfdProfiles().stream()
+              .filter(BfdProfile::echoMode)
+              .filter(profile -> Objects.equals(peer.bfdProfile(), Optional.of(profile.name())))
+              .findFirst();
+      boolean used =
+          ads.stream().anyMatch(ad -> ad.peers().isEmpty() || ad.peers().contains(peer.name()));
+      if (echo.isPresent() && used) {
+        add(
+            "BGPPeer",
+            peer.name(),
+            "spec.bfdProfile",
+            "%s has echoMode, which supports only IPv4, and %s has IPv6 addresses"
+                .formatted(
+                    references.ref("BFDProfile", echo.get().name()),
+                    references.ref("IPAddressPool", pool.name())),
+            "turn echoMode off, or do not announce that pool to this peer",
+            references.ref("BFDProfile", echo.get().name()),
+            references.ref("IPAddressPool", pool.name()));
+      }
+    }
+  }
+}

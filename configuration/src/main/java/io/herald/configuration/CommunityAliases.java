@@ -1,0 +1,107 @@
+package io.herald.configuration;
+
+import io.herald.model.config.BgpCommunity;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.meta.ObjectRef;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The aliases for BGP communities, from the custom resource Community. An alias with an invalid
+ * value still counts as defined, so that its uses cause no further errors. An alias takes
+ * precedence over a literal community with the same text.
+ */
+final class CommunityAliases {
+
+  static final String FORMAT_HINT =
+      "give two numbers up to 65535 such as 65000:100, or large: and three numbers such as"
+          + " large:65000:1:2";
+
+  private final Map<String, BgpCommunity> values = new HashMap<>();
+  private final Map<String, ObjectRef> owners = new HashMap<>();
+  private final Map<ObjectRef, List<ObjectRef>> rivals = new HashMap<>();
+  private final Set<String> unusable = new HashSet<>();
+  private final Set<Use> undefined = new HashSet<>();
+  private final Set<String> incomplete = new HashSet<>();
+
+  private record Use(ObjectRef object, String field) {}
+
+  void read(ObjectRef object, Fields spec, boolean strict) {
+    for (Fields fields : spec.maps("communities")) {
+      String alias = fields.text("name").orElse("");
+      Optional<BgpCommunity> value = value(fields);
+      checkName(object, fields, alias);
+      value.ifPresent(known -> values.putIfAbsent(alias, known));
+      if (value.isEmpty() || !value.get().equals(values.get(alias))) {
+        unusable.add(alias);
+      }
+      if (strict) {
+        fields.rejectUnknown();
+      }
+    }
+  }
+
+  private static Optional<BgpCommunity> value(Fields fields) {
+    Optional<String> text = fields.requiredText("value", FORMAT_HINT);
+    Optional<BgpCommunity> value = text.flatMap(BgpCommunity::tryParse);
+    if (text.isPresent() && value.isEmpty()) {
+      fields.problem(
+          "value", "\"" + Value.shorten(text.get()) + "\" is not a BGP community", FORMAT_HINT);
+    }
+    return value;
+  }
+
+  private void checkName(ObjectRef object, Fields fields, String alias) {
+    if (alias.isBlank()) {
+      fields.warning("name", "is missing, so the value cannot be used", "give it a name");
+    }
+    ObjectRef owner = owners.putIfAbsent(alias, object);
+    if (owner != null) {
+      rivals.computeIfAbsent(object, unused -> new ArrayList<>()).add(owner);
+      fields.problem(
+          "name",
+          "\"" + Value.shorten(alias) + "\" appears twice, here and in " + owner,
+          "remove or rename one of them");
+    }
+  }
+
+  /** Whether the name is defined, even with an invalid value. */
+  boolean isDefined(String alias) {
+    return owners.containsKey(alias);
+  }
+
+  Map<String, BgpCommunity> values() {
+    return Map.copyOf(values);
+  }
+
+  void recordUse(ObjectRef advertisement, String field, String text) {
+    if (unusable.contains(text)) {
+      incomplete.add(advertisement.name());
+    } else if (!isDefined(text) && !text.contains(":")) {
+      undefined.add(new Use(advertisement, field));
+    }
+  }
+
+  /**
+   * Returns the names of the advertisements that use an alias with an invalid or ambiguous value.
+   */
+  Set<String> incompleteAdvertisements() {
+    return Set.copyOf(incomplete);
+  }
+
+  /** Adds what the problem has to do with other Community objects. */
+  ConfigurationProblem relate(ConfigurationProblem problem) {
+    if (problem.object().kind().equals("Community")) {
+      return problem.conflictingWith(
+          rivals.getOrDefault(problem.object(), List.of()).toArray(ObjectRef[]::new));
+    }
+    return undefined.contains(new Use(problem.object(), problem.field()))
+        ? problem.lacking("Community")
+        : problem;
+  }
+}

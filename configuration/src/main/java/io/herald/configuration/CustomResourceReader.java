@@ -1,0 +1,191 @@
+package io.herald.configuration;
+
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.BfdProfile;
+import io.herald.model.config.BgpAdvertisement;
+import io.herald.model.config.BgpConfiguration;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.Configuration;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.config.L2Advertisement;
+import io.herald.model.meta.ObjectRef;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Reads all custom resources of group {@code metallb.io} as one configuration. The checks of the
+ * CRD schemas are repeated, because other CRDs may be installed. Unknown fields of objects from an
+ * API server are ignored, because a newer CRD may add some.
+ */
+public final class CustomResourceReader {
+
+  /** Herald writes these itself. */
+  private static final Set<String> STATUS_ONLY =
+      Set.of("ServiceL2Status", "ServiceBGPStatus", "ConfigurationState");
+
+  private final ConfigurationInput input;
+  private final Predicate<ObjectRef> changed;
+  private final List<ConfigurationProblem> problems = new ArrayList<>();
+  private final CommunityAliases aliases = new CommunityAliases();
+
+  private CustomResourceReader(ConfigurationInput input, Predicate<ObjectRef> changed) {
+    this.input = input;
+    this.changed = changed;
+  }
+
+  public static boolean reads(ObjectRef object) {
+    return versions(object.kind()).contains(object.apiVersion());
+  }
+
+  public static List<String> kinds() {
+    return Stream.of(ResourceKind.values()).map(ResourceKind::kind).sorted().toList();
+  }
+
+  public static List<String> versions(String kind) {
+    return ResourceKind.of(kind).map(ResourceKind::versions).orElse(List.of());
+  }
+
+  public static boolean isStatusOnly(String kind) {
+    return STATUS_ONLY.contains(kind);
+  }
+
+  /** Reads the custom resources and ignores the ConfigMap. */
+  public static ParseResult read(ConfigurationInput input) {
+    return read(input, object -> false);
+  }
+
+  /** Reads the custom resources, and blames an overlap on the pool that has {@code changed}. */
+  static ParseResult read(ConfigurationInput input, Predicate<ObjectRef> changed) {
+    return new CustomResourceReader(input, changed).read();
+  }
+
+  /** Reads one BGPPeer without regard to other objects; empty if it has an error. */
+  public static Optional<BgpPeer> peer(ResourceSource source) {
+    Problems found = new Problems(source.ref());
+    List<BgpPeer> read = new ArrayList<>();
+    found.within(
+        () -> read.add(PeerReader.peer(source, Fields.ofResource(source.spec(), "spec", found))));
+    return found.found().stream().anyMatch(ConfigurationProblem::isError)
+        ? Optional.empty()
+        : read.stream().findFirst();
+  }
+
+  private ParseResult read() {
+    List<ConfigurationRules.Entry> entries = new ArrayList<>();
+    List<AddressPool> pools =
+        each(
+            "IPAddressPool",
+            (source, fields) -> PoolReader.pool(source, fields, entries, problems::add));
+    problems.addAll(ConfigurationRules.overlaps(entries, changed));
+    List<L2Advertisement> l2Advertisements =
+        each("L2Advertisement", L2AdvertisementReader::advertisement);
+    Configuration read = new Configuration(pools, l2Advertisements, bgp());
+    References references = new References(input);
+    problems.addAll(references.check(read));
+    PoolNetworkReader.checkTotal(pools, references).ifPresent(problems::add);
+    // Check the valid objects now, so that users see all errors in one pass.
+    problems.addAll(
+        new BgpRules(references, input.nodeLabels().values()).check(withoutInvalid(read)));
+    return new ParseResult(
+        read,
+        problems.stream().map(aliases::relate).toList(),
+        ConfigurationRules.overlapping(entries),
+        aliases.incompleteAdvertisements());
+  }
+
+  /** Returns the configuration without the BGP objects that have an error. */
+  private Configuration withoutInvalid(Configuration read) {
+    Set<String> invalid = new HashSet<>();
+    problems.stream()
+        .filter(ConfigurationProblem::isInvalidating)
+        .forEach(problem -> invalid.add(problem.object().kind() + "/" + problem.object().name()));
+    BgpConfiguration bgp = read.bgp();
+    return new Configuration(
+        read.pools(),
+        read.l2Advertisements(),
+        new BgpConfiguration(
+            without(invalid, "BGPPeer", bgp.peers(), BgpPeer::name),
+            without(invalid, "BGPAdvertisement", bgp.advertisements(), BgpAdvertisement::name),
+            without(invalid, "BFDProfile", bgp.bfdProfiles(), BfdProfile::name),
+            bgp.communities(),
+            bgp.peerObjects()));
+  }
+
+  private static <T> List<T> without(
+      Set<String> invalid, String kind, List<T> all, Function<T, String> name) {
+    return all.stream().filter(one -> !invalid.contains(kind + "/" + name.apply(one))).toList();
+  }
+
+  private BgpConfiguration bgp() {
+    List<BfdProfile> profiles =
+        each(
+            "BFDProfile",
+            (source, spec) -> BgpAdvertisementReader.bfdProfile(source.ref().name(), spec));
+    each(
+        "Community",
+        (source, fields) -> {
+          aliases.read(source.ref(), fields, source.asWritten());
+          return source;
+        });
+    List<BgpPeer> peers = each("BGPPeer", PeerReader::peer);
+    List<BgpAdvertisement> advertisements =
+        each(
+            "BGPAdvertisement",
+            (source, fields) -> BgpAdvertisementReader.advertisement(source, fields, aliases));
+    return new BgpConfiguration(
+        peers, advertisements, profiles, aliases.values(), objects("BGPPeer"));
+  }
+
+  /** Reads the objects of a kind sorted by name, so that their order of arrival is irrelevant. */
+  private <T> List<T> each(String kind, BiFunction<ResourceSource, Fields, T> reader) {
+    List<T> read = new ArrayList<>();
+    for (ResourceSource source : byName(kind)) {
+      Problems found = new Problems(source.ref());
+      found.within(
+          () -> {
+            Fields fields = Fields.ofResource(source.spec(), "spec", found);
+            read.add(reader.apply(source, fields));
+            if (source.asWritten()) {
+              fields.rejectUnknown();
+            }
+          });
+      problems.addAll(found.found());
+    }
+    return read;
+  }
+
+  private Map<String, ObjectRef> objects(String kind) {
+    Map<String, ObjectRef> objects = new HashMap<>();
+    input.ofKind(kind).forEach(source -> objects.put(source.ref().name(), source.ref()));
+    return objects;
+  }
+
+  private List<ResourceSource> byName(String kind) {
+    List<ResourceSource> sources = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    for (ResourceSource source : input.ofKind(kind)) {
+      if (names.add(source.ref().name())) {
+        sources.add(source);
+      } else {
+        problems.add(
+            new ConfigurationProblem(
+                source.ref(),
+                "metadata.name",
+                "two objects of kind " + kind + " have this name",
+                "rename one of them"));
+      }
+    }
+    sources.sort(Comparator.comparing(source -> source.ref().name()));
+    return sources;
+  }
+}

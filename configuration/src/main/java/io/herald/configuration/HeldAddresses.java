@@ -1,0 +1,168 @@
+package io.herald.configuration;
+
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.Configuration;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpRange;
+import io.herald.model.snapshot.Service;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Keeps each Service's addresses in their pool while that pool is invalid, and makes the pools
+ * disjoint. It needs only the Services' statuses, so it also works after a power cut. Pure.
+ */
+final class HeldAddresses {
+
+  private record Part(IpRange range, String pool) {}
+
+  private final NavigableMap<IpAddress, Part> parts = new TreeMap<>();
+  private final Set<String> changed = new HashSet<>();
+
+  /** The invalid pools that no advertisement covers. */
+  private final Set<String> silent = new HashSet<>();
+
+  private HeldAddresses() {}
+
+  static Configuration keep(
+      Configuration configuration, Set<String> invalidPools, Collection<Service> services) {
+    NavigableMap<String, AddressPool> pools = new TreeMap<>();
+    configuration.pools().forEach(pool -> pools.put(pool.name(), pool));
+    TreeSet<String> invalid = new TreeSet<>(invalidPools);
+    invalid.retainAll(pools.keySet());
+    if (invalid.isEmpty()) {
+      return configuration;
+    }
+    HeldAddresses held = new HeldAddresses();
+    configuration.pools().stream()
+        .filter(pool -> invalid.contains(pool.name()) && !configuration.isAdvertised(pool))
+        .forEach(pool -> held.silent.add(pool.name()));
+    // The last pool gets the shared addresses, so those without an advertisement come first.
+    pools.values().stream()
+        .sorted(Comparator.comparing(pool -> !held.silent.contains(pool.name())))
+        .forEach(pool -> pool.ranges().forEach(range -> held.assign(range, pool.name())));
+    List<Service> balanced =
+        services.stream()
+            .filter(Service::loadBalancer)
+            .sorted(Comparator.comparing(Service::key))
+            .toList();
+    Set<IpAddress> used =
+        balanced.stream()
+            .flatMap(service -> service.ingress().stream())
+            .collect(Collectors.toSet());
+    balanced.forEach(service -> held.offer(service, pools, used));
+    balanced.forEach(service -> held.keep(service, pools, invalid));
+    Map<String, List<IpRange>> ranges =
+        held.parts.values().stream()
+            .collect(
+                Collectors.groupingBy(
+                    Part::pool, Collectors.mapping(Part::range, Collectors.toList())));
+    return new Configuration(
+        configuration.pools().stream()
+            .map(
+                pool ->
+                    held.changed.contains(pool.name())
+                        ? pool.with(
+                            ConfigurationRules.merged(ranges.getOrDefault(pool.name(), List.of())),
+                            pool.network())
+                        : pool)
+            .toList(),
+        configuration.l2Advertisements(),
+        configuration.bgp());
+  }
+
+  /** Gives a free address that two pools share to the pool from which a Service requests it. */
+  private void offer(Service service, Map<String, AddressPool> pools, Set<IpAddress> used) {
+    AddressPool pool = annotation(service, "address-pool").map(pools::get).orElse(null);
+    if (pool == null) {
+      return;
+    }
+    String requested =
+        annotation(service, "loadBalancerIPs").or(service::loadBalancerIp).orElse("");
+    for (String text : requested.split(",", -1)) {
+      IpAddress.tryParse(text.strip())
+          .filter(address -> pool.contains(address) && !used.contains(address))
+          .filter(address -> !poolOf(address).equals(Optional.of(pool.name())))
+          .ifPresent(
+              address -> {
+                assign(IpRange.of(address), pool.name());
+                changed.add(pool.name());
+              });
+    }
+  }
+
+  /** If a Service names no pool that exists, an invalid pool may be its own under a new name. */
+  private void keep(Service service, Map<String, AddressPool> pools, TreeSet<String> invalid) {
+    Optional<String> named = annotation(service, "ip-allocated-from-pool");
+    List<String> covering =
+        service.ingress().stream().flatMap(address -> poolOf(address).stream()).toList();
+    String pool =
+        named
+            .filter(pools::containsKey)
+            .or(() -> covering.stream().findFirst())
+            .orElse(invalid.first());
+    if (silent.contains(pool)
+        && !covering.isEmpty()
+        && accepts(pools.get(covering.get(0)), service)) {
+      pool = covering.get(0);
+    }
+    if (invalid.contains(pool)
+        && invalid.containsAll(covering)
+        && (named.isPresent() || service.loadBalancerClass().isEmpty())) {
+      for (IpAddress address : service.ingress()) {
+        if (!poolOf(address).equals(Optional.of(pool))) {
+          assign(IpRange.of(address), pool);
+          changed.add(pool);
+        }
+      }
+    }
+  }
+
+  /** Whether the Service is sure to keep its address if that passes to this pool. */
+  private static boolean accepts(AddressPool pool, Service service) {
+    return pool.serviceAllocation().isEmpty()
+        && service.ingress().stream().allMatch(pool::contains)
+        && annotation(service, "address-pool").map(pool.name()::equals).orElse(true);
+  }
+
+  private static Optional<String> annotation(Service service, String name) {
+    return Stream.of("metallb.io/", "metallb.universe.tf/")
+        .map(prefix -> service.annotations().get(prefix + name))
+        .filter(Objects::nonNull)
+        .findFirst();
+  }
+
+  private Optional<String> poolOf(IpAddress address) {
+    return Optional.ofNullable(parts.floorEntry(address))
+        .map(Map.Entry::getValue)
+        .filter(part -> part.range().contains(address))
+        .map(Part::pool);
+  }
+
+  /** Gives a range to a pool, and takes it from those that had a part of it. */
+  private void assign(IpRange range, String pool) {
+    IpAddress from = Objects.requireNonNullElse(parts.floorKey(range.first()), range.first());
+    for (Part other : List.copyOf(parts.subMap(from, true, range.last(), true).values())) {
+      if (other.range().overlaps(range)) {
+        changed.add(other.pool());
+        parts.remove(other.range().first());
+        other
+            .range()
+            .without(range)
+            .forEach(rest -> parts.put(rest.first(), new Part(rest, other.pool())));
+      }
+    }
+    parts.put(range.first(), new Part(range, pool));
+  }
+}

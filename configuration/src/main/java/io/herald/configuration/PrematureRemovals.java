@@ -1,0 +1,207 @@
+package io.herald.configuration;
+
+import io.herald.configuration.AcceptedChanges.Key;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.BgpAdvertisement;
+import io.herald.model.config.BgpPeer;
+import io.herald.model.config.Configuration;
+import io.herald.model.config.L2Advertisement;
+import io.herald.model.net.IpRange;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the edits and deletions that remove something whose replacement is not in force. A change
+ * that has nothing to do with a rejected object is not among them. Pure.
+ */
+final class PrematureRemovals {
+
+  private static final String POOL = "IPAddressPool";
+  private static final String LAYER2 = "L2Advertisement";
+  private static final String BGP = "BGPAdvertisement";
+
+  private final Configuration old;
+  private final Configuration next;
+  private final Configuration intended;
+  private final Set<Key> rejected;
+  private final Set<Key> withheld;
+  private final Map<String, AddressPool> nextPools;
+
+  /** The rejected pools that may have any addresses, because they cannot be read completely. */
+  private final Set<String> unreadable;
+
+  private final Set<Key> found = new HashSet<>();
+
+  /**
+   * Compares the configuration in force with the one that would follow it.
+   *
+   * @param intended the objects as they are in the API, including the invalid ones
+   * @param rejected the objects whose change causes an error
+   * @param withheld the objects whose change is missing from {@code next}, for whatever reason
+   */
+  PrematureRemovals(
+      Configuration old,
+      Configuration next,
+      ParseResult intended,
+      Set<Key> rejected,
+      Set<Key> withheld) {
+    this.old = old;
+    this.next = next;
+    this.intended = intended.read();
+    this.rejected = rejected;
+    this.withheld = withheld;
+    nextPools = byName(next.pools(), AddressPool::name);
+    unreadable =
+        UsableObjects.unreadablePools(intended).stream()
+            .filter(pool -> rejected.contains(new Key(POOL, pool)))
+            .collect(Collectors.toSet());
+  }
+
+  /** Returns the objects that take part in such a removal. Some of them may be unchanged. */
+  Set<Key> find() {
+    findPools();
+    List<AddressPool> awaiting = poolsAwaitingAnnouncement();
+    Set<String> affected =
+        old.pools().stream()
+            .filter(pool -> awaiting.stream().anyMatch(other -> mayReplace(other, pool)))
+            .map(AddressPool::name)
+            .collect(Collectors.toSet());
+    findLayer2(affected);
+    findBgp(affected);
+    return found;
+  }
+
+  private void findPools() {
+    List<IpRange> kept = ranges(next.pools());
+    List<IpRange> wanted = ranges(intended.pools());
+    boolean networkPoolWithheld =
+        intended.pools().stream()
+            .anyMatch(pool -> pool.network().isUsed() && isWithheld(POOL, pool.name()));
+    for (AddressPool pool : old.pools()) {
+      if (pool.equals(nextPools.get(pool.name()))) {
+        continue;
+      }
+      List<IpRange> lost = ConfigurationRules.without(pool.ranges(), kept);
+      boolean losesNetwork = ConfigurationRules.losesNetworkAddresses(pool, next);
+      if (overlap(lost, wanted)
+          || (losesNetwork && networkPoolWithheld)
+          || (!unreadable.isEmpty() && (losesNetwork || !lost.isEmpty()))) {
+        found.add(new Key(POOL, pool.name()));
+      }
+    }
+  }
+
+  /** Returns the intended pools that are to be announced by way of a change that is withheld. */
+  private List<AddressPool> poolsAwaitingAnnouncement() {
+    List<Predicate<AddressPool>> withheldAds = new ArrayList<>();
+    intended.l2Advertisements().stream()
+        .filter(
+            ad -> isWithheld(LAYER2, ad.name()) && !rejected.contains(new Key(LAYER2, ad.name())))
+        .forEach(ad -> withheldAds.add(ad::covers));
+    intended.bgp().advertisements().stream()
+        .filter(ad -> isWithheld(BGP, ad.name()) && !rejected.contains(new Key(BGP, ad.name())))
+        .forEach(ad -> withheldAds.add(ad::covers));
+    return intended.pools().stream()
+        .filter(
+            pool ->
+                (isWithheld(POOL, pool.name()) && intended.isAdvertised(pool))
+                    || withheldAds.stream().anyMatch(covers -> covers.test(pool)))
+        .toList();
+  }
+
+  private boolean mayReplace(AddressPool successor, AddressPool pool) {
+    return successor.name().equals(pool.name())
+        || unreadable.contains(successor.name())
+        || (successor.network().isUsed() && pool.network().isUsed())
+        || overlap(successor.ranges(), pool.ranges());
+  }
+
+  /** A rejected advertisement may be meant for any pool, but only for its own protocol. */
+  private void findLayer2(Set<String> affected) {
+    boolean anyRejected = rejected.stream().anyMatch(key -> key.kind().equals(LAYER2));
+    Map<String, L2Advertisement> nextAds = byName(next.l2Advertisements(), L2Advertisement::name);
+    List<AddressPool> pools =
+        old.pools().stream().filter(pool -> anyRejected || affected.contains(pool.name())).toList();
+    for (L2Advertisement ad : old.l2Advertisements()) {
+      L2Advertisement nextAd = nextAds.get(ad.name());
+      findUncovered(
+          new Key(LAYER2, ad.name()),
+          pools.stream().filter(ad::covers),
+          pool -> nextAd != null && nextAd.covers(pool));
+    }
+  }
+
+  private void findBgp(Set<String> affected) {
+    boolean anyRejected =
+        rejected.stream().anyMatch(key -> !Set.of(POOL, LAYER2).contains(key.kind()));
+    Map<String, BgpAdvertisement> nextAds =
+        byName(next.bgp().advertisements(), BgpAdvertisement::name);
+    List<AddressPool> pools =
+        old.pools().stream().filter(pool -> anyRejected || affected.contains(pool.name())).toList();
+    Set<String> deletedPeers = peers(old, Set.of());
+    deletedPeers.removeAll(peers(next, Set.of()));
+    for (BgpAdvertisement ad : old.bgp().advertisements()) {
+      Key key = new Key(BGP, ad.name());
+      BgpAdvertisement nextAd = nextAds.get(ad.name());
+      findUncovered(
+          key, pools.stream().filter(ad::covers), pool -> nextAd != null && nextAd.covers(pool));
+      if (anyRejected
+          && nextAd != null
+          && !peers(next, nextAd.peers()).containsAll(peers(old, ad.peers()))) {
+        found.add(key);
+      }
+      // An advertisement that stays at its old version still needs the peers that it names.
+      if (withheld.contains(key)) {
+        ad.peers().stream()
+            .filter(deletedPeers::contains)
+            .forEach(peer -> found.add(new Key("BGPPeer", peer)));
+      }
+    }
+    if (anyRejected) {
+      deletedPeers.forEach(peer -> found.add(new Key("BGPPeer", peer)));
+    }
+  }
+
+  /** Adds an advertisement and each of its pools that it would no longer cover. */
+  private void findUncovered(Key ad, Stream<AddressPool> covered, Predicate<AddressPool> covers) {
+    covered.forEach(
+        pool -> {
+          AddressPool nextPool = nextPools.get(pool.name());
+          if (nextPool == null || !covers.test(nextPool)) {
+            found.add(ad);
+            found.add(new Key(POOL, pool.name()));
+          }
+        });
+  }
+
+  private boolean isWithheld(String kind, String name) {
+    return withheld.contains(new Key(kind, name));
+  }
+
+  private static List<IpRange> ranges(List<AddressPool> pools) {
+    return ConfigurationRules.merged(
+        pools.stream().flatMap(pool -> pool.ranges().stream()).toList());
+  }
+
+  private static boolean overlap(List<IpRange> ranges, List<IpRange> others) {
+    return ranges.stream().anyMatch(range -> others.stream().anyMatch(range::overlaps));
+  }
+
+  private static Set<String> peers(Configuration configuration, Set<String> named) {
+    return configuration.bgp().peers().stream()
+        .map(BgpPeer::name)
+        .filter(name -> named.isEmpty() || named.contains(name))
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private static <T> Map<String, T> byName(List<T> all, Function<T, String> name) {
+    return all.stream().collect(Collectors.toMap(name, Function.identity()));
+  }
+}

@@ -1,0 +1,92 @@
+package io.herald.configuration;
+
+import static io.herald.model.json.Json.field;
+
+import com.google.gson.JsonObject;
+import io.herald.model.config.NetworkState;
+import io.herald.model.json.Json;
+import io.herald.model.json.Records;
+import io.herald.model.meta.ObjectRef;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Converts the objects that are in force for the {@link ConfigurationMemory}. Their specs keep the
+ * format of the API.
+ */
+final class RememberedObjects {
+
+  private RememberedObjects() {}
+
+  static JsonObject write(ConfigurationInput input) {
+    List<ResourceSource> resources =
+        input.resources().stream()
+            .sorted(Comparator.comparing(source -> source.ref().toString()))
+            .toList();
+    JsonObject json =
+        Json.object(
+            field(
+                "resources",
+                Json.array(
+                    resources,
+                    source ->
+                        Json.object(
+                            field("object", write(source.ref())),
+                            field("labels", Records.write(new TreeMap<>(source.labels()))),
+                            field("gateway", source.gateway()),
+                            field("spec", JsonTree.write(source.spec()))))));
+    input
+        .configMap()
+        .filter(unused -> !ConfigurationReader.usesResources(input))
+        .ifPresent(
+            source ->
+                json.add(
+                    "configMap",
+                    Json.object(
+                        field("object", write(source.ref())),
+                        field("text", source.text().orElse("")))));
+    return json;
+  }
+
+  private static JsonObject write(ObjectRef object) {
+    return Json.object(
+        field("apiVersion", object.apiVersion()),
+        field("kind", object.kind()),
+        field("namespace", object.namespace()),
+        field("name", object.name()),
+        field("uid", object.uid()));
+  }
+
+  /** Takes the nodes' labels and the pools' statuses from the current input. */
+  static ConfigurationInput read(JsonObject json, ConfigurationInput current) {
+    Map<ObjectRef, NetworkState> statuses = new HashMap<>();
+    current.resources().forEach(source -> statuses.put(source.ref(), source.network()));
+    return new ConfigurationInput(
+        Optional.of(Json.child(json, "configMap"))
+            .filter(one -> one.has("text"))
+            .map(one -> new ConfigMapSource(object(one), Optional.of(Json.text(one, "text")))),
+        Json.objects(json, "resources").stream()
+            .map(
+                one ->
+                    new ResourceSource(
+                            object(one), Json.map(one, "labels"), Json.child(one, "spec"), false)
+                        .withGateway(Json.text(one, "gateway"))
+                        .withNetwork(statuses.getOrDefault(object(one), NetworkState.NONE)))
+            .toList(),
+        current.nodeLabels());
+  }
+
+  private static ObjectRef object(JsonObject entry) {
+    JsonObject object = Json.child(entry, "object");
+    return new ObjectRef(
+        Json.text(object, "apiVersion"),
+        Json.text(object, "kind"),
+        Json.text(object, "namespace"),
+        Json.text(object, "name"),
+        Json.text(object, "uid"));
+  }
+}

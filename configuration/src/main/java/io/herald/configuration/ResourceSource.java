@@ -1,0 +1,44 @@
+package io.herald.configuration;
+
+import com.google.gson.JsonObject;
+import io.herald.model.config.NetworkState;
+import io.herald.model.meta.ObjectRef;
+import java.util.Map;
+
+/**
+ * A custom resource of group {@code metallb.io}.
+ *
+ * @param gateway the text of the annotation {@code herald.io/gateway}, or an empty string
+ * @param network the leases and the prefix in the status of a pool
+ * @param asWritten whether it comes from a file rather than an API server, in which case an unknown
+ *     field is an error, as with {@code kubectl}
+ */
+public record ResourceSource(
+    ObjectRef ref,
+    Map<String, String> labels,
+    String gateway,
+    NetworkState network,
+    Value spec,
+    boolean asWritten) {
+
+  public ResourceSource {
+    labels = Map.copyOf(labels);
+  }
+
+  public ResourceSource(
+      ObjectRef ref, Map<String, String> labels, JsonObject spec, boolean asWritten) {
+    this(ref, labels, JsonTree.convert(spec), asWritten);
+  }
+
+  public ResourceSource(ObjectRef ref, Map<String, String> labels, Value spec, boolean asWritten) {
+    this(ref, labels, "", NetworkState.NONE, spec, asWritten);
+  }
+
+  public ResourceSource withGateway(String text) {
+    return new ResourceSource(ref, labels, text, network, spec, asWritten);
+  }
+
+  public ResourceSource withNetwork(NetworkState state) {
+    return new ResourceSource(ref, labels, gateway, state, spec, asWritten);
+  }
+}

@@ -1,0 +1,399 @@
+package io.herald.datapath.features;
+
+import io.herald.datapath.Kernel;
+import io.herald.datapath.Nft;
+import io.herald.datapath.netlink.Conntrack;
+import io.herald.datapath.rules.DeadPodResets;
+import io.herald.datapath.rules.DeadPodResets.Destination;
+import io.herald.datapath.rules.DetourRules;
+import io.herald.datapath.rules.Detours;
+import io.herald.datapath.rules.Detours.Detour;
+import io.herald.datapath.rules.HostState;
+import io.herald.datapath.rules.PingRules;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.noderules.GatewayStatus;
+import io.herald.model.noderules.MacWire;
+import io.herald.model.noderules.ServedAddress;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.report.VirtualMacStatus;
+import io.herald.model.threads.Loop;
+import io.herald.model.threads.Progress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this node's rules for four independent features: virtual MAC addresses ({@link
+ * VirtualMacs}), skipping dead pods ({@link DetourRules}, {@link DeadPodResets}), ping ({@link
+ * PingRules}) and gateways ({@link GatewayTable}). All follow the allocator's table of announced
+ * addresses. They have a thread of their own, so that a failover never waits for a large spreading
+ * table. Thread-safe.
+ */
+public final class AddressRules implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(AddressRules.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /** Without a speaker nobody follows the pods, so detours end soon. */
+  private static final Duration DETOUR_LEASE = Duration.ofSeconds(20);
+
+  private static final Duration PING_LEASE = Duration.ofMinutes(10);
+
+  /** The parts that settings can turn off, and how long connections wait for a silent node. */
+  public record Options(
+      boolean skipDeadPods, boolean answerPing, boolean virtualMacs, Duration silentNodeTimeout) {}
+
+  /**
+   * What is in effect.
+   *
+   * @param skippedPods the dead pods of each address
+   * @param pinged the number of addresses that answer ping
+   * @param problems why a part does not work, by what it should do
+   */
+  public record Status(
+      Map<IpAddress, Set<IpAddress>> skippedPods,
+      long pinged,
+      VirtualMacStatus virtualMacs,
+      List<GatewayStatus> gateways,
+      Map<String, String> problems) {}
+
+  /** The script for ping, with its inputs. Making it takes time for each address. */
+  private record PingScript(List<ServedAddress> table, List<Link> links, String text) {}
+
+  private interface Step {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private final String node;
+  private final Options options;
+  private final Loop loop = new Loop("herald-served", this::round);
+  private final AtomicBoolean changed = new AtomicBoolean();
+  private final AtomicBoolean contested = new AtomicBoolean();
+  private volatile Optional<List<ServedAddress>> table = Optional.empty();
+  private volatile Map<String, SpeakerReport> reports = Map.of();
+  private volatile NodeView nodes = NodeView.EMPTY;
+  private final AtomicReference<Map<String, Long>> deadSince = new AtomicReference<>(Map.of());
+  private volatile Status status =
+      new Status(Map.of(), 0, VirtualMacStatus.NONE, List.of(), Map.of());
+  private volatile Runnable listener = () -> {};
+
+  // These belong to the loop's thread.
+  private final VirtualMacs macs;
+  private final LeasedTable detourTable;
+  private final LeasedTable pingTable;
+  private final GatewayTable gatewayTable;
+  private final Detours detours = new Detours();
+  private final DeadPodResets resets;
+  private final Map<String, String> problems = new HashMap<>();
+  private PingScript ping = new PingScript(List.of(), List.of(), "");
+  private HostState host = HostState.PLAIN;
+
+  private AddressRules(
+      String node, Options options, Nft nft, MacWire wire, Gateways.Network gateways) {
+    this.node = node;
+    this.options = options;
+    resets = new DeadPodResets(options.silentNodeTimeout());
+    macs = new VirtualMacs(nft, wire, System.nanoTime());
+    detourTable = new LeasedTable(nft, DetourRules.TABLE, DETOUR_LEASE);
+    pingTable = new LeasedTable(nft, PingRules.TABLE, PING_LEASE);
+    gatewayTable = new GatewayTable(nft, wire, new Gateways(gateways, this::wake));
+  }
+
+  /** Starts the thread. The kernel's rules stay as they are until there is a table. */
+  public static AddressRules start(
+      String node, Options options, Nft nft, MacWire wire, Gateways.Network gateways) {
+    AddressRules rules = new AddressRules(node, options, nft, wire, gateways);
+    rules.loop.start();
+    return rules;
+  }
+
+  public void updateTable(List<ServedAddress> next) {
+    table = Optional.of(next);
+    wake();
+  }
+
+  public void updateReports(Map<String, SpeakerReport> next) {
+    reports = next;
+    wake();
+  }
+
+  public void updateNodes(NodeView next) {
+    nodes = next;
+  }
+
+  /** Takes the nodes that the speakers have declared dead. */
+  public void updateDeadNodes(Set<String> next) {
+    long now = System.nanoTime();
+    deadSince.updateAndGet(
+        before ->
+            next.stream()
+                .collect(Collectors.toMap(dead -> dead, dead -> before.getOrDefault(dead, now))));
+    wake();
+  }
+
+  /** Draws the traffic for its virtual MAC addresses to this node again. */
+  public void reclaim() {
+    contested.set(true);
+    wake();
+  }
+
+  private void wake() {
+    changed.set(true);
+    loop.wake();
+  }
+
+  public Status status() {
+    return status;
+  }
+
+  /**
+   * Replaces the listener, which is called when the speaker's report must change. It must not
+   * block.
+   */
+  public void listen(Runnable next) {
+    listener = next;
+  }
+
+  private void round(Progress progress) throws InterruptedException {
+    changed.set(false);
+    SpeakerReport own = reports.get(node);
+    long pause = INTERVAL.toNanos();
+    if (table.isPresent() && own != null) {
+      boolean replaced = KubeProxy.isReplaced(node, reports);
+      List<ServedAddress> current = isTableMaintained() && !replaced ? table.get() : List.of();
+      VirtualMacStatus before = status.virtualMacs();
+      VirtualMacStatus virtual = syncMacs(current, own);
+      Status next =
+          new Status(
+              syncDetours(current),
+              syncPing(current, own),
+              virtual,
+              // Unlike the other features, a gateway needs nothing from the other speakers.
+              gatewayTable.sync(
+                  replaced ? List.of() : table.get(),
+                  own.links(),
+                  this::readHost,
+                  System.nanoTime()),
+              Map.copyOf(problems));
+      status = replaced ? withoutKubeProxy() : next;
+      if (!status.virtualMacs().equals(before)) {
+        listener.run();
+      }
+      pause = Math.min(pause, macs.nextBeaconsIn(System.nanoTime()));
+      pause = Math.min(pause, resets.nextDueIn(System.nanoTime()));
+    }
+    // Waiting for nft may have used up the wake-up.
+    if (!changed.get()) {
+      progress.markIdle();
+      LockSupport.parkNanos(this, pause);
+    }
+  }
+
+  /** An eBPF data plane translates a packet before any of these rules sees it. */
+  private Status withoutKubeProxy() {
+    Map<String, String> unsupported = new HashMap<>();
+    Map.of(
+            "skip dead pods", options.skipDeadPods(),
+            "answer ping", options.answerPing(),
+            "use virtual MAC addresses", options.virtualMacs())
+        .forEach(
+            (purpose, wanted) -> {
+              if (wanted) {
+                unsupported.put(purpose, KubeProxy.REPLACED);
+              }
+            });
+    return new Status(
+        Map.of(),
+        0,
+        new VirtualMacStatus(KubeProxy.REPLACED, Map.of(), Map.of()),
+        List.of(),
+        unsupported);
+  }
+
+  /**
+   * Any other speaker may be the allocator, and would take a virtual MAC address for a foreign
+   * host.
+   */
+  private boolean isTableMaintained() {
+    return reports.values().stream()
+        .allMatch(
+            report ->
+                report.followsServedAddresses()
+                    || nodes.status(report.node()) == NodeStatus.NODE_DOWN);
+  }
+
+  private VirtualMacStatus syncMacs(List<ServedAddress> current, SpeakerReport own)
+      throws InterruptedException {
+    if (!options.virtualMacs()) {
+      return new VirtualMacStatus("herald.spread.virtual-macs is off", Map.of(), Map.of());
+    }
+    Set<IpAddress> wanted =
+        current.stream()
+            .filter(ServedAddress::virtualMac)
+            .map(ServedAddress::address)
+            .collect(Collectors.toSet());
+    if (contested.getAndSet(false)) {
+      macs.repeatBeacons();
+    }
+    String purpose = "use virtual MAC addresses";
+    try {
+      VirtualMacStatus next =
+          macs.sync(
+              wanted,
+              holders(),
+              own.links(),
+              wanted.isEmpty() ? Map.of() : readHost().devices(own.links()),
+              System.nanoTime());
+      problems.remove(purpose);
+      return next;
+    } catch (IOException e) {
+      macs.suspend();
+      report(purpose, e);
+      return new VirtualMacStatus(String.valueOf(e.getMessage()), Map.of(), Map.of());
+    }
+  }
+
+  private HostState readHost() {
+    try {
+      host = Kernel.read();
+    } catch (UncheckedIOException e) {
+      log.debug("an interface changed while it was read", e);
+    }
+    return host;
+  }
+
+  private Map<IpAddress, Set<MacAddress>> holders() {
+    return reports.values().stream()
+        .flatMap(report -> report.dataPath().stream())
+        .flatMap(path -> path.virtualMacs().inUse().entrySet().stream())
+        .collect(
+            Collectors.groupingBy(
+                Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toSet())));
+  }
+
+  private Map<IpAddress, Set<IpAddress>> syncDetours(List<ServedAddress> current)
+      throws InterruptedException {
+    Map<String, Long> verdicts = options.skipDeadPods() ? deadSince.get() : Map.of();
+    Set<String> dead = verdicts.keySet();
+    long now = System.nanoTime();
+    List<Detour> needed = detours.update(dead.isEmpty() ? List.of() : current, dead, now);
+    Map<IpAddress, Set<IpAddress>> skipped = new HashMap<>();
+    for (Detour detour : needed) {
+      Set<IpAddress> pods = skipped.computeIfAbsent(detour.address(), unused -> new HashSet<>());
+      detour.dead().forEach(pod -> pods.add(pod.address()));
+    }
+    boolean loaded =
+        attempt(
+            "skip dead pods",
+            () -> {
+              if (detourTable.sync(DetourRules.script(needed), now) && !skipped.isEmpty()) {
+                log.atInfo()
+                    .addKeyValue("nodes", dead)
+                    .addKeyValue("ports", needed.size())
+                    .log("skipping the pods of dead nodes");
+                redirectFlows(skipped);
+              }
+              resetConnections(resets.due(current, verdicts, nodes, now));
+            });
+    return loaded ? skipped : Map.of();
+  }
+
+  /**
+   * Deletes the UDP flows and the unanswered connections of these pods, so that their next packet
+   * gets a live pod. Established TCP connections stay, because they can survive a short outage.
+   */
+  private static void redirectFlows(Map<IpAddress, Set<IpAddress>> podsByAddress)
+      throws IOException {
+    Conntrack.delete(
+        flow ->
+            (flow.isUdp() || !flow.answered())
+                && podsByAddress.getOrDefault(flow.destination(), Set.of()).contains(flow.pod()));
+  }
+
+  /** Deletes the connections, so that their next packet goes to a live pod, which sends a reset. */
+  private void resetConnections(Set<Destination> due) throws IOException {
+    if (!due.isEmpty()) {
+      int count =
+          Conntrack.delete(
+              flow ->
+                  flow.isTcp()
+                      && due.contains(
+                          new Destination(flow.destination(), flow.port(), flow.pod())));
+      resets.confirm(due);
+      log.atInfo()
+          .addKeyValue("connections", count)
+          .log("resetting the connections to the pods of dead nodes");
+    }
+  }
+
+  private long syncPing(List<ServedAddress> current, SpeakerReport own)
+      throws InterruptedException {
+    List<ServedAddress> pinged = options.answerPing() ? current : List.of();
+    if (!ping.table().equals(pinged) || !ping.links().equals(own.links())) {
+      ping =
+          new PingScript(
+              pinged, own.links(), PingRules.script(pinged, host.devices(own.links()).values()));
+    }
+    return attempt("answer ping", () -> pingTable.sync(ping.text(), System.nanoTime()))
+        ? pinged.stream().filter(entry -> !entry.pingSources().isEmpty()).count()
+        : 0;
+  }
+
+  private boolean attempt(String purpose, Step step) throws InterruptedException {
+    try {
+      step.run();
+      problems.remove(purpose);
+      return true;
+    } catch (IOException e) {
+      report(purpose, e);
+      return false;
+    }
+  }
+
+  private void report(String purpose, IOException failure) {
+    if (problems.put(purpose, String.valueOf(failure.getMessage())) == null) {
+      log.atWarn().addKeyValue("reason", failure.getMessage()).log("this node cannot " + purpose);
+    }
+  }
+
+  /** Deletes the rules, because no speaker follows on this node. Blocks. */
+  public void leave() {
+    close();
+    try {
+      if (loop.join(INTERVAL)) {
+        attempt(
+            "remove its rules, which expire by themselves",
+            () -> {
+              detourTable.sync("", 0);
+              pingTable.sync("", 0);
+              gatewayTable.remove();
+              macs.remove();
+            });
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Stops the thread and leaves the rules in the kernel. */
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

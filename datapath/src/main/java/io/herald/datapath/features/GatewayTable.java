@@ -1,0 +1,102 @@
+package io.herald.datapath.features;
+
+import io.herald.datapath.Kernel;
+import io.herald.datapath.Nft;
+import io.herald.datapath.rules.GatewayRules;
+import io.herald.datapath.rules.GatewayRules.Port;
+import io.herald.datapath.rules.HostState;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.noderules.GatewayStatus;
+import io.herald.model.noderules.MacWire;
+import io.herald.model.noderules.ServedAddress;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** Keeps the kernel's table for {@link Gateways} up to date. Not thread-safe. */
+final class GatewayTable {
+
+  /** The rules outlast a speaker that is down for as long as others stand in for it. */
+  private static final Duration LEASE = Duration.ofMinutes(10);
+
+  private static final Logger log = LoggerFactory.getLogger(GatewayTable.class);
+
+  private final LeasedTable table;
+  private final Gateways gateways;
+  private final MacWire wire;
+  private boolean written;
+  private List<GatewayStatus> statuses = List.of();
+
+  GatewayTable(Nft nft, MacWire wire, Gateways gateways) {
+    this.gateways = gateways;
+    this.wire = wire;
+    table = new LeasedTable(nft, GatewayRules.TABLE, LEASE);
+  }
+
+  /** Loads the rules for the entries that have a gateway, and returns the state of each gateway. */
+  List<GatewayStatus> sync(
+      List<ServedAddress> all, List<Link> links, Supplier<HostState> host, long now)
+      throws InterruptedException {
+    List<ServedAddress> entries =
+        all.stream().filter(entry -> entry.gateway().isPresent()).toList();
+    Map<String, Port> ports = new TreeMap<>();
+    if (!entries.isEmpty()) {
+      host.get()
+          .devices(links)
+          .forEach(
+              (name, device) ->
+                  Kernel.mtu(name)
+                      .ifPresent(
+                          mtu -> ports.put(name, new Port(device, mtu, Kernel.isTunnel(name)))));
+    }
+    Set<IpAddress> announced =
+        wire.announcing(entries.stream().map(ServedAddress::address).collect(Collectors.toSet()))
+            .keySet();
+    Gateways.Outcome outcome = gateways.update(entries, links, ports, announced, now);
+    List<GatewayStatus> before = statuses;
+    statuses = outcome.statuses();
+    // The rules of the previous process stay until this one knows which gateways answer.
+    if (written || !outcome.pending()) {
+      written = true;
+      try {
+        table.sync(outcome.script(), now);
+      } catch (IOException e) {
+        statuses = statuses.stream().map(one -> one.active() ? failed(one, e) : one).toList();
+      }
+    }
+    statuses.stream().filter(one -> !before.contains(one)).forEach(GatewayTable::logChange);
+    return statuses;
+  }
+
+  private static GatewayStatus failed(GatewayStatus status, IOException failure) {
+    return new GatewayStatus(
+        status.gateway(),
+        status.link(),
+        false,
+        "the rules cannot be loaded (" + failure.getMessage() + ")",
+        "they need NET_ADMIN, and Linux 5.16 with CONFIG_NETFILTER_EGRESS and the module nft_fwd_netdev");
+  }
+
+  private static void logChange(GatewayStatus status) {
+    log.atLevel(status.problem().isEmpty() ? Level.INFO : Level.WARN)
+        .addKeyValue("gateway", status.gateway())
+        .addKeyValue("link", status.link())
+        .addKeyValue("active", status.active())
+        .addKeyValue("problem", status.problem())
+        .addKeyValue("fix", status.fix())
+        .log("gateway changed");
+  }
+
+  void remove() throws IOException, InterruptedException {
+    table.sync("", 0);
+  }
+}

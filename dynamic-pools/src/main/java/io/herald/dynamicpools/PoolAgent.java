@@ -1,0 +1,277 @@
+package io.herald.dynamicpools;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
+import akka.actor.typed.PreRestart;
+import akka.actor.typed.SupervisorStrategy;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.typed.Cluster;
+import io.herald.actors.replication.LiveMembers;
+import io.herald.actors.replication.Members;
+import io.herald.actors.replication.ReplicaWriter;
+import io.herald.dynamicpools.dhcp.DhcpClient;
+import io.herald.dynamicpools.dhcp.DhcpPool;
+import io.herald.dynamicpools.dhcp.DhcpReply;
+import io.herald.dynamicpools.dhcp.DhcpRequest;
+import io.herald.dynamicpools.prefix.PrefixSighting;
+import io.herald.dynamicpools.prefix.RouterAdvertisement;
+import io.herald.dynamicpools.tracking.PoolDemand;
+import io.herald.dynamicpools.tracking.PoolReport;
+import io.herald.model.config.DhcpLease;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Lane;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A speaker's actor for the pools that follow the network. It talks to DHCP servers, listens to
+ * routers, and reports the results. It needs neither the API server nor the allocator. Without such
+ * a pool, it has no timer and no capture.
+ */
+public final class PoolAgent {
+  private static final Logger log = LoggerFactory.getLogger(PoolAgent.class);
+  private static final Duration BUSY_INTERVAL = Duration.ofMillis(100);
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
+
+  public sealed interface Command {}
+
+  /** Another host claims an address that this node announces. */
+  public record Conflict(IpAddress address) implements Command {}
+
+  private record Demanded(PoolDemand demand) implements Command {}
+
+  private record Reported(Map<String, PoolReport> reports) implements Command {}
+
+  private record Probed(IpAddress address, Optional<MacAddress> holder) implements Command {}
+
+  private record Tick() implements Command {}
+
+  /**
+   * The actor's surroundings.
+   *
+   * @param planned whether any node is meant to announce an address
+   * @param leases receives all leases, for the metrics; it must not block
+   */
+  public record Setup(
+      String node,
+      PoolWire wire,
+      Predicate<IpAddress> planned,
+      Consumer<List<DhcpClient.Known>> leases) {}
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final Setup setup;
+  private final Lane lane;
+  private final DhcpClient client;
+  private final PrefixListener prefixes;
+  private final ActorRef<ReplicaWriter.Command<PoolReport>> writer;
+  private final long origin = System.nanoTime();
+  private PoolDemand demand = PoolDemand.NONE;
+  private Map<String, PoolReport> reports = Map.of();
+  private List<DhcpLease> ownResults = List.of();
+
+  private PoolAgent(ActorContext<Command> context, TimerScheduler<Command> timers, Setup setup) {
+    this.context = context;
+    this.timers = timers;
+    this.setup = setup;
+    lane = Members.lane(Cluster.get(context.getSystem()).selfMember().uniqueAddress());
+    client = new DhcpClient(setup.node(), new ClientNetwork(), new SecureRandom()::nextInt);
+    prefixes = new PrefixListener(setup.wire(), IpAddress.tryParse(lane.host()));
+    writer = context.spawn(ReplicaWriter.create(PoolReplicas.REPORTS, setup.node()), "writer");
+    context.watch(writer);
+  }
+
+  /**
+   * Creates the actor. It needs its own thread, since opening and closing a capture blocks. A
+   * failure restarts only this actor, so that the node continues to announce.
+   */
+  public static Behavior<Command> create(Setup setup) {
+    Behavior<Command> agent =
+        Behaviors.setup(
+            context ->
+                Behaviors.withTimers(timers -> new PoolAgent(context, timers, setup).start()));
+    return Behaviors.supervise(agent)
+        .onFailure(SupervisorStrategy.restartWithBackoff(IDLE_INTERVAL, Duration.ofSeconds(15), 0));
+  }
+
+  private Behavior<Command> start() {
+    ActorRef<Command> self = context.getSelf();
+    context.watch(
+        context.spawn(PoolReplicas.followDemand(next -> self.tell(new Demanded(next))), "demand"));
+    context.watch(
+        context.spawn(PoolReplicas.REPORTS.follow(all -> self.tell(new Reported(all))), "reports"));
+    return Behaviors.receive(Command.class)
+        .onMessage(Demanded.class, next -> update(next.demand(), reports))
+        .onMessage(Reported.class, next -> update(demand, next.reports()))
+        .onMessage(Probed.class, this::onProbed)
+        .onMessage(Conflict.class, this::onConflict)
+        .onMessage(Tick.class, tick -> onTick())
+        .onSignal(PreRestart.class, signal -> closeCaptures())
+        .onSignal(PostStop.class, signal -> closeCaptures())
+        .build();
+  }
+
+  private Behavior<Command> update(PoolDemand nextDemand, Map<String, PoolReport> nextReports) {
+    demand = nextDemand;
+    reports = nextReports;
+    client.update(
+        demand.dhcp(),
+        reports.values().stream().flatMap(one -> one.leases().stream()).toList(),
+        millis());
+    return onTick();
+  }
+
+  private Behavior<Command> onProbed(Probed probed) {
+    client.onProbe(probed.address(), probed.holder(), millis());
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onConflict(Conflict conflict) {
+    client.onConflict(conflict.address(), millis());
+    return onTick();
+  }
+
+  private Behavior<Command> onTick() {
+    long now = millis();
+    setup
+        .wire()
+        .receive(
+            DhcpReply.FILTER,
+            (link, frame) -> DhcpReply.parse(frame).ifPresent(reply -> client.onReply(reply, now)));
+    client.onTick(now, Instant.now());
+    report(prefixes.poll(demand.prefixLinks(), now));
+    boolean busy = client.isBusy(now);
+    if (!busy) {
+      setup.wire().stopListening(DhcpReply.FILTER);
+    }
+    if (!client.isEmpty() || !demand.equals(PoolDemand.NONE)) {
+      timers.startSingleTimer(new Tick(), busy ? BUSY_INTERVAL : IDLE_INTERVAL);
+    }
+    return Behaviors.same();
+  }
+
+  private void report(Map<String, List<PrefixSighting>> sightings) {
+    List<DhcpClient.Known> all = client.leases();
+    setup.leases().accept(all);
+    List<DhcpLease> own =
+        all.stream()
+            .map(DhcpClient.Known::lease)
+            .filter(lease -> lease.attempt().node().equals(setup.node()))
+            .toList();
+    if (!own.equals(ownResults)) {
+      own.stream()
+          .filter(lease -> ownResults.stream().noneMatch(lease::isSameExceptForRenewals))
+          .forEach(PoolAgent::logResult);
+      ownResults = own;
+    }
+    List<Cidr> subnets =
+        demand.dhcp().stream()
+            .map(DhcpPool::subnet)
+            .filter(subnet -> linkTo(subnet).isPresent())
+            .toList();
+    var report = new PoolReport(lane, subnets, own, sightings);
+    writer.tell(
+        new ReplicaWriter.Write<>(
+            Optional.of(report).filter(one -> !one.equals(PoolReport.empty(lane)))));
+  }
+
+  private static void logResult(DhcpLease lease) {
+    boolean failed = lease.attempt().failures() > 0;
+    (failed ? log.atWarn().addKeyValue("reason", lease.attempt().problem()) : log.atInfo())
+        .addKeyValue("service", lease.service())
+        .addKeyValue("mac", lease.mac())
+        .addKeyValue("address", lease.address().map(IpAddress::toString).orElse(""))
+        .log(failed ? "DHCP lease not granted" : "DHCP lease granted");
+  }
+
+  private Behavior<Command> closeCaptures() {
+    setup.wire().stopListening(DhcpReply.FILTER);
+    setup.wire().stopListening(RouterAdvertisement.FILTER);
+    return Behaviors.same();
+  }
+
+  private Optional<Link> linkTo(Cidr subnet) {
+    return setup.wire().links().stream()
+        .filter(link -> link.carrier() && link.arp())
+        .filter(
+            link -> link.subnets().stream().anyMatch(own -> own.range().overlaps(subnet.range())))
+        .findFirst();
+  }
+
+  private long millis() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - origin);
+  }
+
+  private final class ClientNetwork implements DhcpClient.Network {
+    @Override
+    public NavigableSet<String> speakersOn(Cidr subnet) {
+      Set<Lane> live = LiveMembers.of(context.getSystem()).lanes();
+      NavigableSet<String> nodes = new TreeSet<>();
+      reports.forEach(
+          (node, report) -> {
+            if (live.contains(report.lane()) && report.subnets().contains(subnet)) {
+              nodes.add(node);
+            }
+          });
+      // A speaker that cannot join the others must not let the leases expire.
+      linkTo(subnet).ifPresent(link -> nodes.add(setup.node()));
+      return nodes;
+    }
+
+    @Override
+    public Optional<String> send(Cidr subnet, DhcpRequest request) {
+      try {
+        Link link =
+            linkTo(subnet).orElseThrow(() -> new IOException("it has no interface in " + subnet));
+        setup.wire().listen(link, DhcpReply.FILTER);
+        setup.wire().send(link, request);
+        return Optional.empty();
+      } catch (IOException e) {
+        return Optional.of(
+            "node " + setup.node() + " cannot send DHCP requests: " + e.getMessage());
+      }
+    }
+
+    @Override
+    public void probe(Cidr subnet, IpAddress address) {
+      linkTo(subnet)
+          .ifPresent(
+              link ->
+                  context.pipeToSelf(
+                      setup.wire().findHolder(link, address),
+                      (holder, failure) ->
+                          failure == null ? new Probed(address, holder) : new Tick()));
+    }
+
+    @Override
+    public boolean isPlanned(IpAddress address) {
+      return setup.planned().test(address);
+    }
+
+    @Override
+    public boolean isLocal(IpAddress address) {
+      return setup.wire().links().stream()
+          .flatMap(link -> link.subnets().stream())
+          .anyMatch(own -> own.address().equals(address));
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package io.herald.dynamicpools;
+
+import static io.herald.model.json.Json.field;
+
+import akka.actor.typed.Behavior;
+import com.google.gson.JsonObject;
+import io.herald.actors.replication.ReplicaWriter;
+import io.herald.actors.replication.ReplicatedReports;
+import io.herald.actors.replication.ReplicatedTable;
+import io.herald.actors.serialization.Codec;
+import io.herald.dynamicpools.dhcp.DhcpPool;
+import io.herald.dynamicpools.prefix.PrefixSighting;
+import io.herald.dynamicpools.tracking.PoolDemand;
+import io.herald.dynamicpools.tracking.PoolReport;
+import io.herald.model.json.Json;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpRange;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Lane;
+import io.herald.model.state.NetworkStateJson;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The replicated demand and reports, and their formats. Nothing is written unless a pool needs it.
+ */
+public final class PoolReplicas {
+  /** The prefix of all keys. */
+  public static final String PREFIX = "pools-";
+
+  static final ReplicatedReports<PoolDemand> DEMAND =
+      new ReplicatedReports<>(
+          new ReplicatedTable(PREFIX + "demand-"),
+          Codec.json(PoolReplicas::writeDemand, PoolReplicas::readDemand));
+
+  /** The speakers' reports, by node. */
+  public static final ReplicatedReports<PoolReport> REPORTS =
+      new ReplicatedReports<>(
+          new ReplicatedTable(PREFIX + "report-"),
+          Codec.json(PoolReplicas::writeReport, PoolReplicas::readReport));
+
+  private static final String ALL = "all";
+
+  private PoolReplicas() {}
+
+  /** Returns an actor that passes the current demand and every later one to the listener. */
+  static Behavior<?> followDemand(Consumer<PoolDemand> listener) {
+    return DEMAND.follow(values -> listener.accept(values.getOrDefault(ALL, PoolDemand.NONE)));
+  }
+
+  /** Returns an actor that writes the demand. */
+  public static Behavior<ReplicaWriter.Command<PoolDemand>> demandWriter() {
+    return ReplicaWriter.create(DEMAND, ALL);
+  }
+
+  private static JsonObject writeDemand(PoolDemand demand) {
+    return Json.object(
+        field("dhcp", Json.array(demand.dhcp(), PoolReplicas::writePool)),
+        field("prefixLinks", demand.prefixLinks()));
+  }
+
+  private static PoolDemand readDemand(JsonObject json) {
+    return new PoolDemand(
+        Json.objects(json, "dhcp").stream().map(PoolReplicas::readPool).toList(),
+        Json.texts(json, "prefixLinks"));
+  }
+
+  private static JsonObject writePool(DhcpPool pool) {
+    return Json.object(
+        field("name", pool.name()),
+        field("subnet", pool.subnet()),
+        field("avoidBuggyIPs", pool.avoidBuggyIps()),
+        field("excluded", pool.excluded()),
+        field("leases", Json.array(pool.leases(), NetworkStateJson::write)));
+  }
+
+  private static DhcpPool readPool(JsonObject json) {
+    return new DhcpPool(
+        Json.text(json, "name"),
+        Cidr.parse(Json.text(json, "subnet")),
+        Boolean.parseBoolean(Json.text(json, "avoidBuggyIPs")),
+        Json.texts(json, "excluded").stream().map(IpRange::parse).toList(),
+        NetworkStateJson.leases(json));
+  }
+
+  private static JsonObject writeReport(PoolReport report) {
+    JsonObject links = new JsonObject();
+    report
+        .prefixes()
+        .forEach((link, seen) -> links.add(link, Json.array(seen, PoolReplicas::writeSighting)));
+    return Json.object(
+        field("lane", report.lane()),
+        field("subnets", report.subnets()),
+        field("leases", Json.array(report.leases(), NetworkStateJson::write)),
+        field("prefixes", links));
+  }
+
+  private static PoolReport readReport(JsonObject json) {
+    JsonObject links = Json.child(json, "prefixes");
+    Map<String, List<PrefixSighting>> prefixes = new HashMap<>();
+    for (String link : links.keySet()) {
+      prefixes.put(
+          link, Json.objects(links, link).stream().map(PoolReplicas::readSighting).toList());
+    }
+    return new PoolReport(
+        new Lane(Json.text(json, "lane")),
+        Json.texts(json, "subnets").stream().map(Cidr::parse).toList(),
+        NetworkStateJson.leases(json),
+        prefixes);
+  }
+
+  private static JsonObject writeSighting(PrefixSighting seen) {
+    return Json.object(
+        field("prefix", seen.prefix()),
+        field("router", seen.router()),
+        field("since", seen.since()),
+        field("steady", seen.steady()),
+        field("routed", seen.routed()));
+  }
+
+  private static PrefixSighting readSighting(JsonObject json) {
+    return new PrefixSighting(
+        Cidr.parse(Json.text(json, "prefix")),
+        MacAddress.parse(Json.text(json, "router")),
+        Long.parseLong(Json.text(json, "since")),
+        Boolean.parseBoolean(Json.text(json, "steady")),
+        Boolean.parseBoolean(Json.text(json, "routed")));
+  }
+}

@@ -1,0 +1,82 @@
+package io.herald.dynamicpools;
+
+import io.herald.dynamicpools.prefix.PrefixSighting;
+import io.herald.dynamicpools.prefix.PrefixWatch;
+import io.herald.dynamicpools.prefix.RouterAdvertisement;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.threads.ThrottledErrorLog;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Feeds a {@link PrefixWatch} for each requested interface from the wire. Not thread-safe. */
+final class PrefixListener {
+  private static final Logger log = LoggerFactory.getLogger(PrefixListener.class);
+
+  private final PoolWire wire;
+  private final Optional<IpAddress> ownAddress;
+  private final Map<String, PrefixWatch> watches = new HashMap<>();
+  private final ThrottledErrorLog errors = new ThrottledErrorLog(log);
+
+  PrefixListener(PoolWire wire, Optional<IpAddress> ownAddress) {
+    this.wire = wire;
+    this.ownAddress = ownAddress;
+  }
+
+  /** Handles the advertisements that have arrived, and returns the sightings by requested name. */
+  Map<String, List<PrefixSighting>> poll(List<String> requested, long now) {
+    Map<String, Link> links = new HashMap<>();
+    requested.forEach(name -> find(name).ifPresent(link -> links.put(name, link)));
+    if (watches.keySet().retainAll(links.values().stream().map(Link::name).toList())) {
+      wire.stopListening(RouterAdvertisement.FILTER);
+    }
+    links.values().forEach(link -> listen(link, now));
+    wire.receive(
+        RouterAdvertisement.FILTER,
+        (link, frame) ->
+            RouterAdvertisement.parse(frame)
+                .ifPresent(one -> watch(link).onAdvertisement(one, now)));
+    Map<String, List<PrefixSighting>> sightings = new HashMap<>();
+    links.forEach(
+        (name, link) -> {
+          if (watch(link.name()).onTick(now)) {
+            wire.solicitRouters(link);
+          }
+          sightings.put(name, watch(link.name()).sightings());
+        });
+    return sightings;
+  }
+
+  private Optional<Link> find(String name) {
+    return wire.links().stream()
+        .filter(Link::carrier)
+        .filter(link -> name.isEmpty() ? hasOwnAddress(link) : link.name().equals(name))
+        .findFirst();
+  }
+
+  private boolean hasOwnAddress(Link link) {
+    return link.subnets().stream().anyMatch(own -> ownAddress.equals(Optional.of(own.address())));
+  }
+
+  private void listen(Link link, long now) {
+    watch(link.name()).updateAddresses(link.subnets(), now);
+    try {
+      wire.listen(link, RouterAdvertisement.FILTER);
+    } catch (IOException e) {
+      errors.error(
+          "cannot listen for router advertisements on " + link.name(),
+          e,
+          TimeUnit.MILLISECONDS.toNanos(now));
+    }
+  }
+
+  private PrefixWatch watch(String link) {
+    return watches.computeIfAbsent(link, name -> new PrefixWatch());
+  }
+}

@@ -1,0 +1,311 @@
+package io.herald.dynamicpools.dhcp;
+
+import io.herald.model.config.DhcpLease;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.MacAddress;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.stream.LongStream;
+
+/**
+ * One attempt to obtain or renew a lease. It tries every way to keep the current address, and
+ * accepts another one only after the server has refused that. Times are monotonic milliseconds.
+ */
+final class DhcpExchange {
+  /** dnsmasq answers nothing for 3 s while it pings an address that it wants to offer. */
+  private static final long TIMEOUT = 4_000;
+
+  private static final int SUGGESTION_DISTANCE = 256;
+  private static final int SUGGESTIONS_PER_SIDE = 16;
+  private static final String SILENCE = "no DHCP server answers";
+
+  /** After this many failed attempts, a server's silence about the current address is a refusal. */
+  private static final int MAX_FAILURES = 3;
+
+  /** The network, as seen by one exchange. */
+  interface Port {
+    void send(DhcpRequest request);
+
+    /** Looks for a host with the address. The result is passed to {@link #onProbe}. */
+    void probe(IpAddress address);
+
+    /** Returns why an offered address cannot be used. */
+    Optional<String> objection(IpAddress address);
+
+    /** Whether a Service or this node uses the address, which a probe might not show. */
+    boolean isInUse(IpAddress address);
+
+    /** Whether a host's answer to a probe shows that it really has the address. */
+    boolean believes(MacAddress holder, IpAddress address);
+
+    /**
+     * Returns the lease's server, unless it has been silent for so long that others may replace it.
+     */
+    Optional<IpAddress> server();
+  }
+
+  private enum Step {
+    /** Asks any server to extend the lease. Unlike a renewal, this works from every node. */
+    INIT_REBOOT(1),
+    /** Names the server, which otherwise stays silent if it has lost its database. */
+    ASK_OWN_SERVER(1),
+    DISCOVER(2),
+    /** Asks for the current address, which a server does not offer if it answers ping. */
+    ASK_OFFERING_SERVER(1),
+    PROBE(1),
+    REQUEST_OFFER(2),
+    /** Sends nothing for more than the 10 s of RFC 2131, 3.1, and keeps the turn meanwhile. */
+    DECLINED(3);
+
+    private final int transmissions;
+
+    Step(int transmissions) {
+      this.transmissions = transmissions;
+    }
+  }
+
+  private final String node;
+  private final int transaction;
+  private final Port port;
+  private final Instant began;
+  private DhcpLease lease;
+  private Step step = Step.DISCOVER;
+  private long deadline;
+  private long sendAt;
+  private long startedAt;
+  private int seconds;
+  private boolean refused;
+  private boolean finished;
+  private Optional<DhcpReply> offer = Optional.empty();
+  private Optional<DhcpReply> unusableOffer = Optional.empty();
+  private String problem = SILENCE;
+
+  DhcpExchange(DhcpLease lease, String node, int transaction, Port port, Instant began) {
+    this.lease = lease;
+    this.node = node;
+    this.transaction = transaction;
+    this.port = port;
+    this.began = began.truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  void start(long now) {
+    startedAt = now;
+    enter(lease.address().isPresent() ? Step.INIT_REBOOT : Step.DISCOVER, now);
+  }
+
+  /** Returns the updated lease once the attempt has ended. */
+  Optional<DhcpLease> result() {
+    return finished ? Optional.of(lease) : Optional.empty();
+  }
+
+  void onTick(long now) {
+    if (finished) {
+      return;
+    }
+    if (now >= deadline) {
+      switch (step) {
+        case INIT_REBOOT ->
+            enter(ownServer().isPresent() ? Step.ASK_OWN_SERVER : Step.DISCOVER, now);
+        case ASK_OWN_SERVER -> enter(Step.DISCOVER, now);
+        case ASK_OFFERING_SERVER -> {
+          if (lease.attempt().failures() < MAX_FAILURES) {
+            fail(problem);
+          } else {
+            enter(Step.PROBE, now);
+          }
+        }
+        case DISCOVER, PROBE, REQUEST_OFFER, DECLINED -> fail(problem);
+      }
+    } else if (now >= sendAt) {
+      transmit(now);
+    }
+  }
+
+  boolean isAnsweredBy(DhcpReply reply) {
+    return reply.transaction() == transaction;
+  }
+
+  void onReply(DhcpReply reply, long now) {
+    if (finished || step == Step.DECLINED || !isAnsweredBy(reply)) {
+      return;
+    }
+    if (port.server().filter(own -> !own.equals(reply.server())).isPresent()) {
+      if (problem.equals(SILENCE)) {
+        problem =
+            "DHCP server %s does not answer; Herald turns to %s if that lasts"
+                .formatted(port.server().orElseThrow(), reply.server());
+      }
+      return;
+    }
+    switch (reply.type()) {
+      case OFFER -> onOffer(reply, now);
+      case ACK -> onAck(reply);
+      case NAK -> onNak(reply, now);
+    }
+  }
+
+  void onProbe(IpAddress address, Optional<MacAddress> holder, long now) {
+    Optional<DhcpReply> probed =
+        switch (step) {
+          case PROBE -> offer;
+          case DISCOVER -> unusableOffer;
+          default -> Optional.empty();
+        };
+    if (finished || probed.filter(one -> one.address().equals(address)).isEmpty()) {
+      return;
+    }
+    if (holder.isEmpty()) {
+      if (step == Step.PROBE) {
+        enter(Step.REQUEST_OFFER, now);
+      }
+    } else if (port.believes(holder.get(), address)) {
+      decline(probed.get(), "is in use by the host " + holder.get(), now);
+    } else {
+      fail(
+          describe(
+              probed.get(),
+              "the host "
+                  + holder.get()
+                  + " claims, like other addresses before; turn off its proxy ARP"));
+    }
+  }
+
+  void fail(String reason) {
+    lease = lease.failed(node, reason);
+    finished = true;
+  }
+
+  private void onOffer(DhcpReply reply, long now) {
+    if (step != Step.DISCOVER) {
+      return;
+    }
+    Optional<String> objection =
+        isCurrent(reply) ? Optional.empty() : port.objection(reply.address());
+    if (objection.isEmpty()) {
+      offer = Optional.of(reply);
+      problem = "DHCP server " + reply.server() + " makes an offer, but confirms no address";
+      // After a refusal, dnsmasq would still grant the old address instead of a reserved one.
+      Step otherwise =
+          lease.address().isPresent() && !refused ? Step.ASK_OFFERING_SERVER : Step.PROBE;
+      enter(isCurrent(reply) ? Step.REQUEST_OFFER : otherwise, now);
+    } else if (port.isInUse(reply.address())) {
+      decline(reply, objection.get(), now);
+    } else {
+      // A server withholds a declined address from everybody, so only one that is in use is
+      // declined.
+      problem = describe(reply, objection.get());
+      unusableOffer = Optional.of(reply);
+      port.probe(reply.address());
+    }
+  }
+
+  private void onAck(DhcpReply reply) {
+    boolean isRequested =
+        step == Step.REQUEST_OFFER
+            && offered().equals(Optional.of(reply.address()))
+            && offeringServer().equals(Optional.of(reply.server()))
+            && port.objection(reply.address()).isEmpty();
+    if (isCurrent(reply) || isRequested) {
+      var grant =
+          new DhcpLease.Grant(
+              reply.server(), reply.sender(), began.plusSeconds(reply.seconds()), reply.seconds());
+      lease = lease.granted(reply.address(), grant, node);
+      finished = true;
+    }
+  }
+
+  private void onNak(DhcpReply reply, long now) {
+    // An address from a Service's status has no known server, so only an offering one can refuse
+    // it.
+    if (!offeringServer().map(reply.server()::equals).orElse(lease.grant().isPresent())) {
+      return;
+    }
+    problem = "DHCP server " + reply.server() + " refuses the address";
+    switch (step) {
+      case INIT_REBOOT, ASK_OWN_SERVER -> {
+        refused = true;
+        lease = lease.expiredAt(began);
+        enter(Step.DISCOVER, now);
+      }
+      case ASK_OFFERING_SERVER -> enter(Step.PROBE, now);
+      case REQUEST_OFFER -> fail(problem);
+      case DISCOVER, PROBE, DECLINED -> {}
+    }
+  }
+
+  /** The address is never requested first, since that would take it from the host that has it. */
+  private void decline(DhcpReply reply, String reason, long now) {
+    problem = describe(reply, reason);
+    send(DhcpRequest.Type.DECLINE, Optional.of(reply.address()), Optional.of(reply.server()));
+    enter(Step.DECLINED, now);
+  }
+
+  private static String describe(DhcpReply offer, String reason) {
+    return "DHCP server %s offers %s, which %s".formatted(offer.server(), offer.address(), reason);
+  }
+
+  /**
+   * Suggests a usable address near an unusable offer. The server's range is unknown, so attempts
+   * alternate between the two sides, and move outwards.
+   */
+  private Optional<IpAddress> suggestion(DhcpReply unusable) {
+    int failures = lease.attempt().failures();
+    long direction = failures % 2 == 0 ? 1 : -1;
+    return LongStream.rangeClosed(1, SUGGESTION_DISTANCE)
+        .map(distance -> (unusable.address().low() + direction * distance) & 0xffff_ffffL)
+        .mapToObj(bits -> new IpAddress(IpFamily.IPV4, 0, bits))
+        .filter(address -> port.objection(address).isEmpty())
+        .skip(failures / 2 % SUGGESTIONS_PER_SIDE)
+        .findFirst();
+  }
+
+  private void enter(Step next, long now) {
+    step = next;
+    deadline = now + next.transmissions * TIMEOUT;
+    transmit(now);
+  }
+
+  private void transmit(long now) {
+    sendAt = now + TIMEOUT;
+    // The request for an offer repeats the value of its DISCOVER (RFC 2131, 3.1).
+    if (offer.isEmpty()) {
+      seconds = (int) ((now - startedAt) / 1000);
+    }
+    switch (step) {
+      case INIT_REBOOT -> send(DhcpRequest.Type.REQUEST, lease.address(), Optional.empty());
+      case ASK_OWN_SERVER -> send(DhcpRequest.Type.REQUEST, lease.address(), ownServer());
+      case DISCOVER ->
+          send(
+              DhcpRequest.Type.DISCOVER,
+              unusableOffer.flatMap(this::suggestion).or(lease::address),
+              Optional.empty());
+      case ASK_OFFERING_SERVER -> send(DhcpRequest.Type.REQUEST, lease.address(), offeringServer());
+      case PROBE -> port.probe(offered().orElseThrow());
+      case REQUEST_OFFER -> send(DhcpRequest.Type.REQUEST, offered(), offeringServer());
+      case DECLINED -> {}
+    }
+  }
+
+  private void send(
+      DhcpRequest.Type type, Optional<IpAddress> address, Optional<IpAddress> server) {
+    port.send(new DhcpRequest(type, transaction, seconds, lease, address, server));
+  }
+
+  private boolean isCurrent(DhcpReply reply) {
+    return lease.address().equals(Optional.of(reply.address()));
+  }
+
+  private Optional<IpAddress> ownServer() {
+    return lease.grant().map(DhcpLease.Grant::server);
+  }
+
+  private Optional<IpAddress> offered() {
+    return offer.map(DhcpReply::address);
+  }
+
+  private Optional<IpAddress> offeringServer() {
+    return offer.map(DhcpReply::server);
+  }
+}

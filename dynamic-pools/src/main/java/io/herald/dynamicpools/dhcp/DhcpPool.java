@@ -1,0 +1,37 @@
+package io.herald.dynamicpools.dhcp;
+
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.DhcpLease;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpRange;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The leases that the allocator wants for one pool.
+ *
+ * @param excluded the addresses in the subnet that nodes, other hosts or fixed ranges have
+ */
+public record DhcpPool(
+    String name,
+    Cidr subnet,
+    boolean avoidBuggyIps,
+    List<IpRange> excluded,
+    List<DhcpLease> leases) {
+
+  /** Returns why the pool cannot use an address, as the end of a sentence about it. */
+  public Optional<String> objection(IpAddress address) {
+    IpRange all = subnet.range();
+    if (!all.contains(address) || address.equals(all.first()) || address.equals(all.last())) {
+      return Optional.of(
+          "is not a host address in " + subnet + "; spec.dhcp.subnet must name the whole network");
+    }
+    if (avoidBuggyIps && AddressPool.isBuggy(address)) {
+      return Optional.of("is ruled out by avoidBuggyIPs");
+    }
+    return excluded.stream().anyMatch(range -> range.contains(address))
+        ? Optional.of("belongs to a node, another host or another pool")
+        : Optional.empty();
+  }
+}

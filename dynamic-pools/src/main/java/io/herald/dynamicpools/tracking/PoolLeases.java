@@ -1,0 +1,217 @@
+package io.herald.dynamicpools.tracking;
+
+import io.herald.dynamicpools.dhcp.DhcpPool;
+import io.herald.dynamicpools.dhcp.LeaseIdentity;
+import io.herald.model.config.AddressPool;
+import io.herald.model.config.DhcpLease;
+import io.herald.model.config.NetworkState;
+import io.herald.model.config.PoolNetwork;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpRange;
+import io.herald.model.net.MacAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The allocator's list of one pool's leases. Not thread-safe. */
+final class PoolLeases {
+  private final Map<MacAddress, DhcpLease> leases = new LinkedHashMap<>();
+  private final Map<MacAddress, Long> unusedSince = new HashMap<>();
+  private AddressPool pool;
+  private LeaseIdentity identity;
+  private Map<ServiceKey, Service> services = Map.of();
+  private Optional<Cidr> subnet = Optional.empty();
+  private List<IpRange> excluded = List.of();
+
+  PoolLeases(AddressPool pool) {
+    this.pool = pool;
+    identity = new LeaseIdentity("", pool.name());
+  }
+
+  /**
+   * Takes the pool's current settings and the speakers' results.
+   *
+   * @param fixed the fixed ranges of all pools
+   * @param recover whether the statuses may know of leases that this allocator has not seen
+   */
+  void update(
+      AddressPool next,
+      List<IpRange> fixed,
+      ClusterSnapshot now,
+      PoolFacts facts,
+      boolean recover) {
+    pool = next;
+    services = now.services();
+    LeaseIdentity current = LeaseIdentity.of(pool, now);
+    // The API server's Service is briefly missing if somebody deletes it.
+    identity = current.cluster().isEmpty() ? identity : current;
+    Set<IpAddress> nodes =
+        now.nodes().values().stream()
+            .flatMap(node -> node.addresses().stream())
+            .collect(Collectors.toSet());
+    if (recover) {
+      recover(facts);
+    }
+    subnet = spec().subnet().or(() -> subnetOf(nodes, facts));
+    mergeResults(facts);
+    List<IpRange> ofOthers =
+        Stream.concat(fixed.stream(), facts.occupied().stream().map(IpRange::of)).toList();
+    rules(ofOthers).ifPresent(this::dropUnusableAddresses);
+    // As in any pool, a Service keeps an address that appears on a node. It only gets no new one.
+    Stream<IpAddress> ofNodes =
+        Stream.concat(nodes.stream(), facts.interfaceAddresses().map(Cidr::address));
+    excluded = inSubnet(Stream.concat(ofOthers.stream(), ofNodes.map(IpRange::of)));
+  }
+
+  private void mergeResults(PoolFacts facts) {
+    facts.reports().stream()
+        .flatMap(report -> report.leases().stream())
+        .forEach(copy -> leases.computeIfPresent(copy.mac(), (mac, known) -> known.merge(copy)));
+  }
+
+  /** The pool's status can be late or lost, so the Services' own addresses count as well. */
+  private void recover(PoolFacts facts) {
+    NetworkState recorded = pool.network().state();
+    subnet = recorded.subnet().or(() -> subnet);
+    recorded.leases().forEach(lease -> leases.merge(lease.mac(), lease, DhcpLease::merge));
+    for (Service service : facts.holders().apply(pool.name())) {
+      for (IpAddress address : service.ingress()) {
+        if (address.isIpv4()
+            && leases.values().stream().noneMatch(lease -> hasHad(lease, address))) {
+          adopt(service, address, facts.time());
+        }
+      }
+    }
+  }
+
+  private static boolean hasHad(DhcpLease lease, IpAddress address) {
+    return List.of(lease.address(), lease.previous()).contains(Optional.of(address));
+  }
+
+  private void adopt(Service service, IpAddress address, Instant time) {
+    // Another Service with the same key may have an address of its own, whose lease must stay.
+    leases.values().stream()
+        .filter(lease -> lease.service().equals(service.key().toString()))
+        .filter(own -> own.address().filter(service.ingress()::contains).isEmpty())
+        .findFirst()
+        .or(() -> create(service, time))
+        .ifPresent(lease -> leases.put(lease.mac(), lease.assuming(address)));
+  }
+
+  /**
+   * While any Node is in the subnet, it can only grow. Otherwise a surviving speaker in another
+   * subnet, or with a wrong netmask, would invalidate the leases.
+   */
+  private Optional<Cidr> subnetOf(Set<IpAddress> nodes, PoolFacts facts) {
+    List<Cidr> found =
+        facts
+            .interfaceAddresses()
+            .filter(own -> own.address().isIpv4() && nodes.contains(own.address()))
+            .map(Cidr::masked)
+            .sorted(Comparator.comparing(Cidr::address).thenComparing(Cidr::prefixLength))
+            .toList();
+    Optional<Cidr> inUse = subnet.filter(known -> nodes.stream().anyMatch(known::contains));
+    Comparator<Cidr> byNodeCount =
+        Comparator.comparingInt(one -> Collections.frequency(found, one));
+    return found.stream()
+        .filter(one -> inUse.isEmpty() || includes(one, inUse.get()))
+        .max(byNodeCount)
+        .or(() -> subnet);
+  }
+
+  private static boolean includes(Cidr outer, Cidr inner) {
+    return outer.prefixLength() <= inner.prefixLength() && outer.contains(inner.address());
+  }
+
+  private List<IpRange> inSubnet(Stream<IpRange> ranges) {
+    return ranges
+        .filter(range -> subnet.isPresent() && subnet.get().range().overlaps(range))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private void dropUnusableAddresses(DhcpPool rules) {
+    leases.replaceAll(
+        (mac, lease) ->
+            lease.address().flatMap(rules::objection).isPresent() ? lease.withoutAddress() : lease);
+  }
+
+  /** Adds a lease for each waiting Service, and removes those that have long been unused. */
+  void settle(Set<ServiceKey> waiting, Set<IpAddress> used, Instant time, long nanos) {
+    Set<MacAddress> awaited = new HashSet<>();
+    for (ServiceKey key : waiting) {
+      Service service = Objects.requireNonNull(services.get(key));
+      pending(service)
+          .or(() -> create(service, time))
+          .ifPresent(
+              lease -> {
+                leases.put(lease.mac(), lease);
+                awaited.add(lease.mac());
+              });
+    }
+    for (DhcpLease lease : all()) {
+      if (awaited.contains(lease.mac()) || lease.address().filter(used::contains).isPresent()) {
+        unusedSince.remove(lease.mac());
+      } else if (nanos - unusedSince.computeIfAbsent(lease.mac(), mac -> nanos)
+          >= spec().releaseAfter().toNanos()) {
+        leases.remove(lease.mac());
+        unusedSince.remove(lease.mac());
+      }
+    }
+  }
+
+  private Optional<DhcpLease> create(Service service, Instant time) {
+    if (leases.size() >= spec().maxLeases()) {
+      return Optional.empty();
+    }
+    return identity
+        .candidates(service)
+        .filter(mac -> !leases.containsKey(mac))
+        .findFirst()
+        .map(mac -> DhcpLease.requested(mac, service.key().toString(), time));
+  }
+
+  private Optional<DhcpLease> pending(Service service) {
+    return leases.values().stream()
+        .filter(identity.leasesOf(service))
+        .filter(lease -> lease.address().isEmpty())
+        .findFirst();
+  }
+
+  private PoolNetwork.Dhcp spec() {
+    return pool.network().dhcp().orElseThrow();
+  }
+
+  List<DhcpLease> all() {
+    return List.copyOf(leases.values());
+  }
+
+  Optional<Cidr> subnet() {
+    return subnet;
+  }
+
+  /** Empty while the subnet is unknown. */
+  Optional<DhcpPool> demand() {
+    return rules(excluded);
+  }
+
+  private Optional<DhcpPool> rules(List<IpRange> unusable) {
+    return subnet.map(
+        known -> new DhcpPool(pool.name(), known, pool.avoidBuggyIps(), unusable, all()));
+  }
+}

@@ -1,0 +1,4 @@
+package io.herald.health.heartbeat;
+
+/** The result of decoding a datagram: a {@link Hello}, a {@link Note} or a {@link Rejection}. */
+public sealed interface Decoded permits Hello, Note, Rejection {}

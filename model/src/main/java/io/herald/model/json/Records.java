@@ -1,0 +1,67 @@
+package io.herald.model.json;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps records to JSON and back, by the names of their components. A component is a string, a long,
+ * a boolean, an enum, a list or another record. A missing or wrongly typed field reads as empty, so
+ * documents of other releases can be read.
+ */
+public final class Records {
+
+  private static final Gson GSON = new Gson();
+
+  private Records() {}
+
+  /** Returns a record, a list of records or a simple value as JSON. */
+  public static JsonElement write(Object value) {
+    return GSON.toJsonTree(value);
+  }
+
+  /** Returns the text of each element. */
+  public static List<String> texts(Collection<?> elements) {
+    return elements.stream().map(Object::toString).toList();
+  }
+
+  /** Reads a record from parsed JSON, which consists of maps, lists and simple values. */
+  public static <R extends Record> R read(Map<String, Object> fields, Class<R> type) {
+    return type.cast(bind(fields, type));
+  }
+
+  private static Object bind(@Nullable Object json, Type type) {
+    if (type instanceof ParameterizedType list) {
+      List<?> elements = json instanceof List<?> some ? some : List.of();
+      return elements.stream().map(each -> bind(each, list.getActualTypeArguments()[0])).toList();
+    } else if (type == String.class) {
+      return json instanceof String text ? text : "";
+    } else if (type == long.class) {
+      return json instanceof Number number ? number.longValue() : 0L;
+    } else if (type == boolean.class) {
+      return Boolean.TRUE.equals(json);
+    } else if (type instanceof Class<?> named && named.isEnum()) {
+      Object known = json instanceof String text ? GSON.fromJson(write(text), named) : null;
+      return known == null ? named.getEnumConstants()[0] : known;
+    }
+    Map<?, ?> fields = json instanceof Map<?, ?> map ? map : Map.of();
+    RecordComponent[] parts = ((Class<?>) type).getRecordComponents();
+    try {
+      return ((Class<?>) type)
+          .getConstructor(Stream.of(parts).map(RecordComponent::getType).toArray(Class<?>[]::new))
+          .newInstance(
+              Stream.of(parts)
+                  .map(part -> bind(fields.get(part.getName()), part.getGenericType()))
+                  .toArray());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalArgumentException("cannot create " + type, e);
+    }
+  }
+}

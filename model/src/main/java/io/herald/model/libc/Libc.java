@@ -1,0 +1,42 @@
+package io.herald.model.libc;
+
+import com.sun.jna.LastErrorException;
+import com.sun.jna.Native;
+import com.sun.jna.Platform;
+
+/** The calls of the C library for sockets that Java does not offer. */
+public final class Libc {
+
+  public static final int AF_NETLINK = 16;
+  public static final int SOCK_RAW = 3;
+  public static final int SOCK_CLOEXEC = 0x80000;
+
+  static {
+    Native.register(Libc.class, Platform.C_LIBRARY_NAME);
+  }
+
+  private Libc() {}
+
+  public static native int socket(int domain, int type, int protocol) throws LastErrorException;
+
+  public static native int setsockopt(int fd, int level, int name, int[] value, int length)
+      throws LastErrorException;
+
+  public static native int bind(int fd, byte[] address, int length) throws LastErrorException;
+
+  public static native int listen(int fd, int backlog) throws LastErrorException;
+
+  public static native int eventfd(int initial, int flags) throws LastErrorException;
+
+  public static native int poll(byte[] fds, long count, int timeoutMillis)
+      throws LastErrorException;
+
+  public static native int recv(int fd, byte[] buffer, long length, int flags)
+      throws LastErrorException;
+
+  public static native int read(int fd, byte[] buffer, long length) throws LastErrorException;
+
+  public static native int write(int fd, byte[] buffer, long length) throws LastErrorException;
+
+  public static native int close(int fd);
+}

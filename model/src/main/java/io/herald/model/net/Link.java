@@ -1,0 +1,62 @@
+package io.herald.model.net;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A network interface of a node, as its speaker sees it.
+ *
+ * @param arp whether it supports ARP: it has the BROADCAST flag and not NOARP
+ * @param subnets its addresses with their prefix lengths, including link-local ones
+ * @param unrouted the subnets to which the node has no route, and {@link #EVERYWHERE} if it has no
+ *     default route; empty if unknown
+ * @param memberMacs the MAC addresses of a bond's members, which some bonding modes send from
+ */
+public record Link(
+    String name,
+    int index,
+    MacAddress mac,
+    boolean carrier,
+    boolean arp,
+    List<Cidr> subnets,
+    List<Cidr> unrouted,
+    List<MacAddress> memberMacs) {
+
+  /** The destination of a default route, by family. */
+  public static final Map<IpFamily, Cidr> EVERYWHERE =
+      Map.of(
+          IpFamily.IPV4, new Cidr(IpAddress.first(IpFamily.IPV4), 0),
+          IpFamily.IPV6, new Cidr(IpAddress.first(IpFamily.IPV6), 0));
+
+  public Link {
+    subnets = List.copyOf(subnets);
+    unrouted = List.copyOf(unrouted);
+    memberMacs = List.copyOf(memberMacs);
+  }
+
+  /** Creates an interface that is not a bond, on a node with no missing routes. */
+  public Link(
+      String name, int index, MacAddress mac, boolean carrier, boolean arp, List<Cidr> subnets) {
+    this(name, index, mac, carrier, arp, subnets, List.of(), List.of());
+  }
+
+  /** Returns every MAC address that the interface may send from. */
+  public Stream<MacAddress> macs() {
+    return Stream.concat(Stream.of(mac), memberMacs.stream()).distinct();
+  }
+
+  /**
+   * Returns whether addresses of this family can be announced here. IPv4 needs ARP, and IPv6 needs
+   * a link-local address as the source of neighbor advertisements.
+   */
+  public boolean supportsFamily(IpFamily family) {
+    return family == IpFamily.IPV4
+        ? arp
+        : subnets.stream().anyMatch(subnet -> subnet.address().isLinkLocal());
+  }
+
+  public boolean isOnLink(IpAddress address) {
+    return subnets.stream().anyMatch(subnet -> subnet.contains(address));
+  }
+}

@@ -1,0 +1,85 @@
+package io.herald.model.net;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Special-purpose addresses (RFC 6890), at which few or no clients can reach a Service. */
+public enum SpecialAddresses {
+  UNSPECIFIED(false, "stands for \"no address\"", "0.0.0.0/32", "::/128"),
+  LOOPBACK(false, "means each host itself (loopback)", "127.0.0.0/8", "::1/128"),
+  MULTICAST(false, "means a group of hosts (multicast)", "224.0.0.0/4", "ff00::/8"),
+  BROADCAST(false, "means every host (broadcast)", "255.255.255.255/32"),
+  MAPPED(false, "stands for an IPv4 address and is on no network", "::ffff:0:0/96"),
+  /** Replies from such an address are not forwarded, so pods cannot be reached at it. */
+  IPV6_LINK_LOCAL(false, "is link-local: nodes do not forward its traffic", "fe80::/10"),
+  /** Hosts choose these when no DHCP server answers. Linux forwards them. */
+  IPV4_LINK_LOCAL(true, "is link-local: routers do not forward its traffic", "169.254.0.0/16"),
+  /** These are reserved for examples, but isolated networks may use them. */
+  DOCUMENTATION(
+      true,
+      "is for examples in documentation: most routers do not forward its traffic",
+      "192.0.2.0/24",
+      "198.51.100.0/24",
+      "203.0.113.0/24",
+      "2001:db8::/32",
+      "3fff::/20"),
+  /** These are never assigned. Linux accepts them, but other systems do not. */
+  RESERVED(true, "is reserved: many hosts refuse to talk to it", "0.0.0.0/8", "240.0.0.0/4");
+
+  private final boolean usable;
+  private final String meaning;
+  private final List<IpRange> ranges;
+
+  SpecialAddresses(boolean usable, String meaning, String... cidrs) {
+    this.usable = usable;
+    this.meaning = meaning;
+    ranges = Stream.of(cidrs).map(SpecialAddresses::range).toList();
+  }
+
+  private static IpRange range(String cidr) {
+    if (cidr.startsWith("::ffff:")) {
+      // The parser would turn this into an IPv4 address.
+      return new IpRange(
+          new IpAddress(IpFamily.IPV6, 0, 0xffff_0000_0000L),
+          new IpAddress(IpFamily.IPV6, 0, 0xffff_ffff_ffffL));
+    }
+    return IpRange.parse(cidr);
+  }
+
+  /** Returns the address's special purpose, if it has one. */
+  public static Optional<SpecialAddresses> of(IpAddress address) {
+    return ofAll(new IpRange(address, address));
+  }
+
+  /** Returns the special purpose that all addresses of the range share, if there is one. */
+  public static Optional<SpecialAddresses> ofAll(IpRange range) {
+    return Stream.of(values())
+        .filter(
+            special ->
+                special.ranges.stream()
+                    .anyMatch(all -> all.contains(range.first()) && all.contains(range.last())))
+        .findFirst();
+  }
+
+  /** Returns the parts of the range that a Service can use, in order. */
+  public static List<IpRange> withoutUnusable(IpRange range) {
+    List<IpRange> left = List.of(range);
+    for (SpecialAddresses special : values()) {
+      for (IpRange unusable : special.usable ? List.<IpRange>of() : special.ranges) {
+        left = left.stream().flatMap(part -> part.without(unusable).stream()).toList();
+      }
+    }
+    return left;
+  }
+
+  /** Whether at least some clients can reach a Service there. */
+  public boolean isUsable() {
+    return usable;
+  }
+
+  /** Returns a description that completes a sentence about such an address. */
+  public String meaning() {
+    return meaning;
+  }
+}

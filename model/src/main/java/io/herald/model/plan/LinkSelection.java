@@ -1,0 +1,57 @@
+package io.herald.model.plan;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The interfaces of a node on which an address is announced.
+ *
+ * @param all whether it means every usable interface; then {@code names} is empty
+ */
+public record LinkSelection(boolean all, SortedSet<String> names) {
+
+  public static final LinkSelection ALL = new LinkSelection(true, new TreeSet<>());
+
+  public LinkSelection {
+    names = Collections.unmodifiableSortedSet(new TreeSet<>(names));
+    if (all && !names.isEmpty()) {
+      throw new IllegalArgumentException(
+          "a selection of all interfaces must not list names: " + names);
+    }
+  }
+
+  public static LinkSelection of(Iterable<String> names) {
+    TreeSet<String> sorted = new TreeSet<>();
+    names.forEach(sorted::add);
+    return new LinkSelection(false, sorted);
+  }
+
+  public boolean includes(String name) {
+    return all || names.contains(name);
+  }
+
+  /**
+   * Narrows several named interfaces to those with the address in their subnet, if there are any.
+   * Most clients are there, so the others cannot replace them.
+   */
+  public LinkSelection primary(List<Link> links, IpAddress address) {
+    if (names.size() < 2) {
+      return this;
+    }
+    List<String> onLink =
+        links.stream()
+            .filter(link -> includes(link.name()) && link.isOnLink(address))
+            .map(Link::name)
+            .toList();
+    return onLink.isEmpty() ? this : of(onLink);
+  }
+
+  @Override
+  public String toString() {
+    return all ? "all" : String.join(",", names);
+  }
+}

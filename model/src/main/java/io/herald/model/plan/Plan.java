@@ -1,0 +1,83 @@
+package io.herald.model.plan;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpRange;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The allocator's placement of all addresses: which node announces each, and its standbys.
+ *
+ * @param pools every range of the configured pools; speakers capture packets for these
+ * @param probeTargets a few Service ports for the forwarding check
+ */
+public record Plan(
+    PlanVersion version,
+    SortedMap<IpAddress, Assignment> assignments,
+    List<IpRange> pools,
+    List<ProbeTarget> probeTargets) {
+
+  public static final Plan EMPTY = new Plan(PlanVersion.NONE, new TreeMap<>(), List.of());
+
+  public Plan {
+    assignments = Collections.unmodifiableSortedMap(new TreeMap<>(assignments));
+    pools = List.copyOf(pools);
+    probeTargets = List.copyOf(probeTargets);
+  }
+
+  /** A plan without probe targets. */
+  public Plan(
+      PlanVersion version, SortedMap<IpAddress, Assignment> assignments, List<IpRange> pools) {
+    this(version, assignments, pools, List.of());
+  }
+
+  public Plan withProbeTargets(List<ProbeTarget> targets) {
+    return new Plan(version, assignments, pools, targets);
+  }
+
+  public static Plan of(
+      PlanVersion version, Collection<Assignment> assignments, List<IpRange> pools) {
+    TreeMap<IpAddress, Assignment> byAddress = new TreeMap<>();
+    assignments.forEach(assignment -> byAddress.put(assignment.address(), assignment));
+    return new Plan(version, byAddress, pools);
+  }
+
+  /**
+   * Returns a copy that reuses the equal assignments of an earlier plan. Most are equal, and
+   * comparing thousands of them is then a fast identity check.
+   */
+  public Plan sharing(Plan earlier) {
+    TreeMap<IpAddress, Assignment> shared = new TreeMap<>(assignments);
+    shared.replaceAll(
+        (address, assignment) -> {
+          Assignment before = earlier.assignments.get(address);
+          return assignment.equals(before) ? before : assignment.shared();
+        });
+    return new Plan(version, shared, pools, probeTargets);
+  }
+
+  public Optional<Assignment> assignment(IpAddress address) {
+    return Optional.ofNullable(assignments.get(address));
+  }
+
+  /** The nodes that announce an address or stand by for one. */
+  public Set<String> nodes() {
+    return assignments.values().stream()
+        .flatMap(assignment -> assignment.candidates().stream())
+        .map(Candidate::node)
+        .collect(Collectors.toSet());
+  }
+
+  /** Whether both plans are equal except for their versions. */
+  public boolean sameContent(Plan other) {
+    return assignments.equals(other.assignments)
+        && pools.equals(other.pools)
+        && probeTargets.equals(other.probeTargets);
+  }
+}

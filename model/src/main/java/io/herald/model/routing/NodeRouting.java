@@ -1,0 +1,27 @@
+package io.herald.model.routing;
+
+import io.herald.model.config.BfdProfile;
+import io.herald.model.config.BgpPeer;
+import java.util.List;
+
+/**
+ * The complete BGP configuration of one node.
+ *
+ * @param peers the node's neighbors, with their passwords instead of names of Secrets
+ * @param routes one for each prefix and set of attributes, sorted by prefix
+ * @param extraConfiguration raw FRR configuration that is added to Herald's; may be empty
+ */
+public record NodeRouting(
+    List<BgpPeer> peers,
+    List<BfdProfile> bfdProfiles,
+    List<Route> routes,
+    String extraConfiguration) {
+
+  public static final NodeRouting NONE = new NodeRouting(List.of(), List.of(), List.of(), "");
+
+  public NodeRouting {
+    peers = List.copyOf(peers);
+    bfdProfiles = List.copyOf(bfdProfiles);
+    routes = List.copyOf(routes);
+  }
+}

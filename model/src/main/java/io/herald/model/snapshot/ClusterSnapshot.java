@@ -1,0 +1,61 @@
+package io.herald.model.snapshot;
+
+import io.herald.model.config.Configuration;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.config.PendingConfiguration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The cluster state on which the allocator bases its decisions. The first snapshot comes after
+ * every watched kind has been listed, so an object that is absent does not exist.
+ *
+ * @param endpoints the endpoints of each Service that has any slices
+ * @param configuration the active configuration, which has the last valid state of each part; empty
+ *     if none was ever valid
+ * @param problems the problems of the configuration that was read last; it is valid unless one of
+ *     them is an error
+ * @param pending the part of that configuration that is not active yet
+ */
+public record ClusterSnapshot(
+    Map<ServiceKey, Service> services,
+    Map<ServiceKey, Endpoints> endpoints,
+    Map<String, Node> nodes,
+    Map<String, Map<String, String>> namespaceLabels,
+    Optional<Configuration> configuration,
+    List<ConfigurationProblem> problems,
+    PendingConfiguration pending) {
+
+  public ClusterSnapshot {
+    services = Map.copyOf(services);
+    endpoints = Map.copyOf(endpoints);
+    nodes = Map.copyOf(nodes);
+    namespaceLabels = Map.copyOf(namespaceLabels);
+    problems = List.copyOf(problems);
+  }
+
+  public ClusterSnapshot withServices(Map<ServiceKey, Service> others) {
+    return new ClusterSnapshot(
+        others, endpoints, nodes, namespaceLabels, configuration, problems, pending);
+  }
+
+  public ClusterSnapshot withEndpoints(Map<ServiceKey, Endpoints> others) {
+    return new ClusterSnapshot(
+        services, others, nodes, namespaceLabels, configuration, problems, pending);
+  }
+
+  public ClusterSnapshot withNodes(Map<String, Node> others) {
+    return new ClusterSnapshot(
+        services, endpoints, others, namespaceLabels, configuration, problems, pending);
+  }
+
+  public ClusterSnapshot withConfiguration(
+      Optional<Configuration> active, PendingConfiguration next) {
+    return new ClusterSnapshot(services, endpoints, nodes, namespaceLabels, active, problems, next);
+  }
+
+  public Endpoints endpointsOf(ServiceKey service) {
+    return endpoints.getOrDefault(service, Endpoints.NONE);
+  }
+}

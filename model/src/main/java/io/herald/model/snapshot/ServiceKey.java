@@ -1,0 +1,43 @@
+package io.herald.model.snapshot;
+
+import io.herald.model.net.Hashes;
+import org.jspecify.annotations.Nullable;
+
+/** Namespace and name of a Service. */
+public record ServiceKey(String namespace, String name) implements Comparable<ServiceKey> {
+
+  /** The Service of the API server, which every cluster has. */
+  public static final ServiceKey API_SERVER = new ServiceKey("default", "kubernetes");
+
+  public static ServiceKey parse(String text) {
+    int slash = text.indexOf('/');
+    if (slash < 0) {
+      throw new IllegalArgumentException("\"" + text + "\" is not namespace/name");
+    }
+    return new ServiceKey(text.substring(0, slash), text.substring(slash + 1));
+  }
+
+  @Override
+  public int hashCode() {
+    return Hashes.spread(31 * namespace.hashCode() + name.hashCode());
+  }
+
+  /** Compares the names first, as they differ more often. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ServiceKey key
+        && name.equals(key.name)
+        && namespace.equals(key.namespace);
+  }
+
+  @Override
+  public int compareTo(ServiceKey other) {
+    int byNamespace = namespace.compareTo(other.namespace);
+    return byNamespace != 0 ? byNamespace : name.compareTo(other.name);
+  }
+
+  @Override
+  public String toString() {
+    return namespace + "/" + name;
+  }
+}

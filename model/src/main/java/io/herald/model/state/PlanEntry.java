@@ -1,0 +1,73 @@
+package io.herald.model.state;
+
+import io.herald.model.json.Records;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.snapshot.ServiceKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** A {@link Plan} in {@code /state}. */
+public record PlanEntry(Version version, List<Address> assignments, List<String> pools) {
+
+  public record Version(long term, long sequence) {}
+
+  public record Address(
+      String address, long epoch, List<String> services, List<Node> candidates, boolean retiring) {}
+
+  public record Node(String node, String interfaces) {}
+
+  public static PlanEntry of(Plan plan) {
+    return new PlanEntry(
+        new Version(plan.version().term(), plan.version().sequence()),
+        plan.assignments().values().stream().map(PlanEntry::entry).toList(),
+        Records.texts(plan.pools()));
+  }
+
+  private static Address entry(Assignment one) {
+    List<Node> nodes =
+        one.candidates().stream()
+            .map(each -> new Node(each.node(), each.links().toString()))
+            .toList();
+    return new Address(
+        one.address().toString(),
+        one.epoch(),
+        Records.texts(one.services()),
+        nodes,
+        one.retiring());
+  }
+
+  /** Returns the plan without its pools, and without entries that cannot be read. */
+  public Plan toPlan() {
+    List<Assignment> readable =
+        assignments.stream().flatMap(one -> assignment(one).stream()).toList();
+    return Plan.of(new PlanVersion(version.term(), version.sequence()), readable, List.of());
+  }
+
+  private static Optional<Assignment> assignment(Address one) {
+    TreeSet<ServiceKey> services =
+        one.services().stream()
+            .filter(text -> text.contains("/"))
+            .map(ServiceKey::parse)
+            .collect(Collectors.toCollection(TreeSet::new));
+    List<Candidate> candidates =
+        one.candidates().stream()
+            .map(each -> new Candidate(each.node(), links(each.interfaces())))
+            .toList();
+    return IpAddress.tryParse(one.address())
+        .filter(address -> !services.isEmpty())
+        .map(address -> new Assignment(address, services, candidates, one.epoch(), one.retiring()));
+  }
+
+  private static LinkSelection links(String text) {
+    return text.isEmpty() || text.equals(LinkSelection.ALL.toString())
+        ? LinkSelection.ALL
+        : LinkSelection.of(List.of(text.split(",")));
+  }
+}

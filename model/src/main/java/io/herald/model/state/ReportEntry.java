@@ -1,0 +1,99 @@
+package io.herald.model.state;
+
+import static io.herald.model.json.Records.texts;
+
+import io.herald.model.net.Cidr;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.SpeakerReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A {@link SpeakerReport} in {@code /state}. */
+public record ReportEntry(
+    String node,
+    String lane,
+    boolean leaving,
+    String forwarding,
+    String kubeProxy,
+    List<Interface> interfaces) {
+
+  public record Interface(
+      String name,
+      String mac,
+      boolean carrier,
+      boolean arp,
+      List<String> subnets,
+      List<String> unrouted,
+      List<String> memberMacs) {}
+
+  public static ReportEntry of(SpeakerReport report) {
+    return new ReportEntry(
+        report.node(),
+        report.lane().toString(),
+        report.leaving(),
+        report.checks().result().label(),
+        report.checks().kubeProxy().label(),
+        report.links().stream().map(ReportEntry::entry).toList());
+  }
+
+  private static Interface entry(Link link) {
+    return new Interface(
+        link.name(),
+        link.mac().toString(),
+        link.carrier(),
+        link.arp(),
+        texts(link.subnets()),
+        texts(link.unrouted()),
+        texts(link.memberMacs()));
+  }
+
+  /** Returns the report, unless it lacks its node or lane. */
+  public Optional<SpeakerReport> toReport() {
+    if (node.isEmpty() || !lane.matches(".+:\\d+#.*")) {
+      return Optional.empty();
+    }
+    List<Link> links = new ArrayList<>();
+    for (Interface one : interfaces) {
+      links.add(
+          new Link(
+              one.name(),
+              links.size() + 1,
+              mac(one.mac()),
+              one.carrier(),
+              one.arp(),
+              one.subnets().stream().map(Cidr::parse).toList(),
+              one.unrouted().stream().map(Cidr::parse).toList(),
+              one.memberMacs().stream().map(ReportEntry::mac).toList()));
+    }
+    return Optional.of(
+        new SpeakerReport(node, new Lane(lane), links, leaving)
+            .withChecks(Optional.empty(), checks()));
+  }
+
+  /** Returns the results of the checks, which earlier releases do not report. */
+  public CheckReport checks() {
+    return new CheckReport(
+        Stream.of(Result.values())
+            .filter(one -> one.label().equals(forwarding))
+            .findAny()
+            .orElse(Result.NOT_RUN),
+        Stream.of(KubeProxy.values())
+            .filter(one -> one.label().equals(kubeProxy))
+            .findAny()
+            .orElse(KubeProxy.UNKNOWN),
+        Map.of(),
+        List.of());
+  }
+
+  private static MacAddress mac(String text) {
+    return text.isEmpty() ? MacAddress.ZERO : MacAddress.parse(text);
+  }
+}

@@ -1,0 +1,44 @@
+package io.herald.model.threads;
+
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Creates daemon threads, which do not keep the process alive. */
+public final class Threads {
+
+  private static final long IDLE_SECONDS = 5;
+
+  private Threads() {}
+
+  /** Runs a task in the background. */
+  public static void start(String name, Runnable task) {
+    daemon(name, task).start();
+  }
+
+  public static Thread daemon(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /**
+   * Returns a pool whose threads end when they are idle.
+   *
+   * @param capacity how many tasks may wait; further ones are rejected
+   */
+  public static ThreadPoolExecutor pool(String name, int count, int capacity) {
+    AtomicInteger number = new AtomicInteger();
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            count,
+            count,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(capacity),
+            task -> daemon(name + "-" + number.incrementAndGet(), task));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+}

@@ -1,0 +1,30 @@
+package io.herald.model.threads;
+
+import org.slf4j.Logger;
+
+/**
+ * Logs errors that may occur many times a second. It writes at most one line every ten seconds,
+ * with the number of suppressed errors. Not thread-safe.
+ */
+public final class ThrottledErrorLog {
+  private static final long INTERVAL_NANOS = 10_000_000_000L;
+
+  private final Logger log;
+  private long nextLogAt = Long.MIN_VALUE;
+  private int suppressed;
+
+  public ThrottledErrorLog(Logger log) {
+    this.log = log;
+  }
+
+  /** Logs or counts the error. {@code now} is in nanoseconds since any fixed moment. */
+  public void error(String message, Throwable cause, long now) {
+    if (now < nextLogAt) {
+      suppressed++;
+      return;
+    }
+    log.atError().addKeyValue("leftOut", suppressed).setCause(cause).log(message);
+    nextLogAt = now + INTERVAL_NANOS;
+    suppressed = 0;
+  }
+}

@@ -1,5 +1,0 @@
-/** Connects the decisions about pools that follow the network to the wire and to other speakers. */
-@NullMarked
-package io.herald.pools;
-
-import org.jspecify.annotations.NullMarked;

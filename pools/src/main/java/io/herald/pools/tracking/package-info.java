@@ -1,5 +1,0 @@
-/** Turns leases and prefixes into the ranges of ordinary pools, for the allocator. Pure. */
-@NullMarked
-package io.herald.pools.tracking;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,328 @@
+package io.herald.speaker;
+
+import akka.actor.CoordinatedShutdown;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.cluster.typed.Cluster;
+import io.herald.actors.protocol.AllocatorCommand;
+import io.herald.actors.protocol.DeadNodeCommand;
+import io.herald.actors.replication.Replicas;
+import io.herald.actors.replication.ReplicatedReports;
+import io.herald.actors.supervision.FailureInterceptor;
+import io.herald.announcer.AnnouncementController;
+import io.herald.announcer.ControllerCommand;
+import io.herald.announcer.QuarantineProber;
+import io.herald.announcer.wire.Wire;
+import io.herald.bootstrap.merge.ClusterMerge;
+import io.herald.bootstrap.merge.OutsiderWatch;
+import io.herald.bootstrap.settings.Settings;
+import io.herald.dynamicpools.PoolAgent;
+import io.herald.health.HealthMonitor;
+import io.herald.health.NodeChecks;
+import io.herald.health.NodeEvidence;
+import io.herald.health.deadnodes.DeadNodes;
+import io.herald.health.deadnodes.verdict.Verdicts;
+import io.herald.health.neighbor.LanProbes;
+import io.herald.health.peers.HelloCourier;
+import io.herald.health.peers.HelloKeys;
+import io.herald.health.probe.KubeProxyHealth;
+import io.herald.health.probe.KubeletClient;
+import io.herald.kubernetes.endpoints.ApiPodWithdrawal;
+import io.herald.model.api.PodWithdrawal;
+import io.herald.model.json.Json;
+import io.herald.model.threads.Threads;
+import io.herald.packets.capture.PolledCaptures;
+import io.herald.speaker.adapters.LabWire;
+import io.herald.speaker.adapters.MembershipRelay;
+import io.herald.speaker.adapters.OwnReport;
+import io.herald.speaker.adapters.PoolWireAdapter;
+import io.herald.speaker.adapters.ReplicaRelay;
+import io.herald.speaker.adapters.WireRelay;
+import io.herald.speaker.allocation.AllocatorWiring;
+import io.herald.speaker.events.NodeEvents;
+import io.herald.speaker.http.StateSections;
+import io.herald.speaker.shutdown.NodeCleanup;
+import io.herald.speaker.shutdown.Shutdown;
+import io.herald.speaker.startup.EssentialChildren;
+import io.herald.speaker.startup.ReplicaStartup;
+import io.herald.speaker.startup.StandbyReadiness;
+import io.herald.speaker.startup.TakeoverGate;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The root of a speaker's actor system, which starts Herald's other actors. It starts with the
+ * actor system, before the speaker is a member of a cluster.
+ *
+ * <pre>
+ *   active allocator     ───plan──▶ every speaker: plan ──▶ controller ──▶ announcer per address
+ *                ▲                                 reports ─┤       ▲
+ *                └────────────── announced, conflicts ──────┘   health ◀── hello
+ * </pre>
+ */
+public final class SpeakerGuardian {
+  public sealed interface Command {}
+
+  /** A liveness probe, to which the guardian replies {@code true}. */
+  public record Ping(ActorRef<Boolean> replyTo) implements Command {}
+
+  /** For actors that have urgent work just when the allocator and the announcers are busiest. */
+  private static final DispatcherSelector URGENT =
+      DispatcherSelector.fromConfig("akka.actor.internal-dispatcher");
+
+  /** For an actor that blocks. The thread ends while the actor is idle. */
+  private static final DispatcherSelector OWN_THREAD =
+      DispatcherSelector.fromConfig("akka.actor.herald-pinned-dispatcher");
+
+  private final ActorContext<Command> context;
+  private final ActorSystem<?> system;
+  private final EssentialChildren children;
+  private final SpeakerContext speaker;
+  private final ProcessParts parts;
+  private final Settings settings;
+  private final String node;
+
+  private SpeakerGuardian(
+      ActorContext<Command> context, SpeakerContext speaker, ProcessParts parts) {
+    this.context = context;
+    this.system = context.getSystem();
+    this.children = new EssentialChildren(context);
+    this.speaker = speaker;
+    this.parts = parts;
+    this.settings = speaker.settings();
+    this.node = settings.node().name();
+  }
+
+  /** Creates the guardian. If it fails, {@code failed} gets the cause before the system stops. */
+  public static Behavior<Command> create(
+      SpeakerContext speaker, ProcessParts parts, Consumer<Throwable> failed) {
+    return Behaviors.intercept(
+        () -> new FailureInterceptor<>(Command.class, failed),
+        Behaviors.setup(context -> new SpeakerGuardian(context, speaker, parts).start()));
+  }
+
+  private Behavior<Command> start() {
+    var readiness = new StandbyReadiness(parts.clusterState, node, () -> OwnReport.lane(system));
+    readiness.register(speaker.state());
+    var courier = new HelloCourier(parts.hello());
+    var health = startHealthMonitor(courier);
+    startAnnouncing(startAllocator(), health, courier, readiness);
+    children.spawn(deadNodes(health), "dead-nodes", URGENT);
+    children.spawn(
+        QuarantineProber.create(parts.addresses(), lan(), parts.clusterState), "quarantine-prober");
+    startMembership();
+    return Behaviors.receive(Command.class)
+        .onMessage(Ping.class, SpeakerGuardian::onPing)
+        .onSignal(Terminated.class, EssentialChildren::escalate)
+        .build();
+  }
+
+  private static Behavior<Command> onPing(Ping ping) {
+    ping.replyTo().tell(true);
+    return Behaviors.same();
+  }
+
+  private ActorRef<AllocatorCommand> startAllocator() {
+    return AllocatorWiring.start(
+        context,
+        settings,
+        speaker.state(),
+        speaker.cluster(),
+        parts.speakerState,
+        parts.allocatorHealth,
+        parts.apiTraffic);
+  }
+
+  private void startAnnouncing(
+      ActorRef<AllocatorCommand> allocator,
+      ActorRef<HealthMonitor.Command> health,
+      HelloCourier courier,
+      StandbyReadiness readiness) {
+    var takeover = takeoverGate();
+    var reporter = children.spawn(Replicas.reporter(node), "reporter");
+    var ownReport =
+        children.spawn(
+            OwnReport.create(settings, parts.hello(), parts.dataPath(), reporter), "own-report");
+    var receivers =
+        new AnnouncementController.Receivers(allocator, evidenceTo(health), courier::tell);
+    var controller = startController(receivers, takeover, ownReport);
+    health.tell(
+        new HealthMonitor.Listen(
+            next -> {
+              controller.tell(new ControllerCommand.HealthChanged(next));
+              parts.updateNodes(next.view());
+            },
+            claims -> controller.tell(new ControllerCommand.ClaimsHeard(claims, true))));
+    var checks = startChecks(health, ownReport);
+    new ReplicaRelay(
+            controller,
+            health,
+            checks,
+            reporter,
+            speaker.cluster(),
+            speaker.knownSpeakers(),
+            parts.dataPath())
+        .follow(parts.clusterState);
+    var pools = parts.wire().map(this::startPoolAgent).orElseGet(system::ignoreRef);
+    connectWire(new WireRelay(node, controller, evidenceTo(health), allocator, ownReport, pools));
+    startReplication(readiness, takeover, health);
+    prepareShutdown(controller, () -> ownReport.tell(OwnReport.Event.HANDED_OVER));
+  }
+
+  /** Until the gate opens, the heartbeats tell the other speakers not to count on this one. */
+  private TakeoverGate takeoverGate() {
+    var shutdown = CoordinatedShutdown.get(system);
+    return new TakeoverGate(
+        () -> parts.hello().service().setLeaving(shutdown.getShutdownReason().isPresent()));
+  }
+
+  private ActorRef<ControllerCommand> startController(
+      AnnouncementController.Receivers receivers,
+      TakeoverGate takeover,
+      ActorRef<OwnReport.Command> ownReport) {
+    Runnable onLaneStarted =
+        () -> {
+          takeover.recordLane();
+          ownReport.tell(OwnReport.Event.LANE_STARTED);
+        };
+    return children.spawn(
+        AnnouncementController.create(
+            node, parts.addresses(), receivers, parts.speakerState, onLaneStarted),
+        "announcers");
+  }
+
+  private ActorRef<NodeChecks.Command> startChecks(
+      ActorRef<HealthMonitor.Command> health, ActorRef<OwnReport.Command> ownReport) {
+    if (parts.wire().isEmpty() || !settings.liveness().checkForwarding()) {
+      return system.ignoreRef();
+    }
+    return children.spawn(
+        NodeChecks.create(
+            node,
+            parts.wire().orElseThrow().probeWire(),
+            KubeProxyHealth.onNode(parts.hello().local().getAddress())::check,
+            evidenceTo(health),
+            outcome -> ownReport.tell(new OwnReport.Checked(outcome)),
+            StateSections.registerPodProbes(speaker.state())),
+        "node-checks");
+  }
+
+  private ActorRef<HealthMonitor.Command> startHealthMonitor(HelloCourier courier) {
+    var setup =
+        new HealthMonitor.Setup(
+            parts.hello(),
+            courier,
+            new HelloKeys(speaker.keys()::forHello),
+            new KubeletClient(parts.hello().local().getAddress()),
+            lan(),
+            speaker.cluster()::foreign);
+    var health =
+        children.spawn(
+            HealthMonitor.create(
+                node, parts.addresses().canStandIn(), settings.liveness().takeoverDelay(), setup),
+            "health",
+            URGENT);
+    speaker.keys().listen(() -> health.tell(new HealthMonitor.KeysChanged()));
+    return health;
+  }
+
+  private LanProbes lan() {
+    return parts.wire().map(LanProbes.class::cast).orElse(LanProbes.NONE);
+  }
+
+  private static Consumer<NodeEvidence> evidenceTo(ActorRef<HealthMonitor.Command> health) {
+    return evidence -> health.tell(new HealthMonitor.Evidence(evidence));
+  }
+
+  private void connectWire(WireRelay relay) {
+    parts.wireEvents.listen(relay);
+    relay.linksChanged(parts.wire().map(Wire::links).orElse(LabWire.LINKS));
+  }
+
+  private void startReplication(
+      StandbyReadiness readiness, TakeoverGate takeover, ActorRef<HealthMonitor.Command> health) {
+    children.spawn(Replicas.hurryPlan(), "plan-notices");
+    children.spawn(
+        ReplicatedReports.SPEAKERS.follow(parts.clusterState::updateSpeakers), "reports");
+    var receivers =
+        new ReplicaStartup.Receivers(
+            node, parts.clusterState, readiness, takeover, health, parts.bgp(), parts.dataPath());
+    children.spawn(ReplicaStartup.create(speaker.keys(), receivers), "replicas");
+  }
+
+  private void prepareShutdown(ActorRef<ControllerCommand> controller, Runnable handedOver) {
+    var cleanup = new NodeCleanup(parts.bgp(), parts.dataPath(), settings);
+    new Shutdown(
+            system,
+            settings,
+            parts.hello().service(),
+            parts.addresses(),
+            controller,
+            cleanup,
+            handedOver)
+        .prepare();
+  }
+
+  private Behavior<DeadNodeCommand> deadNodes(ActorRef<HealthMonitor.Command> health) {
+    boolean marks =
+        settings.kubernetes().enabled() && settings.kubernetes().withdrawDeadEndpoints();
+    boolean skips = settings.nodeRules().enabled() && settings.spread().skipDeadPods();
+    return DeadNodes.create(
+        new DeadNodes.Setup(
+            node,
+            marks || skips ? Verdicts.Role.INITIATOR : Verdicts.Role.WITNESS,
+            parts.clusterState,
+            parts.deadNodes,
+            condemned ->
+                parts.dataPath().ifPresent(rules -> rules.served().updateDeadNodes(condemned)),
+            evidenceTo(health)),
+        parts.hello().local(),
+        lan(),
+        marks ? Optional.of(podWithdrawal()) : Optional.empty());
+  }
+
+  /** It has threads of its own, so that no probe queues behind a slow API server. */
+  private PodWithdrawal podWithdrawal() {
+    return new ApiPodWithdrawal(
+        AllocatorWiring.kubernetesSettings(settings),
+        Threads.pool("herald-dead-pods", 8, Integer.MAX_VALUE));
+  }
+
+  private ActorRef<PoolAgent.Command> startPoolAgent(Wire wire) {
+    var setup =
+        new PoolAgent.Setup(
+            node,
+            new PoolWireAdapter(wire, new PolledCaptures()),
+            address -> parts.clusterState.plan().assignment(address).isPresent(),
+            parts.dhcpMetrics::update);
+    return children.spawn(PoolAgent.create(setup), "pools", OWN_THREAD);
+  }
+
+  private void startMembership() {
+    var cluster = Cluster.get(system);
+    speaker
+        .state()
+        .section(
+            "unreachable",
+            () ->
+                Json.array(
+                    cluster.state().getUnreachable(),
+                    member -> Json.object(Json.field("node", member.address()))));
+    children.spawn(MembershipRelay.create(), "membership");
+    children.spawn(
+        ClusterMerge.create(settings, speaker.cluster(), speaker.keys(), speaker.control()),
+        "cluster-merge");
+    children.spawn(
+        OutsiderWatch.create(
+            settings,
+            speaker.cluster(),
+            message -> NodeEvents.warn(settings, "SpeakersUnreachable", message),
+            found -> speaker.state().problems("outsiders", () -> found)),
+        "outsider-watch");
+  }
+}

@@ -1,0 +1,354 @@
+package io.herald.speaker;
+
+import akka.Done;
+import akka.actor.Address;
+import akka.actor.BootstrapSetup;
+import akka.actor.CoordinatedShutdown;
+import akka.actor.setup.ActorSystemSetup;
+import akka.actor.typed.ActorSystem;
+import akka.cluster.Cluster;
+import akka.remote.artery.tcp.SSLEngineProviderSetup;
+import io.herald.bootstrap.downing.DowningSetup;
+import io.herald.bootstrap.forming.AkkaConfig;
+import io.herald.bootstrap.forming.FormingSetup;
+import io.herald.bootstrap.forming.JoinQueue;
+import io.herald.bootstrap.forming.JoinWatch;
+import io.herald.bootstrap.forming.KnownSpeakers;
+import io.herald.bootstrap.forming.PodDiscovery;
+import io.herald.bootstrap.forming.QueuePlace;
+import io.herald.bootstrap.internals.AkkaInternals;
+import io.herald.bootstrap.keys.SpeakerKeys;
+import io.herald.bootstrap.keys.SpeakerTls;
+import io.herald.bootstrap.lifecycle.ExitCode;
+import io.herald.bootstrap.lifecycle.ShutdownReason;
+import io.herald.bootstrap.lifecycle.SpeakerControl;
+import io.herald.bootstrap.lifecycle.StartException;
+import io.herald.bootstrap.merge.ClusterView;
+import io.herald.bootstrap.merge.SummaryFormat;
+import io.herald.bootstrap.settings.Settings;
+import io.herald.speaker.http.Health;
+import io.herald.speaker.http.ManagementPort;
+import io.herald.speaker.http.MetricsPort;
+import io.herald.speaker.http.RoutesSetup;
+import io.herald.speaker.http.StateRegistry;
+import io.herald.speaker.metrics.ClusterMetrics;
+import io.herald.speaker.startup.PortCheck;
+import io.herald.speaker.startup.UpdateTrial;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one speaker: its long-lived components, and one actor system at a time.
+ *
+ * <p>{@link #run} opens the {@link ProcessParts}, starts an actor system and waits for it to
+ * terminate. After {@link #stop}, it closes the components and returns. After {@link #rejoin}, a
+ * new actor system joins the given cluster. After any other termination, such as removal from the
+ * cluster or a join timeout, a new actor system goes through Cluster Bootstrap. Announcing
+ * continues meanwhile. However, a failure before this process has ever joined a cluster is fatal,
+ * because a retry would fail too.
+ *
+ * <p>Thread-safe: {@code run} blocks one thread, and any thread may call the other methods.
+ */
+public final class SpeakerProcess implements SpeakerControl {
+  private static final Logger log = LoggerFactory.getLogger(SpeakerProcess.class);
+
+  /** The delay between attempts, so that a persistent failure does not cause a busy loop. */
+  private static final long RETRY_DELAY_MILLIS = 1000;
+
+  /**
+   * How long an actor system may take to terminate before the next one starts. An overloaded node
+   * needs far longer than Akka's own timeout, and the wire keeps answering meanwhile. The liveness
+   * probe would kill the process after two minutes.
+   */
+  private static final long TERMINATION_TIMEOUT_SECONDS = 90;
+
+  /** The timeout when the process exits, which stops any remaining threads anyway. */
+  private static final long EXIT_TIMEOUT_SECONDS = 1;
+
+  private static final Optional<CoordinatedShutdown.Reason> JOIN_TIMED_OUT =
+      Optional.of(CoordinatedShutdown.ClusterJoinUnsuccessfulReason$.MODULE$);
+
+  private final SpeakerContext context;
+  private final ClusterMetrics metrics;
+  private final Object lock = new Object();
+  private boolean stopping;
+  private Set<Address> seeds = Set.of();
+  private @Nullable ActorSystem<SpeakerGuardian.Command> system;
+
+  /** Completes when the current actor system should have terminated. */
+  private volatile CompletableFuture<Done> overdue = new CompletableFuture<>();
+
+  private volatile @Nullable Throwable failure;
+  private volatile boolean wasUp;
+
+  public SpeakerProcess(Settings settings) {
+    this.context =
+        new SpeakerContext(
+            settings,
+            new PrometheusRegistry(),
+            new StateRegistry(),
+            new ClusterView(),
+            new QueuePlace(System::nanoTime),
+            new KnownSpeakers(),
+            new SpeakerKeys(settings),
+            this);
+    this.metrics = new ClusterMetrics(context.metrics(), context.cluster());
+    context.state().section("cluster", () -> SummaryFormat.write(context.cluster().own()));
+  }
+
+  public SpeakerContext context() {
+    return context;
+  }
+
+  Optional<ActorSystem<SpeakerGuardian.Command>> system() {
+    synchronized (lock) {
+      return Optional.ofNullable(system);
+    }
+  }
+
+  /**
+   * Runs until {@link #stop}.
+   *
+   * @throws StartException if the speaker cannot start, with the fix in its message
+   */
+  public void run() {
+    PortCheck.check(context.settings());
+    context.keys().open(this::isStopping);
+    PodDiscovery.listEarly(context.settings(), context.knownSpeakers());
+    UpdateTrial.start(context.settings(), context.state());
+    try (var parts = ProcessParts.open(context)) {
+      boolean first = true;
+      while (startNext(parts, first)) {
+        first = false;
+        awaitTermination();
+      }
+    }
+    log.info("speaker ended");
+  }
+
+  private boolean isStopping() {
+    synchronized (lock) {
+      return stopping;
+    }
+  }
+
+  @Override
+  public void rejoin(Set<Address> seeds, String reason) {
+    if (startRejoin(seeds, reason)) {
+      metrics.rejoined();
+    }
+  }
+
+  /** Starts a rejoin, and returns false if the request is ignored. */
+  private boolean startRejoin(Set<Address> seeds, String reason) {
+    synchronized (lock) {
+      if (stopping || !this.seeds.isEmpty() || system == null || seeds.isEmpty()) {
+        return false;
+      }
+      this.seeds = Set.copyOf(seeds);
+      log.atWarn().addKeyValue("seeds", seeds).addKeyValue("reason", reason).log("rejoining");
+      shutDown(system, ShutdownReason.REJOIN);
+      return true;
+    }
+  }
+
+  /** Hands over the addresses, leaves the cluster and exits. The reason is logged. */
+  public void stop(String reason) {
+    synchronized (lock) {
+      if (stopping) {
+        return;
+      }
+      stopping = true;
+      log.atInfo().addKeyValue("reason", reason).log("stopping");
+      if (system != null) {
+        shutDown(system, ShutdownReason.STOP);
+      }
+      lock.notifyAll();
+    }
+  }
+
+  private void shutDown(ActorSystem<?> system, ShutdownReason reason) {
+    var deadline = overdue;
+    long seconds =
+        reason == ShutdownReason.STOP ? EXIT_TIMEOUT_SECONDS : TERMINATION_TIMEOUT_SECONDS;
+    CoordinatedShutdown.get(system)
+        .runAll(reason)
+        .whenComplete((done, fault) -> expire(deadline, seconds));
+  }
+
+  private static Done expire(CompletableFuture<Done> deadline, long seconds) {
+    deadline.completeOnTimeout(Done.getInstance(), seconds, TimeUnit.SECONDS);
+    return Done.getInstance();
+  }
+
+  /** Starts the next actor system, or returns false if the process is stopping. */
+  private boolean startNext(ProcessParts parts, boolean first) {
+    while (true) {
+      try {
+        synchronized (lock) {
+          if (stopping) {
+            return false;
+          }
+          system = start(parts);
+          join(system, takeSeeds());
+          return true;
+        }
+      } catch (RuntimeException e) {
+        endFailedStart();
+        if (first) {
+          // The guardian's failure may be the real cause of this exception.
+          throw startFailure(failure == null ? e : failure);
+        }
+        log.error("cannot start the next actor system, trying again", e);
+        pause();
+      }
+    }
+  }
+
+  private static StartException startFailure(Throwable cause) {
+    return cause instanceof StartException known
+        ? known
+        : new StartException(ExitCode.SOFTWARE, "cannot start: " + cause.getMessage(), cause);
+  }
+
+  private ActorSystem<SpeakerGuardian.Command> start(ProcessParts parts) {
+    AkkaInternals.requireCheckedVersion();
+    var settings = context.settings();
+    var setup =
+        ActorSystemSetup.create(
+            BootstrapSetup.create(AkkaConfig.of(settings)),
+            new FormingSetup(settings, context.knownSpeakers()),
+            new DowningSetup(context.cluster()),
+            new RoutesSetup(
+                settings.network(),
+                context.state(),
+                context.metrics(),
+                context.cluster(),
+                context.queue(),
+                context.keys()),
+            SSLEngineProviderSetup.create(started -> new SpeakerTls(started, context.keys())),
+            Health.readiness(context.state()),
+            Health.liveness(context.state(), SpeakerGuardian.Ping::new));
+    log.atInfo()
+        .addKeyValue("node", settings.node().name())
+        .addKeyValue("host", settings.network().host())
+        .addKeyValue("meshPort", settings.network().meshPort())
+        .addKeyValue("managementPort", settings.network().managementPort())
+        .log("starting");
+    metrics.started();
+    failure = null;
+    overdue = new CompletableFuture<>();
+    return ActorSystem.create(
+        SpeakerGuardian.create(context, parts, cause -> failure = cause), AkkaConfig.SYSTEM, setup);
+  }
+
+  private void join(ActorSystem<?> system, Set<Address> seeds) {
+    Cluster.get(system).registerOnMemberUp(() -> wasUp = true);
+    // Akka also shuts down by itself, for example when this member is removed.
+    var deadline = overdue;
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+            "start the termination timeout",
+            () -> CompletableFuture.completedFuture(expire(deadline, TERMINATION_TIMEOUT_SECONDS)));
+    MetricsPort.open(system, context.settings(), context.metrics());
+    ManagementPort.open(system, context.settings().network());
+    if (seeds.isEmpty()) {
+      JoinQueue.enter(system.classicSystem(), context.settings(), context.queue());
+    } else {
+      JoinWatch.start(system.classicSystem(), context.settings(), seeds);
+      Cluster.get(system).joinSeedNodes(new ArrayList<>(seeds));
+    }
+  }
+
+  private Set<Address> takeSeeds() {
+    var taken = seeds;
+    seeds = Set.of();
+    return taken;
+  }
+
+  private void awaitTermination() {
+    var running = system;
+    if (running == null) {
+      return;
+    }
+    var shutdown = CoordinatedShutdown.get(running);
+    var ended = running.getWhenTerminated().toCompletableFuture().handle(SpeakerProcess::onEnd);
+    CompletableFuture.anyOf(ended, overdue).join();
+    if (!ended.isDone()) {
+      giveUp(running);
+    }
+    boolean asked;
+    synchronized (lock) {
+      system = null;
+      asked = stopping || !seeds.isEmpty();
+    }
+    if (!asked) {
+      logTermination(failure, !shutdown.getShutdownReason().equals(JOIN_TIMED_OUT));
+      pause();
+    }
+  }
+
+  private static boolean onEnd(@Nullable Object end, @Nullable Throwable fault) {
+    if (fault != null) {
+      log.error("the actor system failed", fault);
+    }
+    return true;
+  }
+
+  /** Handles a stuck actor system. The process can still exit, but cannot start another one. */
+  private void giveUp(ActorSystem<?> running) {
+    log.atError()
+        .addKeyValue("left", AkkaInternals.actorTree(running))
+        .log("the actor system does not terminate");
+    if (!isStopping()) {
+      throw startFailure(new IllegalStateException("the last actor system does not terminate"));
+    }
+  }
+
+  private void logTermination(@Nullable Throwable cause, boolean joined) {
+    if (cause == null) {
+      log.warn(
+          joined
+              ? "removed from the cluster, rejoining"
+              : "joining has timed out, looking for the cluster again");
+    } else if (wasUp) {
+      log.error("a part of this speaker failed, rejoining", cause);
+    } else {
+      throw startFailure(cause);
+    }
+  }
+
+  private void endFailedStart() {
+    ActorSystem<?> failed;
+    synchronized (lock) {
+      failed = system;
+      system = null;
+    }
+    if (failed != null) {
+      failed.terminate();
+      expire(overdue, TERMINATION_TIMEOUT_SECONDS);
+      CompletableFuture.anyOf(failed.getWhenTerminated().toCompletableFuture(), overdue).join();
+    }
+  }
+
+  private void pause() {
+    synchronized (lock) {
+      try {
+        if (!stopping) {
+          lock.wait(RETRY_DELAY_MILLIS);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        stopping = true;
+      }
+    }
+  }
+}

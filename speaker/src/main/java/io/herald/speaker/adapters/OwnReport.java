@@ -1,0 +1,156 @@
+package io.herald.speaker.adapters;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.typed.Cluster;
+import io.herald.actors.nodes.NodeFeed;
+import io.herald.actors.replication.Members;
+import io.herald.actors.replication.Replicas;
+import io.herald.announcer.takeover.DebouncedLinks;
+import io.herald.bootstrap.settings.Settings;
+import io.herald.datapath.features.NodeRules;
+import io.herald.health.NodeChecks;
+import io.herald.health.peers.HelloPort;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.plan.Lane;
+import io.herald.model.report.Fitness;
+import io.herald.model.report.SpeakerReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Assembles this speaker's {@link SpeakerReport}, and publishes it once its lane (shard) runs. */
+public final class OwnReport {
+  public sealed interface Command {}
+
+  record LinksChanged(List<Link> links) implements Command {}
+
+  public record Checked(NodeChecks.Outcome outcome) implements Command {}
+
+  public enum Event implements Command {
+    LANE_STARTED,
+    /** The speaker is stopping, and its handover has completed or timed out. */
+    HANDED_OVER,
+    /** The data path's status or the debounced links may have changed. */
+    REFRESH
+  }
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final String node;
+  private final Settings.Liveness liveness;
+  private final HelloPort hello;
+  private final Optional<NodeRules> dataPath;
+  private final ActorRef<Replicas.ReporterCommand> reporter;
+  private final DebouncedLinks steadyLinks = new DebouncedLinks();
+  private List<Link> links = List.of();
+  private NodeChecks.Outcome checks = NodeChecks.Outcome.NONE;
+  private Optional<Lane> runningLane = Optional.empty();
+  private boolean leaving;
+
+  private OwnReport(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Settings settings,
+      HelloPort hello,
+      Optional<NodeRules> dataPath,
+      ActorRef<Replicas.ReporterCommand> reporter) {
+    this.context = context;
+    node = settings.node().name();
+    liveness = settings.liveness();
+    this.timers = timers;
+    this.hello = hello;
+    this.dataPath = dataPath;
+    this.reporter = reporter;
+    ActorRef<Command> self = context.getSelf();
+    dataPath.ifPresent(path -> path.listen(() -> self.tell(Event.REFRESH)));
+  }
+
+  public static Behavior<Command> create(
+      Settings settings,
+      HelloPort hello,
+      Optional<NodeRules> dataPath,
+      ActorRef<Replicas.ReporterCommand> reporter) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    new OwnReport(context, timers, settings, hello, dataPath, reporter).receive()));
+  }
+
+  private Behavior<Command> receive() {
+    return Behaviors.receive(Command.class)
+        .onMessage(LinksChanged.class, this::onLinks)
+        .onMessage(Checked.class, this::onChecked)
+        .onMessageEquals(Event.LANE_STARTED, this::onLaneStarted)
+        .onMessageEquals(Event.HANDED_OVER, this::onHandedOver)
+        .onMessageEquals(Event.REFRESH, this::publish)
+        .build();
+  }
+
+  private Behavior<Command> onLinks(LinksChanged changed) {
+    links = changed.links();
+    return publish();
+  }
+
+  private Behavior<Command> onChecked(Checked checked) {
+    checks = checked.outcome();
+    return publish();
+  }
+
+  private Behavior<Command> onLaneStarted() {
+    runningLane = Optional.of(lane(context.getSystem()));
+    return publish();
+  }
+
+  private Behavior<Command> onHandedOver() {
+    leaving = true;
+    return publish();
+  }
+
+  private Behavior<Command> publish() {
+    steadyLinks.delayLosses(lossDelay());
+    List<Link> reported = steadyLinks.update(links, System.nanoTime());
+    if (steadyLinks.isWaiting() && !timers.isTimerActive(Event.REFRESH)) {
+      timers.startSingleTimer(Event.REFRESH, Fitness.TOLERATED);
+    }
+    runningLane.ifPresent(lane -> reporter.tell(new Replicas.Report(report(lane, reported))));
+    return Behaviors.same();
+  }
+
+  /**
+   * The others notice by themselves when the hello's interface loses its carrier. A report of that
+   * would reach them only afterwards, and move addresses even if the switch had failed for all
+   * nodes.
+   */
+  private Duration lossDelay() {
+    IpAddress own = IpAddress.of(hello.local().getAddress());
+    if (links.stream()
+        .noneMatch(
+            link ->
+                !link.carrier()
+                    && link.subnets().stream().map(Cidr::address).anyMatch(own::equals))) {
+      return liveness.takeoverDelay();
+    }
+    boolean cutOff = !NodeFeed.of(context.getSystem()).current().awaited().isEmpty();
+    return cutOff
+        ? Duration.ofDays(1)
+        : liveness.takeoverDelay().plus(liveness.helloDeadline().multipliedBy(2));
+  }
+
+  private SpeakerReport report(Lane lane, List<Link> reported) {
+    return new SpeakerReport(node, lane, reported, leaving, hello.process())
+        .withChecks(checks.failure(), checks.report())
+        .withDataPath(dataPath.map(NodeRules::status));
+  }
+
+  public static Lane lane(ActorSystem<?> system) {
+    return Members.lane(Cluster.get(system).selfMember().uniqueAddress());
+  }
+}

@@ -1,0 +1,54 @@
+package io.herald.speaker.adapters;
+
+import akka.actor.typed.ActorRef;
+import io.herald.actors.replication.Replicas;
+import io.herald.announcer.ControllerCommand;
+import io.herald.bootstrap.forming.KnownSpeakers;
+import io.herald.bootstrap.merge.ClusterView;
+import io.herald.datapath.features.NodeRules;
+import io.herald.health.HealthMonitor;
+import io.herald.health.NodeChecks;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.state.ClusterState;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Passes the plan and the speakers' reports to their users. It has no state, and {@link
+ * ClusterState} calls it under a lock, so all users see the same order.
+ */
+public record ReplicaRelay(
+    ActorRef<ControllerCommand> controller,
+    ActorRef<HealthMonitor.Command> health,
+    ActorRef<NodeChecks.Command> checks,
+    ActorRef<Replicas.ReporterCommand> reporter,
+    ClusterView cluster,
+    KnownSpeakers knownSpeakers,
+    Optional<NodeRules> dataPath) {
+
+  /** Passes on what an earlier actor system of this process knew, and then every change. */
+  public void follow(ClusterState state) {
+    controller.tell(new ControllerCommand.Resume(state.plan()));
+    state.listen(this::onPlan, this::onReports);
+  }
+
+  private void onPlan(Plan newest) {
+    controller.tell(new ControllerCommand.PlanChanged(newest));
+    health.tell(new HealthMonitor.PlanChanged(newest));
+    checks.tell(new NodeChecks.PlanChanged(newest));
+    dataPath.ifPresent(rules -> rules.spreading().plan(newest));
+  }
+
+  private void onReports(Map<String, SpeakerReport> reports) {
+
+    cluster.lanes(reports.values().stream().map(SpeakerReport::lane).collect(Collectors.toSet()));
+    knownSpeakers.add(reports.values().stream().map(report -> report.lane().host()).toList());
+    reporter.tell(new Replicas.Stored(reports));
+    controller.tell(new ControllerCommand.ReportsChanged(reports));
+    health.tell(new HealthMonitor.ReportsChanged(reports));
+    checks.tell(new NodeChecks.ReportsChanged(reports));
+    dataPath.ifPresent(path -> path.updateReports(reports));
+  }
+}

@@ -1,0 +1,69 @@
+package io.herald.speaker.adapters;
+
+import io.herald.announcer.arpndp.Conflict;
+import io.herald.announcer.wire.WireListener;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.speaker.metrics.SpeakerState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Forwards the ARP and NDP responder's events to the current actor system. Thread-safe. */
+public final class WireEvents implements WireListener {
+  private static final Logger log = LoggerFactory.getLogger(WireEvents.class);
+
+  private final SpeakerState speakerState;
+  private final AtomicReference<WireListener> target = new AtomicReference<>(WireListener.NONE);
+
+  public WireEvents(SpeakerState speakerState) {
+    this.speakerState = speakerState;
+  }
+
+  public void listen(WireListener listener) {
+    target.set(listener);
+  }
+
+  @Override
+  public void linksChanged(List<Link> links) {
+    log.atInfo().addKeyValue("links", links).log("links");
+    target.get().linksChanged(links);
+  }
+
+  @Override
+  public void conflict(Conflict conflict) {
+    (conflict.lasting() ? log.atWarn() : log.atInfo())
+        .addKeyValue("address", conflict.address())
+        .addKeyValue("mac", conflict.mac())
+        .addKeyValue("link", conflict.link())
+        .addKeyValue("speaker", conflict.speaker())
+        .log(
+            conflict.lasting()
+                ? "another station claims an announced address"
+                : "another speaker claims an address, as it does during a move");
+    speakerState.claimed(conflict.address(), conflict.mac());
+    target.get().conflict(conflict);
+  }
+
+  @Override
+  public void silenced(Set<IpAddress> addresses) {
+    target.get().silenced(addresses);
+  }
+
+  @Override
+  public void nodeAnswers(String node, boolean answers) {
+    target.get().nodeAnswers(node, answers);
+  }
+
+  @Override
+  public void firstAnswer(IpAddress address, String link, Duration sinceAnnounced) {
+    log.atInfo()
+        .addKeyValue("address", address)
+        .addKeyValue("link", link)
+        .addKeyValue("millis", sinceAnnounced.toMillis())
+        .log("first answer");
+  }
+}

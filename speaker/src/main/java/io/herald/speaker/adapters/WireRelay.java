@@ -1,0 +1,53 @@
+package io.herald.speaker.adapters;
+
+import akka.actor.typed.ActorRef;
+import io.herald.actors.protocol.AllocatorCommand;
+import io.herald.announcer.ControllerCommand;
+import io.herald.announcer.arpndp.Conflict;
+import io.herald.announcer.wire.WireListener;
+import io.herald.dynamicpools.PoolAgent;
+import io.herald.health.NodeEvidence;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Turns the wire's events into messages. It has no state, and runs on the wire's threads. */
+public record WireRelay(
+    String node,
+    ActorRef<ControllerCommand> controller,
+    Consumer<NodeEvidence> health,
+    ActorRef<AllocatorCommand> allocator,
+    ActorRef<OwnReport.Command> ownReport,
+    ActorRef<PoolAgent.Command> pools)
+    implements WireListener {
+  /** The lock makes both actors see concurrent changes in the same order. */
+  @Override
+  public synchronized void linksChanged(List<Link> links) {
+    controller.tell(new ControllerCommand.LinksChanged(links));
+    ownReport.tell(new OwnReport.LinksChanged(links));
+  }
+
+  @Override
+  public void silenced(Set<IpAddress> addresses) {
+    controller.tell(new ControllerCommand.Silenced(addresses));
+  }
+
+  @Override
+  public void nodeAnswers(String peer, boolean answers) {
+    health.accept(new NodeEvidence.NeighborProbed(peer, answers));
+  }
+
+  @Override
+  public void conflict(Conflict conflict) {
+    IpAddress address = conflict.address();
+    if (conflict.speaker()) {
+      controller.tell(new ControllerCommand.RivalSeen(address, conflict.mac()));
+    } else {
+      pools.tell(new PoolAgent.Conflict(address));
+      allocator.tell(
+          new AllocatorCommand.Conflict(address, node, conflict.link(), conflict.mac(), true));
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.herald.speaker.allocation;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.ActorContext;
+import com.google.gson.JsonElement;
+import io.herald.actors.protocol.AllocatorCommand;
+import io.herald.allocator.AllocatorHealth;
+import io.herald.allocator.AllocatorPorts;
+import io.herald.allocator.AllocatorRelay;
+import io.herald.allocator.AllocatorSettings;
+import io.herald.allocator.Elector;
+import io.herald.allocator.spread.SpreadSettings;
+import io.herald.bootstrap.merge.ClusterView;
+import io.herald.bootstrap.settings.Settings;
+import io.herald.health.probe.KubeProxyClient;
+import io.herald.kubernetes.KubernetesConnection;
+import io.herald.kubernetes.client.KubernetesSettings;
+import io.herald.model.api.KubernetesApi;
+import io.herald.model.api.WriteProblem;
+import io.herald.model.json.Json;
+import io.herald.model.threads.Threads;
+import io.herald.speaker.http.StateRegistry;
+import io.herald.speaker.metrics.ApiTraffic;
+import io.herald.speaker.metrics.SpeakerState;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/** Starts the allocator's actors and connects them to the Kubernetes API. */
+public final class AllocatorWiring {
+
+  /** This gives an operator time to react, without withholding a freed address for long. */
+  private static final Duration QUARANTINE = Duration.ofMinutes(10);
+
+  private AllocatorWiring() {}
+
+  /** Returns the relay to the allocator, or a no-op reference if the API is disabled. */
+  public static ActorRef<AllocatorCommand> start(
+      ActorContext<?> context,
+      Settings settings,
+      StateRegistry state,
+      ClusterView cluster,
+      SpeakerState speakerState,
+      AllocatorHealth health,
+      ApiTraffic traffic) {
+    ActorSystem<?> system = context.getSystem();
+
+    if (!settings.kubernetes().enabled()) {
+      return system.ignoreRef();
+    }
+    state.section("apiWrites", () -> describe(traffic.writeProblem()));
+    state.problems("api", traffic::problems);
+    KubernetesSettings kubernetes = kubernetesSettings(settings);
+    ActorRef<Elector.Command> elector =
+        context.spawn(
+            Elector.create(
+                allocatorSettings(settings),
+                new AllocatorPorts(
+                    () -> open(kubernetes, traffic),
+                    speakerState::allocator,
+                    health,
+                    new KubeProxyClient()::serves),
+                cluster::allocators),
+            "elector");
+    context.watch(elector);
+    context.watch(
+        context.spawn(
+            AllocatorAlarm.create(
+                settings,
+                state,
+                health,
+                // Use a new thread, because the failure may have stopped the allocator's threads.
+                event ->
+                    Threads.start(
+                        "herald-alarm", () -> KubernetesConnection.publish(kubernetes, event))),
+            "allocator-alarm"));
+    ActorRef<AllocatorCommand> allocator = context.spawn(AllocatorRelay.create(), "allocator");
+    context.watch(allocator);
+    return allocator;
+  }
+
+  /** Returns a list, which is empty if there is no problem. */
+  private static JsonElement describe(Optional<WriteProblem> found) {
+    return Json.array(
+        found.stream().toList(),
+        problem ->
+            Json.object(
+                Json.field("refused", problem.kind() == WriteProblem.Kind.REFUSED),
+                Json.field("message", problem.message()),
+                Json.field("fix", problem.fix())));
+  }
+
+  static AllocatorSettings allocatorSettings(Settings settings) {
+    Settings.Services services = settings.services();
+    return new AllocatorSettings(
+        settings.node().name(),
+        Optional.of(services.loadBalancerClass()).filter(name -> !name.isEmpty()),
+        services.ignoreExcludeLabel(),
+        services.honourExcludeLabelStrictly(),
+        settings.nodeRules().moveOnCordon(),
+        QUARANTINE,
+        new SpreadSettings(
+            settings.spread().enabled(),
+            Set.copyOf(settings.spread().pools()),
+            Set.copyOf(settings.spread().virtualMacPools()),
+            settings.nodeRules().silentNodeTimeout()));
+  }
+
+  private static KubernetesApi open(KubernetesSettings settings, ApiTraffic traffic) {
+    try {
+      KubernetesConnection connection = KubernetesConnection.open(settings);
+      return traffic.observe(connection, connection::silence, connection::writeProblem);
+    } catch (IOException e) {
+      throw new UncheckedIOException("herald.kubernetes: " + e.getMessage(), e);
+    }
+  }
+
+  public static KubernetesSettings kubernetesSettings(Settings settings) {
+    Settings.Allocator lease = settings.allocator();
+    KubernetesSettings kubernetes =
+        KubernetesSettings.of(settings.node().namespace(), settings.node().name())
+            .withConfigMap(settings.services().configMap())
+            .withLease(
+                new KubernetesSettings.LeaseSettings(
+                    lease.leaseName(),
+                    settings.node().name(),
+                    lease.leaseDuration(),
+                    lease.leaseRetryPeriod(),
+                    lease.leaseDuration().minus(lease.leaseRenewDeadline())));
+    String kubeconfig = settings.kubernetes().kubeconfig();
+    return kubeconfig.isEmpty() ? kubernetes : kubernetes.withKubeconfig(Path.of(kubeconfig));
+  }
+}

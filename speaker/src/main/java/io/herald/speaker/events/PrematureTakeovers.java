@@ -1,0 +1,95 @@
+package io.herald.speaker.events;
+
+import io.herald.announcer.AnnouncerListener;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.problem.Problem;
+import io.herald.model.state.ClusterState;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Notices when a node returns soon after this one took its addresses and so cut its connections.
+ * Thread-safe.
+ */
+public final class PrematureTakeovers implements AnnouncerListener {
+
+  /** TCP would have carried the connections through an outage of this length. */
+  static final Duration WINDOW = Duration.ofSeconds(10);
+
+  /** An operator should still see in the morning what a nightly backup did. */
+  private static final Duration LISTED_FOR = Duration.ofDays(1);
+
+  private record Report(Problem problem, long at) {}
+
+  private record Takeover(IpAddress address, long at) {}
+
+  private final ClusterState cluster;
+  private final BiPredicate<String, IpFamily> keepsConnections;
+  private final Consumer<String> warn;
+  private final LongSupplier nanoTime;
+  private final Map<String, Takeover> byFormerOwner = new HashMap<>();
+  private final Map<String, Report> recent = new HashMap<>();
+  private long count;
+
+  /** {@code keepsConnections} says whether the node rules pass packets to a node. */
+  public PrematureTakeovers(
+      ClusterState cluster,
+      BiPredicate<String, IpFamily> keepsConnections,
+      Consumer<String> warn,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.cluster = cluster;
+    this.keepsConnections = keepsConnections;
+    this.warn = warn;
+  }
+
+  @Override
+  public void tookOver(IpAddress address) {
+    cluster
+        .plan()
+        .assignment(address)
+        .flatMap(Assignment::owner)
+        .map(Candidate::node)
+        .filter(owner -> !keepsConnections.test(owner, address.family()))
+        .ifPresent(owner -> record(owner, new Takeover(address, nanoTime.getAsLong())));
+  }
+
+  private synchronized void record(String owner, Takeover takeover) {
+    byFormerOwner.put(owner, takeover);
+  }
+
+  @Override
+  public synchronized void returned(String node) {
+    long now = nanoTime.getAsLong();
+    Takeover last = byFormerOwner.remove(node);
+    if (last != null && now - last.at() < WINDOW.toNanos()) {
+      count++;
+      Problem problem =
+          Problem.warning(
+              "PrematureTakeover",
+              node,
+              "%s was back %d ms after another node took over %s, which reset the open connections"
+                  .formatted(node, Duration.ofNanos(now - last.at()).toMillis(), last.address()),
+              "to keep them, turn on the node rules (bin/install --node-rules, or the Helm value speaker.nodeRules.enabled), or delay takeovers with HERALD_LIVENESS_TAKEOVER_DELAY");
+      recent.put(node, new Report(problem, now));
+      warn.accept(problem.line());
+    }
+  }
+
+  public synchronized List<Problem> problems() {
+    recent.values().removeIf(report -> nanoTime.getAsLong() - report.at() > LISTED_FOR.toNanos());
+    return recent.values().stream().map(Report::problem).toList();
+  }
+
+  public synchronized long count() {
+    return count;
+  }
+}

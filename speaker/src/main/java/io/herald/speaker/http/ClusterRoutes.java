@@ -1,0 +1,26 @@
+package io.herald.speaker.http;
+
+import akka.actor.ExtendedActorSystem;
+import akka.cluster.Cluster;
+import akka.http.javadsl.server.AllDirectives;
+import akka.http.javadsl.server.Route;
+import akka.management.cluster.javadsl.ClusterHttpManagementRoutes;
+import akka.management.javadsl.ManagementRouteProvider;
+import akka.management.javadsl.ManagementRouteProviderSettings;
+
+/** Akka Management's {@code /cluster}, read-only and guarded. See {@code herald-akka.conf}. */
+public final class ClusterRoutes extends AllDirectives implements ManagementRouteProvider {
+  private final Access access;
+  private final Cluster cluster;
+
+  public ClusterRoutes(ExtendedActorSystem system) {
+    access = new Access(RoutesSetup.of(system).keys());
+    cluster = Cluster.get(system);
+  }
+
+  @Override
+  public Route routes(ManagementRouteProviderSettings settings) {
+    Route routes = ClusterHttpManagementRoutes.readOnly(cluster);
+    return pathPrefixTest("cluster", () -> access.guarded(() -> routes));
+  }
+}

@@ -1,0 +1,50 @@
+package io.herald.speaker.http;
+
+import akka.actor.typed.ActorSystem;
+import akka.management.javadsl.AkkaManagement;
+import io.herald.bootstrap.settings.Settings;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves Akka Management's and Herald's routes on the speaker's address, and on the loopback
+ * interface, where users on the node need no token.
+ */
+public final class ManagementPort {
+  private static final Logger log = LoggerFactory.getLogger(ManagementPort.class);
+  private static final String LOOPBACK = "127.0.0.1";
+
+  private ManagementPort() {}
+
+  /** Listens until {@code system} terminates. */
+  public static void open(ActorSystem<?> system, Settings.Network network) {
+    var routes = AkkaManagement.get(system).getRoutes();
+    int port = network.managementPort();
+    HttpPort.open(system, network.bindHost(), port, server -> server, routes)
+        .toCompletableFuture()
+        .join();
+    if (!isOnLoopback(network.bindHost())) {
+      HttpPort.open(system, LOOPBACK, port, server -> server, routes)
+          .exceptionally(
+              failure -> {
+                log.atInfo()
+                    .addKeyValue("reason", failure.getMessage())
+                    .addKeyValue("address", LOOPBACK + ":" + port)
+                    .log("another program has this port on the loopback interface");
+                return null;
+              });
+    }
+  }
+
+  /** Returns whether binding to this literal address also covers the loopback interface. */
+  private static boolean isOnLoopback(String host) {
+    try {
+      var address = InetAddress.getByName(host);
+      return address.isAnyLocalAddress() || address.isLoopbackAddress();
+    } catch (UnknownHostException e) {
+      return false;
+    }
+  }
+}

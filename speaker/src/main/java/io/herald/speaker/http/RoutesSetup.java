@@ -1,0 +1,66 @@
+package io.herald.speaker.http;
+
+import akka.actor.ActorSystem;
+import akka.actor.setup.Setup;
+import io.herald.bootstrap.forming.QueuePlace;
+import io.herald.bootstrap.keys.SpeakerKeys;
+import io.herald.bootstrap.merge.ClusterView;
+import io.herald.bootstrap.settings.Settings;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+
+/** The arguments of the route providers, which Akka Management creates by reflection. */
+public final class RoutesSetup extends Setup {
+  private final Settings.Network network;
+  private final StateRegistry state;
+  private final PrometheusRegistry metrics;
+  private final ClusterView cluster;
+  private final QueuePlace queue;
+  private final SpeakerKeys keys;
+
+  public RoutesSetup(
+      Settings.Network network,
+      StateRegistry state,
+      PrometheusRegistry metrics,
+      ClusterView cluster,
+      QueuePlace queue,
+      SpeakerKeys keys) {
+    this.network = network;
+    this.state = state;
+    this.metrics = metrics;
+    this.cluster = cluster;
+    this.queue = queue;
+    this.keys = keys;
+  }
+
+  public static RoutesSetup of(ActorSystem system) {
+    return system
+        .settings()
+        .setup()
+        .get(RoutesSetup.class)
+        .orElseThrow(() -> new IllegalStateException("not an actor system of a speaker"));
+  }
+
+  public Settings.Network network() {
+    return network;
+  }
+
+  public StateRegistry state() {
+    return state;
+  }
+
+  public PrometheusRegistry metrics() {
+    return metrics;
+  }
+
+  public ClusterView cluster() {
+    return cluster;
+  }
+
+  public QueuePlace queue() {
+    return queue;
+  }
+
+  public SpeakerKeys keys() {
+    return keys;
+  }
+}

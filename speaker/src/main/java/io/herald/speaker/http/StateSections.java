@@ -1,0 +1,323 @@
+package io.herald.speaker.http;
+
+import static io.herald.model.json.Json.field;
+import static io.herald.model.json.Json.object;
+import static io.herald.model.json.Records.write;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
+import io.herald.announcer.takeover.AnnouncedAddress;
+import io.herald.announcer.wire.Wire;
+import io.herald.announcer.wire.WireProblem;
+import io.herald.bgp.node.NodeBgp;
+import io.herald.bootstrap.settings.Settings;
+import io.herald.datapath.RingStatus;
+import io.herald.datapath.Shares;
+import io.herald.datapath.features.AddressRules;
+import io.herald.datapath.features.NodeRules;
+import io.herald.health.deadnodes.WithdrawnPods;
+import io.herald.health.deadnodes.WithdrawnText;
+import io.herald.health.heartbeat.PeerView;
+import io.herald.health.peers.PeerViews;
+import io.herald.model.json.Records;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.problem.Problem;
+import io.herald.model.state.ClusterState;
+import io.herald.model.state.FailedNode;
+import io.herald.model.state.NodeProblems;
+import io.herald.model.state.PlanEntry;
+import io.herald.model.state.ReportEntry;
+import io.herald.model.state.StateDocument;
+import io.herald.model.state.StateDocument.Announced;
+import io.herald.model.state.StateDocument.DeadNode;
+import io.herald.model.state.StateDocument.Failure;
+import io.herald.model.state.StateDocument.Peer;
+import io.herald.model.state.StateDocument.PodProbe;
+import io.herald.model.state.StateDocument.Rules;
+import io.herald.model.state.StateDocument.Share;
+import io.herald.model.state.StateDocument.Skipped;
+import io.herald.model.state.StateDocument.Spread;
+import io.herald.model.state.StateDocument.WireFault;
+import io.herald.speaker.metrics.SpeakerState;
+import io.herald.speaker.status.ReplacedSpeakers;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Registers the sections of {@code /state}; {@link StateDocument} describes most of them. {@code
+ * connections} and {@code connectionsByAddress} count the connections to the addresses that this
+ * node may serve, and are served only on request.
+ */
+public final class StateSections {
+
+  private StateSections() {}
+
+  /** Registers the main sections. {@code peers} must return promptly. */
+  public static void register(
+      StateRegistry state,
+      SpeakerState speaker,
+      Optional<Wire> wire,
+      Supplier<List<PeerView>> peers) {
+    ClusterState cluster = speaker.cluster();
+    state.section("plan", () -> write(PlanEntry.of(cluster.plan())));
+    state.section("announced", () -> each(speaker.announced(), StateSections::announced));
+    state.costlySection(
+        "connections",
+        () -> connections(speaker, wire).map(StateSections::total).orElse(JsonNull.INSTANCE));
+    state.costlySection(
+        "connectionsByAddress",
+        () -> connections(speaker, wire).map(StateSections::byAddress).orElse(JsonNull.INSTANCE));
+    state.section("speakers", () -> each(cluster.speakers().values(), ReportEntry::of));
+    state.section("peers", () -> write(peers(peers.get(), cluster)));
+    state.section(
+        "standsInFor", () -> write(new TreeSet<>(cluster.nodes().names(NodeView.Entry::standIn))));
+    state.section("downNodes", () -> write(downNodes(cluster.nodes())));
+    state.section("ready", () -> write(state.notReady().isEmpty()));
+    state.section(
+        "failedNodes",
+        () ->
+            each(
+                new TreeMap<>(cluster.nodes().failures()).entrySet(),
+                one -> FailedNode.of(one.getKey(), one.getValue())));
+    state.section("allocator", () -> AllocatorFormat.write(speaker.allocator()));
+    state.section(
+        "wire", () -> each(wire.map(Wire::problems).orElse(List.of()), StateSections::problem));
+    state.section(
+        "defaultRoutes",
+        () ->
+            each(
+                wire.map(Wire::defaultLinks).orElse(Map.of()).entrySet(),
+                route ->
+                    new StateDocument.DefaultRoute(
+                        route.getKey().toString(), route.getValue().name())));
+  }
+
+  /**
+   * Registers the list of problems, with those of the allocator, the interfaces and the heartbeats.
+   */
+  public static void registerProblems(
+      StateRegistry state,
+      String node,
+      SpeakerState speaker,
+      Optional<Wire> wire,
+      PeerViews peers) {
+    state.section("problems", () -> write(Problem.summarize(state.problems())));
+    state.lastPass(() -> speaker.allocator().decision().pass());
+    state.problems("allocator", () -> speaker.allocator().decision().problems());
+    state.problems("conflicts", () -> speaker.conflicts(node));
+    state.problems(
+        "heartbeats",
+        () ->
+            peers.problems(node, host -> nodesByHost(speaker.cluster()).getOrDefault(host, host)));
+    wire.ifPresent(
+        open ->
+            state.problems(
+                "wire",
+                () ->
+                    NodeProblems.ofInterfaces(
+                        node, open.problems().stream().map(StateSections::problem).toList())));
+  }
+
+  public static void registerProblems(
+      StateRegistry state, String node, NodeRules rules, Supplier<String> spreadProblem) {
+    state.problems(
+        "rules",
+        () ->
+            NodeProblems.ofRules(
+                node,
+                rules(rules.served().status()),
+                rings(rules.spreading().rings()),
+                spreadProblem.get()));
+    state.problems(
+        "rings", () -> NodeProblems.ofBlockedRings(node, rules.spreading().rings().blocked()));
+  }
+
+  public static void register(StateRegistry state, ReplacedSpeakers replaced) {
+    state.section("replacedSpeakers", () -> write(replaced.nodes()));
+  }
+
+  public static void register(StateRegistry state, WithdrawnPods withdrawnPods) {
+    state.section("deadNodes", () -> each(withdrawnPods.dead(), StateSections::deadNode));
+  }
+
+  public static void register(StateRegistry state, Settings settings) {
+    String version = StateSections.class.getPackage().getImplementationVersion();
+    JsonElement speaker =
+        object(
+            field("node", settings.node().name()),
+            field("version", version == null ? "" : version),
+            field("loadBalancerClass", settings.services().loadBalancerClass()),
+            field("ignoreExcludeLabel", settings.services().ignoreExcludeLabel()),
+            field("honourExcludeLabelStrictly", settings.services().honourExcludeLabelStrictly()),
+            field("configMap", settings.services().configMap()),
+            field("withdrawDeadEndpoints", settings.kubernetes().withdrawDeadEndpoints()));
+    state.section("speaker", () -> speaker);
+  }
+
+  public static void register(StateRegistry state, NodeBgp bgp) {
+    state.section("bgp", () -> BgpFormat.write(bgp));
+  }
+
+  /** Registers {@code spread}. */
+  public static void register(
+      StateRegistry state, Supplier<List<Shares.Share>> shares, Supplier<String> problem) {
+    state.section(
+        "spread",
+        () ->
+            write(
+                new Spread(
+                    problem.get(), shares.get().stream().map(StateSections::share).toList())));
+  }
+
+  /** Registers {@code podProbes}, and returns the receiver of its content. */
+  public static Consumer<List<PodProbe>> registerPodProbes(StateRegistry state) {
+    AtomicReference<List<PodProbe>> probes = new AtomicReference<>(List.of());
+    state.section("podProbes", () -> write(probes.get()));
+    return probes::set;
+  }
+
+  /** Registers {@code rings}. */
+  public static void registerRings(StateRegistry state, Supplier<RingStatus> status) {
+    state.section("rings", () -> write(rings(status.get())));
+  }
+
+  private static StateDocument.Rings rings(RingStatus status) {
+    return new StateDocument.Rings(
+        true,
+        status.problem(),
+        status.rings().stream()
+            .map(
+                ring -> new StateDocument.Ring(ring.link(), ring.family().toString(), ring.nodes()))
+            .toList());
+  }
+
+  /** Registers {@code rules}. */
+  public static void registerRules(StateRegistry state, Supplier<AddressRules.Status> status) {
+    state.section("rules", () -> write(rules(status.get())));
+  }
+
+  private static <E> JsonElement each(Collection<E> elements, Function<E, Record> entry) {
+    return write(elements.stream().map(entry).toList());
+  }
+
+  /**
+   * A node whose kernel has answered counts as down for a takeover, but may only lack a speaker.
+   */
+  private static Set<String> downNodes(NodeView nodes) {
+    Set<String> down = new TreeSet<>(nodes.down());
+    down.retainAll(nodes.names(entry -> entry.hello().isMissed() && !entry.kernelAnswered()));
+    return down;
+  }
+
+  private static DeadNode deadNode(Withdrawn news) {
+    return new DeadNode(
+        news.node(),
+        news.at().toString(),
+        news.by(),
+        news.pods(),
+        news.kept(),
+        WithdrawnText.of(news));
+  }
+
+  private static Rules rules(AddressRules.Status status) {
+    return new Rules(
+        status.pinged(),
+        status.skippedPods().entrySet().stream()
+            .map(each -> new Skipped(each.getKey().toString(), each.getValue().size()))
+            .toList(),
+        status.gateways(),
+        status.problems().entrySet().stream()
+            .map(each -> new Failure(each.getKey(), each.getValue()))
+            .toList());
+  }
+
+  private static Share share(Shares.Share share) {
+    return new Share(
+        share.address().toString(),
+        Math.round(100 * share.ratio()),
+        share.traffic().packets(),
+        share.traffic().bytes());
+  }
+
+  private static Optional<Map<IpAddress, Long>> connections(
+      SpeakerState speakerState, Optional<Wire> wire) {
+    Set<IpAddress> addresses =
+        Stream.concat(
+                speakerState.announced().stream().map(AnnouncedAddress::address),
+                speakerState.served().stream())
+            .collect(Collectors.toSet());
+    return OpenConnections.count(addresses, wire.map(Wire::links).orElse(List.of()));
+  }
+
+  private static JsonElement total(Map<IpAddress, Long> counts) {
+    return new JsonPrimitive(counts.values().stream().mapToLong(Long::longValue).sum());
+  }
+
+  private static JsonElement byAddress(Map<IpAddress, Long> counts) {
+    JsonObject object = new JsonObject();
+    counts.forEach((address, count) -> object.addProperty(address.toString(), count));
+    return object;
+  }
+
+  private static Announced announced(AnnouncedAddress one) {
+    return new Announced(
+        one.address().toString(),
+        one.claim().epoch(),
+        one.claim().provisional(),
+        Records.texts(one.assignment().services()));
+  }
+
+  private static Map<String, String> nodesByHost(ClusterState cluster) {
+    Map<String, String> nodes = new HashMap<>();
+    cluster
+        .speakers()
+        .values()
+        .forEach(report -> nodes.putIfAbsent(report.lane().host(), report.node()));
+    return nodes;
+  }
+
+  private static List<Peer> peers(Collection<PeerView> peers, ClusterState cluster) {
+    Map<String, String> nodes = nodesByHost(cluster);
+    return peers.stream()
+        .map(peer -> peer(peer, nodes))
+        .sorted(Comparator.comparing(Peer::address))
+        .toList();
+  }
+
+  private static Peer peer(PeerView peer, Map<String, String> nodesByHost) {
+    String host = peer.peer().getAddress().getHostAddress();
+    return new Peer(
+        nodesByHost.getOrDefault(host, ""),
+        host,
+        peer.status().label(),
+        peer.watched(),
+        peer.watchesUs(),
+        peer.listed());
+  }
+
+  private static WireFault problem(WireProblem problem) {
+    return new WireFault(
+        problem.kind().name().toLowerCase(Locale.ROOT),
+        problem.subject(),
+        problem.message(),
+        problem.fix());
+  }
+}

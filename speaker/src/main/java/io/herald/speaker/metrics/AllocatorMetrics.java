@@ -1,0 +1,128 @@
+package io.herald.speaker.metrics;
+
+import io.herald.allocator.AllocatorStatus;
+import io.herald.allocator.allocation.PoolUsage;
+import io.herald.allocator.placement.Unannounced;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.net.MacAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/**
+ * Metrics for the allocator, its pools and its configuration. Only the active allocator exports
+ * most of them, so that sums over all nodes are correct.
+ */
+public final class AllocatorMetrics {
+  /** Limits the number of series if a host answers for every address in the pools. */
+  private static final int MAX_QUARANTINED = 100;
+
+  private final Registrar registrar;
+  private final Supplier<AllocatorStatus> status;
+
+  private AllocatorMetrics(Registrar registrar, Supplier<AllocatorStatus> status) {
+    this.registrar = registrar;
+    this.status = status;
+  }
+
+  public static void register(Registrar registrar, SpeakerState state) {
+    register(registrar, state::allocator, state.trend());
+  }
+
+  static void register(Registrar registrar, Supplier<AllocatorStatus> status, PoolTrend trend) {
+    AllocatorMetrics metrics = new AllocatorMetrics(registrar, status);
+    metrics.registerElection();
+    metrics.registerActive();
+    metrics.pools(trend);
+  }
+
+  private void registerElection() {
+    registrar.value(Catalogue.HOLDING, () -> flag(status.get().holding()));
+    registrar.value(
+        Catalogue.WAITING, () -> flag(status.get().running() && !status.get().holding()));
+    when(Catalogue.TERM, AllocatorStatus::running, AllocatorStatus::term);
+  }
+
+  private void registerActive() {
+    whileActive(Catalogue.CONFIG_LOADED, now -> flag(now.configured()));
+    whileActive(Catalogue.CONFIG_STALE, now -> flag(now.configured() && errors(now) > 0));
+    whileActive(Catalogue.API_REACHABLE, now -> flag(now.apiReachable()));
+    whileActive(Catalogue.PROBLEMS, AllocatorMetrics::errors);
+    whileActive(Catalogue.UNASSIGNED, now -> now.unassigned().size());
+    whileActive(Catalogue.PLAN_MESSAGE, AllocatorStatus::planMessageShare);
+    // Each reason has a series even at 0, so that an alert can detect an increase.
+    registrar.perItem(
+        Catalogue.UNANNOUNCED,
+        () -> status.get().planning() ? List.of(Unannounced.Cause.values()) : List.of(),
+        cause ->
+            status.get().unannounced().values().stream()
+                .filter(why -> why.cause() == cause)
+                .count(),
+        cause -> cause);
+    registrar.perItem(
+        Catalogue.QUARANTINED,
+        () ->
+            status.get().quarantined().entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .limit(MAX_QUARANTINED)
+                .toList(),
+        one -> 1,
+        Map.Entry::getKey,
+        one -> one.getValue().mac().map(MacAddress::toString).orElse(""));
+  }
+
+  /** Counts the problems that keep an earlier configuration active. */
+  private static long errors(AllocatorStatus status) {
+    return status.problems().stream().filter(ConfigurationProblem::isError).count();
+  }
+
+  private void pools(PoolTrend trend) {
+    ofPools(Catalogue.POOL_ADDRESSES, PoolUsage::total);
+    ofPools(Catalogue.POOL_IN_USE, PoolUsage::assigned);
+    ofPools(Catalogue.POOL_IPV4_ADDRESSES, PoolUsage::totalIpv4);
+    ofPools(Catalogue.POOL_IPV4_IN_USE, PoolUsage::assignedIpv4);
+    ofPools(Catalogue.POOL_IPV6_ADDRESSES, PoolUsage::totalIpv6);
+    ofPools(Catalogue.POOL_IPV6_IN_USE, PoolUsage::assignedIpv6);
+    registrar.perItem(
+        Catalogue.POOL_PREFIX,
+        () ->
+            status.get().pools().stream()
+                .filter(pool -> pool.network().prefix().isPresent())
+                .toList(),
+        pool -> 1,
+        PoolUsage::pool,
+        pool -> pool.network().prefix().orElseThrow());
+    registrar.series(
+        Catalogue.EXHAUSTION,
+        series -> {
+          long now = System.nanoTime();
+          for (PoolUsage pool : status.get().pools()) {
+            trend
+                .secondsToExhaustion(pool.pool(), now)
+                .ifPresent(seconds -> series.add(seconds, pool.pool()));
+          }
+        });
+  }
+
+  private void ofPools(Metric metric, ToDoubleFunction<PoolUsage> value) {
+    registrar.perItem(metric, () -> status.get().pools(), value, PoolUsage::pool);
+  }
+
+  private void whileActive(Metric metric, ToDoubleFunction<AllocatorStatus> value) {
+    when(metric, AllocatorStatus::planning, value);
+  }
+
+  private void when(
+      Metric metric,
+      Predicate<AllocatorStatus> condition,
+      ToDoubleFunction<AllocatorStatus> value) {
+    registrar.perItem(metric, () -> Stream.of(status.get()).filter(condition).toList(), value);
+  }
+
+  private static double flag(boolean set) {
+    return set ? 1 : 0;
+  }
+}

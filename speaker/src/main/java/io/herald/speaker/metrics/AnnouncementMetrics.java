@@ -1,0 +1,79 @@
+package io.herald.speaker.metrics;
+
+import io.herald.announcer.takeover.AnnouncedAddress;
+import io.herald.model.net.MacAddress;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.snapshot.ServiceKey;
+import java.util.Map;
+
+/** Metrics for the address plan, this node's announcements, and nodes that fail a check. */
+public final class AnnouncementMetrics {
+  private static final String LAYER2 = "layer2";
+  private static final String BGP = "bgp";
+
+  /** In seconds. Most takeovers take milliseconds, or tens of them after an ARP probe. */
+  private static final double[] TAKEOVER_BOUNDS = {
+    0.005, 0.01, 0.025, 0.05, 0.1, 0.2, 0.4, 0.8, 1.5, 3, 10
+  };
+
+  private AnnouncementMetrics() {}
+
+  public static void register(Registrar registrar, SpeakerState speakerState, String node) {
+    registrar.series(
+        Catalogue.ANNOUNCED,
+        series -> {
+          for (AnnouncedAddress one : speakerState.announced()) {
+            for (ServiceKey service : one.assignment().services()) {
+              series.add(1, service.toString(), LAYER2, node, one.address().toString());
+            }
+          }
+          for (RoutedAddress one : speakerState.routed()) {
+            series.add(1, one.service().toString(), BGP, node, one.address().toString());
+          }
+        });
+    registrar.perItem(
+        Catalogue.EPOCH,
+        speakerState::announced,
+        one -> one.claim().epoch(),
+        AnnouncedAddress::address);
+    registrar.value(
+        Catalogue.PROVISIONAL,
+        () -> speakerState.announced().stream().filter(one -> one.claim().provisional()).count());
+    registrar.perItem(
+        Catalogue.ANSWERERS,
+        speakerState::announced,
+        one -> 1 + speakerState.rivals(one.address()).size(),
+        AnnouncedAddress::address);
+    registrar.series(
+        Catalogue.CONFLICT,
+        series -> {
+          for (AnnouncedAddress one : speakerState.announced()) {
+            for (MacAddress mac : speakerState.rivals(one.address())) {
+              series.add(1, one.address().toString(), mac.toString());
+            }
+          }
+        });
+    speakerState.takeoverTimes(registrar.histogram(Catalogue.TAKEOVER_SECONDS, TAKEOVER_BOUNDS));
+    registrar.value(Catalogue.TAKEOVERS, speakerState::takeovers);
+    registrar.value(Catalogue.PLAN_TERM, () -> speakerState.cluster().plan().version().term());
+    registrar.value(
+        Catalogue.PLAN_SEQUENCE, () -> speakerState.cluster().plan().version().sequence());
+    registrar.value(
+        Catalogue.PLAN_ADDRESSES, () -> speakerState.cluster().plan().assignments().size());
+    registrar.value(Catalogue.SPEAKERS, () -> speakerState.cluster().speakers().size());
+    registrar.perItem(
+        Catalogue.NODE_CHECK_FAILED,
+        () -> speakerState.cluster().nodes().failures().entrySet(),
+        failed -> 1,
+        Map.Entry::getKey,
+        failed -> failed.getValue().check().label());
+    registrar.value(
+        Catalogue.NODE_CHECK_UNKNOWN,
+        () -> {
+          SpeakerReport own = speakerState.cluster().speakers().get(node);
+          return own != null && own.checks().result() == CheckReport.Result.UNKNOWN ? 1 : 0;
+        });
+  }
+}

@@ -1,0 +1,45 @@
+package io.herald.speaker.metrics;
+
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Renders {@code /metrics}. The client library requires that counters, and only counters, end in
+ * {@code _total}. Some MetalLB names break that rule, so their {@code TYPE} lines are corrected.
+ */
+public final class Exposition {
+  private static final String TYPE = "# TYPE ";
+
+  /** Maps the library's TYPE lines to the correct ones. */
+  private static final Map<String, String> CORRECTIONS =
+      Catalogue.metrics()
+          .filter(metric -> metric.type() != metric.typeByName())
+          .collect(
+              Collectors.toUnmodifiableMap(
+                  metric -> TYPE + metric.name() + " " + metric.typeByName(),
+                  metric -> TYPE + metric.name() + " " + metric.type()));
+
+  private Exposition() {}
+
+  /** Returns the metrics in Prometheus text format 0.0.4, encoded as UTF-8. */
+  public static byte[] scrape(PrometheusRegistry registry) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream(16384);
+    try {
+      PrometheusTextFormatWriter.create().write(out, registry.scrape());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    String text = out.toString(StandardCharsets.UTF_8);
+    StringBuilder corrected = new StringBuilder(text.length());
+    text.lines()
+        .map(line -> CORRECTIONS.getOrDefault(line, line))
+        .forEach(line -> corrected.append(line).append('\n'));
+    return corrected.toString().getBytes(StandardCharsets.UTF_8);
+  }
+}

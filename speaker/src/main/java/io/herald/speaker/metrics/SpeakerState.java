@@ -1,0 +1,180 @@
+package io.herald.speaker.metrics;
+
+import io.herald.allocator.AllocatorStatus;
+import io.herald.announcer.AnnouncerListener;
+import io.herald.announcer.takeover.AnnouncedAddress;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.problem.Problem;
+import io.herald.model.routing.RoutedAddress;
+import io.herald.model.state.ClusterState;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.DoubleConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** This speaker's current activity, for metrics and {@code /state}. Thread-safe. */
+public final class SpeakerState implements AnnouncerListener {
+
+  /** A takeover that comes later than this after the loss of a node has another cause. */
+  private static final Duration RECENT = Duration.ofSeconds(30);
+
+  private final ClusterState cluster;
+  private final LongSupplier nanoTime;
+  private final LongAdder takeovers = new LongAdder();
+  private final Map<String, Long> lostAt = new ConcurrentHashMap<>();
+  private final ConflictingHosts conflictingHosts = new ConflictingHosts();
+  private final PoolTrend trend = new PoolTrend();
+  private volatile DoubleConsumer takeoverTimes = seconds -> {};
+
+  private volatile AnnouncerListener takeoverListener = AnnouncerListener.NONE;
+  private volatile AllocatorStatus allocator = AllocatorStatus.ELSEWHERE;
+  private volatile Supplier<Collection<AnnouncedAddress>> announced = List::of;
+
+  private volatile Supplier<List<RoutedAddress>> routed = List::of;
+  private volatile Supplier<List<IpAddress>> served = List::of;
+
+  public SpeakerState(ClusterState cluster) {
+    this(cluster, System::nanoTime);
+  }
+
+  SpeakerState(ClusterState cluster, LongSupplier nanoTime) {
+    this.cluster = cluster;
+    this.nanoTime = nanoTime;
+  }
+
+  public ClusterState cluster() {
+    return cluster;
+  }
+
+  public void allocator(AllocatorStatus next) {
+    trend.observe(next.pools(), System.nanoTime());
+    allocator = next;
+  }
+
+  public void announced(Supplier<Collection<AnnouncedAddress>> next) {
+    announced = next;
+  }
+
+  public void served(Supplier<List<IpAddress>> source) {
+    served = source;
+  }
+
+  /** Returns the addresses that this node may serve without announcing them. */
+  public List<IpAddress> served() {
+    return served.get();
+  }
+
+  public void routed(Supplier<List<RoutedAddress>> next) {
+    routed = next;
+  }
+
+  List<RoutedAddress> routed() {
+    return routed.get();
+  }
+
+  @Override
+  public void stopped(IpAddress address) {
+    conflictingHosts.forget(address);
+  }
+
+  @Override
+  public void lost(String node) {
+    lostAt.put(node, nanoTime.getAsLong());
+  }
+
+  /** Sets who else learns of takeovers, and of nodes that return. */
+  public void takeoverListener(AnnouncerListener next) {
+    takeoverListener = next;
+  }
+
+  @Override
+  public void returned(String node) {
+    takeoverListener.returned(node);
+  }
+
+  @Override
+  public void tookOver(IpAddress address) {
+    takeoverListener.tookOver(address);
+    takeovers.increment();
+    long now = nanoTime.getAsLong();
+    cluster.plan().assignment(address).stream()
+        .flatMap(assignment -> assignment.candidates().stream())
+        .flatMap(candidate -> Optional.ofNullable(lostAt.get(candidate.node())).stream())
+        .mapToLong(at -> now - at)
+        .filter(nanos -> nanos <= RECENT.toNanos())
+        .min()
+        .ifPresent(nanos -> takeoverTimes.accept(nanos / 1e9));
+  }
+
+  @Override
+  public void claimed(IpAddress address, MacAddress mac) {
+    conflictingHosts.saw(address, mac, nanoTime.getAsLong());
+  }
+
+  /** Returns the other hosts that claim an address that this node announces. */
+  Set<MacAddress> rivals(IpAddress address) {
+    return conflictingHosts.others(address, nanoTime.getAsLong());
+  }
+
+  /**
+   * Reports the hosts that claim this node's addresses. Another speaker does that briefly in every
+   * move.
+   */
+  public List<Problem> conflicts(String node) {
+    Set<MacAddress> speakers =
+        cluster.speakers().values().stream()
+            .flatMap(report -> report.links().stream())
+            .flatMap(Link::macs)
+            .collect(Collectors.toSet());
+    return announced.get().stream()
+        .map(AnnouncedAddress::address)
+        .flatMap(
+            address ->
+                rivals(address).stream()
+                    .filter(mac -> !speakers.contains(mac))
+                    .map(mac -> conflict(node, address.toString(), mac.toString())))
+        .toList();
+  }
+
+  public static Problem conflict(String node, String address, String mac) {
+    return Problem.error(
+        "AddressConflict",
+        node,
+        "another host, with MAC %s, answers for %s as well".formatted(mac, address),
+        "look up that MAC address in your switch or DHCP server, and give the host another address, or remove this one from spec.addresses of its IPAddressPool. This error ends 150 s after the host's last answer");
+  }
+
+  PoolTrend trend() {
+    return trend;
+  }
+
+  /** Sets the listener that receives the duration of each takeover in seconds. */
+  void takeoverTimes(DoubleConsumer listener) {
+    takeoverTimes = listener;
+  }
+
+  public AllocatorStatus allocator() {
+    return allocator;
+  }
+
+  public long takeovers() {
+    return takeovers.sum();
+  }
+
+  public List<AnnouncedAddress> announced() {
+    return announced.get().stream()
+        .sorted(Comparator.comparing(AnnouncedAddress::address))
+        .toList();
+  }
+}

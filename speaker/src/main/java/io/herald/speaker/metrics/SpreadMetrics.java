@@ -1,0 +1,34 @@
+package io.herald.speaker.metrics;
+
+import io.herald.datapath.Shares.Share;
+import io.herald.datapath.features.AddressRules;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Metrics for this node's share of spread addresses, if spreading is enabled. */
+public final class SpreadMetrics {
+  private SpreadMetrics() {}
+
+  public static void register(
+      Registrar registrar, Supplier<List<Share>> shares, Supplier<String> problem) {
+    registrar.perItem(Catalogue.SPREAD_SHARE, shares, Share::ratio, Share::address);
+    registrar.perItem(
+        Catalogue.SPREAD_PACKETS,
+        shares,
+        share -> (double) share.traffic().packets(),
+        Share::address);
+    registrar.perItem(
+        Catalogue.SPREAD_BYTES, shares, share -> (double) share.traffic().bytes(), Share::address);
+    registrar.value(Catalogue.SPREAD_PROBLEM, () -> problem.get().isEmpty() ? 0 : 1);
+  }
+
+  /** Registers the metrics of the rules for all announced addresses. */
+  public static void register(Registrar registrar, Supplier<AddressRules.Status> status) {
+    registrar.value(
+        Catalogue.SKIPPED_PODS,
+        () -> status.get().skippedPods().values().stream().flatMap(Set::stream).distinct().count());
+    registrar.value(Catalogue.VIRTUAL_MACS, () -> status.get().virtualMacs().inUse().size());
+    registrar.value(Catalogue.PING_ADDRESSES, () -> status.get().pinged());
+  }
+}

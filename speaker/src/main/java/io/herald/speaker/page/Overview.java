@@ -1,0 +1,248 @@
+package io.herald.speaker.page;
+
+import akka.actor.ActorSystem;
+import akka.http.javadsl.Http;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.RawHeader;
+import com.google.gson.JsonObject;
+import io.herald.bootstrap.keys.SpeakerKey;
+import io.herald.bootstrap.keys.SpeakerKeys;
+import io.herald.bootstrap.merge.ClusterView;
+import io.herald.bootstrap.settings.Settings;
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
+import io.herald.model.json.Records;
+import io.herald.model.net.Hosts;
+import io.herald.model.plan.Lane;
+import io.herald.speaker.http.StateRegistry;
+import io.herald.speaker.status.Attendance;
+import io.herald.speaker.status.ClusterProblems;
+import io.herald.speaker.status.SpeakerPod;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the state of all cluster members on demand, at most once a second. Thread-safe. */
+final class Overview {
+  /** The sections of {@code /state} that are requested from each speaker. */
+  private static final Set<String> OWN =
+      Set.of(
+          "speaker",
+          "announced",
+          "allocator",
+          "apiWrites",
+          "wire",
+          "bgp",
+          "spread",
+          "ready",
+          "downNodes",
+          "failedNodes",
+          "standsInFor",
+          "replacedSpeakers",
+          "deadNodes",
+          "peers",
+          "cluster",
+          "unreachable",
+          "problems");
+
+  /** The sections that are the same on all speakers, and are read locally. */
+  private static final Set<String> SHARED = Set.of("plan", "speakers", "deadNodes");
+
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+  private static final long CACHE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** This is enough for about 50,000 addresses on one node. */
+  private static final long MAX_RESPONSE_BYTES = 16 << 20;
+
+  private static final String SILENT = "it does not answer";
+
+  /** The hosts with a request in flight, so that requests to a dead node do not pile up. */
+  private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
+
+  private final ActorSystem system;
+  private final Settings.Network network;
+  private final ClusterView cluster;
+  private final StateRegistry registry;
+  private final SpeakerKeys keys;
+  private @Nullable CompletableFuture<JsonObject> lastResult;
+  private long lastFetched;
+
+  Overview(
+      ActorSystem system,
+      Settings.Network network,
+      ClusterView cluster,
+      StateRegistry registry,
+      SpeakerKeys keys) {
+    this.system = system;
+    this.network = network;
+    this.cluster = cluster;
+    this.registry = registry;
+    this.keys = keys;
+  }
+
+  /** Returns the cluster's state, which is cached for a second. */
+  synchronized CompletionStage<JsonObject> now() {
+    long now = System.nanoTime();
+    CompletableFuture<JsonObject> answer = lastResult;
+    if (answer == null || (answer.isDone() && now - lastFetched > CACHE_NANOS)) {
+      answer = fetch();
+      lastResult = answer;
+      lastFetched = now;
+    }
+    return answer;
+  }
+
+  private CompletableFuture<JsonObject> fetch() {
+    String own = network.host();
+    List<CompletableFuture<JsonObject>> answers = new ArrayList<>();
+    answers.add(CompletableFuture.completedFuture(member(own, "state", sections(OWN))));
+    for (String host : hosts()) {
+      if (!host.equals(own)) {
+        answers.add(
+            inFlight.add(host)
+                ? fetch(host)
+                : CompletableFuture.completedFuture(member(host, "silence", SILENT)));
+      }
+    }
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        .thenApply(
+            all -> {
+              JsonObject cluster = sections(SHARED);
+              cluster.add("members", Json.array(answers, CompletableFuture::join));
+              addVerdicts(cluster, network.managementPort());
+              return cluster;
+            });
+  }
+
+  /** Adds the problems and the nodes' states, as the commands derive them. */
+  static void addVerdicts(JsonObject cluster, int managementPort) {
+    Map<String, String> names = new HashMap<>();
+    Json.objects(cluster, "speakers")
+        .forEach(
+            report ->
+                names.put(new Lane(Json.text(report, "lane")).host(), Json.text(report, "node")));
+    List<SpeakerView> views = new ArrayList<>();
+    for (JsonObject member : Json.objects(cluster, "members")) {
+      JsonObject state = Json.child(member, "state");
+      String host = Json.text(member, "host");
+      String node =
+          state.has("speaker")
+              ? Json.text(Json.child(state, "speaker"), "node")
+              : names.getOrDefault(host, host);
+      member.addProperty("node", node);
+      views.add(
+          new SpeakerView(
+              SpeakerPod.running(node, managementPort, !Json.text(state, "ready").equals("false")),
+              abridge(state, cluster),
+              Json.text(member, "silence")));
+    }
+    Speakers speakers = new Speakers(views);
+    Attendance attendance = speakers.attendance();
+    JsonObject statuses = new JsonObject();
+    views.forEach(view -> statuses.addProperty(view.node(), attendance.status(view).label()));
+    attendance
+        .down()
+        .keySet()
+        .forEach(node -> statuses.addProperty(node, Attendance.Status.DOWN.label()));
+    cluster.add("statuses", statuses);
+    cluster.add("problems", Records.write(ClusterProblems.of(speakers)));
+  }
+
+  /**
+   * Leaves out the lists that grow with the number of Services, because a speaker's heap is small.
+   */
+  private static Tree abridge(JsonObject state, JsonObject cluster) {
+    JsonObject abridged = new JsonObject();
+    abridged.asMap().putAll(state.asMap());
+    abridged.add("speakers", cluster.get("speakers"));
+    abridged.remove("announced");
+    if (state.has("problems")) {
+      JsonObject allocator = new JsonObject();
+      Stream.of("holding", "planning", "term")
+          .forEach(name -> allocator.add(name, Json.child(state, "allocator").get(name)));
+      abridged.add("allocator", allocator);
+      abridged.remove("bgp");
+      abridged.remove("spread");
+    }
+    return Tree.of(abridged);
+  }
+
+  private Set<String> hosts() {
+    return cluster.own().members().stream()
+        .map(member -> new Lane(member).host())
+        .collect(Collectors.toSet());
+  }
+
+  private JsonObject sections(Set<String> names) {
+    JsonObject sections = new JsonObject();
+    registry.state(names).forEach(sections::add);
+    return sections;
+  }
+
+  private CompletableFuture<JsonObject> fetch(String host) {
+    String sections = OWN.stream().sorted().collect(Collectors.joining("&section="));
+    HttpRequest unauthenticated =
+        HttpRequest.GET(
+            "http://%s:%d/state?section=%s"
+                .formatted(Hosts.inUrl(host), network.managementPort(), sections));
+    HttpRequest request =
+        keys.areUsed()
+            ? unauthenticated.addHeader(
+                RawHeader.create(SpeakerKey.TOKEN_HEADER, keys.current().token()))
+            : unauthenticated;
+    return Http.get(system)
+        .singleRequest(request)
+        .whenComplete((response, failure) -> inFlight.remove(host))
+        .thenCompose(this::read)
+        .toCompletableFuture()
+        .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .handle(
+            (state, failure) ->
+                failure == null
+                    ? member(host, "state", state)
+                    : member(host, "silence", reason(failure)));
+  }
+
+  /** Hides library messages, which would mean nothing to the user. */
+  static String reason(Throwable failure) {
+    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+    return cause instanceof RefusedException ? cause.getMessage() : SILENT;
+  }
+
+  /** A speaker responded with an error status. */
+  static final class RefusedException extends RuntimeException {
+    RefusedException(String message) {
+      super(message);
+    }
+  }
+
+  private CompletionStage<JsonObject> read(HttpResponse response) {
+    if (response.status().isFailure()) {
+      response.discardEntityBytes(system);
+      return CompletableFuture.failedFuture(
+          new RefusedException("it answers " + response.status().intValue()));
+    }
+    return response
+        .entity()
+        .withSizeLimit(MAX_RESPONSE_BYTES)
+        .toStrict(REQUEST_TIMEOUT.toMillis(), system)
+        .thenApply(entity -> Json.parse(entity.getData().utf8String()));
+  }
+
+  private static JsonObject member(String host, String name, Object value) {
+    return Json.object(Json.field("host", host), Json.field(name, value));
+  }
+}

@@ -1,0 +1,67 @@
+package io.herald.speaker.page;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Map;
+
+/** A static file of the status page, which polls {@link #DATA}. */
+public enum PageFile {
+  INDEX("", "text/html", "index.html"),
+  STYLE("page.css", "text/css", "page.css"),
+
+  /** The scripts are served as one, because released plugins pass on only these three paths. */
+  SCRIPT("page.js", "text/javascript", "model.js elements.js moves.js picture.js page.js");
+
+  /** The path of the data that the page shows. */
+  public static final String DATA = "cluster";
+
+  /** These response headers prevent script injection and loading from other origins. */
+  public static final Map<String, String> HEADERS =
+      Map.of(
+          "Content-Security-Policy",
+          "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
+              + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+          "X-Content-Type-Options",
+          "nosniff",
+          "Cache-Control",
+          "no-store");
+
+  private final String path;
+  private final String resources;
+  private final String type;
+
+  PageFile(String path, String type, String resources) {
+    this.path = path;
+    this.resources = resources;
+    this.type = type;
+  }
+
+  public String path() {
+    return path;
+  }
+
+  public String type() {
+    return type;
+  }
+
+  byte[] read() {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    for (String resource : resources.split(" ", -1)) {
+      all.writeBytes(read(resource));
+    }
+    return all.toByteArray();
+  }
+
+  private static byte[] read(String resource) {
+    try (InputStream file = PageFile.class.getResourceAsStream("/page/" + resource)) {
+      if (file == null) {
+        throw new IllegalStateException("/page/" + resource + " is not on the class path");
+      }
+      return file.readAllBytes();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

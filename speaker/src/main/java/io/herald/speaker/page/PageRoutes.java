@@ -1,0 +1,81 @@
+package io.herald.speaker.page;
+
+import akka.actor.ExtendedActorSystem;
+import akka.http.javadsl.model.ContentType;
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpCharsets;
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpHeader;
+import akka.http.javadsl.model.MediaTypes;
+import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.model.Uri;
+import akka.http.javadsl.model.headers.RawHeader;
+import akka.http.javadsl.server.AllDirectives;
+import akka.http.javadsl.server.Route;
+import akka.management.javadsl.ManagementRouteProvider;
+import akka.management.javadsl.ManagementRouteProviderSettings;
+import io.herald.speaker.http.Access;
+import io.herald.speaker.http.RoutesSetup;
+import java.util.List;
+
+/** Serves the status page at {@code /herald/ui/}. Named in {@code herald-akka.conf}. */
+public final class PageRoutes extends AllDirectives implements ManagementRouteProvider {
+  private static final List<HttpHeader> HEADERS =
+      PageFile.HEADERS.entrySet().stream()
+          .map(header -> (HttpHeader) RawHeader.create(header.getKey(), header.getValue()))
+          .toList();
+
+  private final Access access;
+  private final Overview overview;
+
+  public PageRoutes(ExtendedActorSystem system) {
+    var setup = RoutesSetup.of(system);
+    access = new Access(setup.keys());
+    overview = new Overview(system, setup.network(), setup.cluster(), setup.state(), setup.keys());
+  }
+
+  @Override
+  public Route routes(ManagementRouteProviderSettings settings) {
+    return pathPrefix(
+        "herald",
+        () ->
+            pathPrefix(
+                "ui",
+                () ->
+                    get(
+                        () ->
+                            access.guarded(
+                                () ->
+                                    respondWithHeaders(
+                                        HEADERS, () -> concat(folder(), inside()))))));
+  }
+
+  /** The page's links are relative, so that it works behind the API server's proxy. */
+  private Route folder() {
+    return concat(
+        pathEnd(() -> redirect(Uri.create("ui/"), StatusCodes.PERMANENT_REDIRECT)),
+        pathSingleSlash(() -> file(PageFile.INDEX)));
+  }
+
+  private Route inside() {
+    return concat(
+        path(PageFile.STYLE.path(), () -> file(PageFile.STYLE)),
+        path(PageFile.SCRIPT.path(), () -> file(PageFile.SCRIPT)),
+        path(
+            PageFile.DATA,
+            () ->
+                onSuccess(
+                    overview.now(),
+                    cluster ->
+                        complete(
+                            HttpEntities.create(ContentTypes.APPLICATION_JSON, cluster + "\n")))));
+  }
+
+  private Route file(PageFile file) {
+    String[] type = file.type().split("/");
+    ContentType content =
+        MediaTypes.customWithOpenCharset(type[0], type[1], new java.util.HashMap<>(), false)
+            .toContentType(HttpCharsets.UTF_8);
+    return complete(HttpEntities.create(content, file.read()));
+  }
+}

@@ -1,0 +1,60 @@
+package io.herald.speaker.startup;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.pattern.Patterns;
+import io.herald.actors.replication.ReplicatedTable;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Reads replicated data from a majority of the members, retrying until they respond. Gossip also
+ * delivers the data, but cannot distinguish late data from data that does not exist.
+ */
+final class MajorityRead {
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+  private static final Duration MAX_TIMEOUT = Duration.ofSeconds(16);
+
+  private MajorityRead() {}
+
+  /**
+   * Creates the actor, which stops after a successful read. Start it once this node is a member.
+   *
+   * @param read gets the timeout. It doubles with each attempt, or slow members would never make it
+   * @param done called on the actor's thread when this node's replica has the data
+   */
+  static <T> Behavior<Optional<T>> create(
+      Function<Duration, CompletionStage<T>> read, Consumer<T> done) {
+    return Behaviors.setup(
+        context -> {
+          pipe(context, read.apply(ReplicatedTable.TIMEOUT));
+          return waiting(read, done, ReplicatedTable.TIMEOUT);
+        });
+  }
+
+  private static <T> Behavior<Optional<T>> waiting(
+      Function<Duration, CompletionStage<T>> read, Consumer<T> done, Duration timeout) {
+    return Behaviors.receive(
+        (context, answer) -> {
+          if (answer.isPresent()) {
+            done.accept(answer.get());
+            return Behaviors.stopped();
+          }
+          Duration longer = Collections.min(List.of(timeout.multipliedBy(2), MAX_TIMEOUT));
+          var system = context.getSystem().classicSystem();
+          pipe(context, Patterns.after(RETRY_DELAY, system, () -> read.apply(longer)));
+          return waiting(read, done, longer);
+        });
+  }
+
+  private static <T> void pipe(ActorContext<Optional<T>> context, CompletionStage<T> read) {
+    context.pipeToSelf(read, (value, failure) -> Optional.ofNullable(value));
+  }
+}

@@ -1,0 +1,36 @@
+package io.herald.speaker.startup;
+
+import io.herald.model.plan.PlanVersion;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** Opens once, when this speaker has all that it needs to take over addresses. Thread-safe. */
+public final class TakeoverGate {
+  private enum Prerequisite {
+    LANE,
+    PLAN
+  }
+
+  private final Set<Prerequisite> missing = EnumSet.allOf(Prerequisite.class);
+  private final Runnable onOpen;
+
+  public TakeoverGate(Runnable onOpen) {
+    this.onOpen = onOpen;
+  }
+
+  public void recordLane() {
+    fulfil(Prerequisite.LANE);
+  }
+
+  void recordPlan(PlanVersion version) {
+    if (!version.equals(PlanVersion.NONE)) {
+      fulfil(Prerequisite.PLAN);
+    }
+  }
+
+  private synchronized void fulfil(Prerequisite prerequisite) {
+    if (missing.remove(prerequisite) && missing.isEmpty()) {
+      onOpen.run();
+    }
+  }
+}

@@ -1,0 +1,280 @@
+package io.herald.speaker.status;
+
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.problem.Problem;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.state.FailedNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The list of problems that the commands and the page show: what each speaker reports, and what
+ * follows from comparing them.
+ */
+public final class ClusterProblems {
+
+  /** These say only that a speaker is missing, so a problem that gives the cause replaces them. */
+  private static final Set<String> SYMPTOMS =
+      Set.of("NodeDown", "SpeakerDown", "SpeakerUnknown", "NodeCheckFailed", "PortBlocked");
+
+  private static final String DESCRIBE_DAEMON_SET =
+      "kubectl describe daemonset -A -l app.kubernetes.io/name=herald";
+
+  private final Speakers speakers;
+  private final Attendance attendance;
+  private final List<Problem> findings = new ArrayList<>();
+
+  private final SpeakerUpdate rollout;
+
+  private ClusterProblems(Speakers speakers) {
+    this.speakers = speakers;
+    attendance = speakers.attendance();
+    rollout = new SpeakerUpdate(speakers);
+  }
+
+  /** Returns all problems, the worst first, except those that a {@link SpeakerUpdate} explains. */
+  public static List<Problem> of(Speakers speakers) {
+    ClusterProblems all = new ClusterProblems(speakers);
+    all.nodes();
+    all.findings.addAll(new ReportedChecks(speakers).kubeProxies());
+    all.absentSpeakers();
+    all.heartbeats();
+    all.unreachableMembers();
+    all.allocator();
+    all.clusters();
+    all.hardwareAddresses(speakers.reports());
+    all.findings.addAll(all.attendance.unknownFindings());
+    List<Problem> found =
+        Stream.concat(all.judged(), speakers.answering().stream().flatMap(all.rollout::problemsOf))
+            .toList();
+    Set<String> explained =
+        found.stream()
+            .filter(problem -> problem.code().equals("NodeAddressChanged"))
+            .map(Problem::subject)
+            .collect(Collectors.toSet());
+    return found.stream()
+        .filter(
+            problem ->
+                !(explained.contains(problem.subject()) && SYMPTOMS.contains(problem.code())))
+        .distinct()
+        .sorted(Comparator.comparing(Problem::severity))
+        .toList();
+  }
+
+  /**
+   * Returns the problems of the nodes that a single speaker can see.
+   *
+   * @param reports the reports of the speakers that it considers to be running
+   */
+  public static List<Problem> seenBy(SpeakerView view, List<SpeakerReport> reports) {
+    ClusterProblems all = new ClusterProblems(new Speakers(List.of(view)));
+    all.nodes();
+    all.findings.addAll(new ReportedChecks(reports).kubeProxies());
+    all.absentSpeakers();
+    all.hardwareAddresses(reports);
+    return all.judged().toList();
+  }
+
+  private Stream<Problem> judged() {
+    return findings.stream().flatMap(problem -> rollout.judge(problem).stream());
+  }
+
+  private void nodes() {
+    Map<String, String> down = new TreeMap<>(speakers.deadNodes());
+    down.putAll(attendance.down());
+    down.forEach(
+        (node, message) ->
+            findings.add(Problem.error("NodeDown", node, message, FailedNode.CHECK_NODE)));
+    speakers.failedNodes().values().stream()
+        .filter(failed -> !attendance.down().containsKey(failed.node()))
+        .forEach(
+            failed ->
+                findings.add(
+                    Problem.error(
+                        "NodeCheckFailed", failed.node(), failed.message(), failed.fix())));
+  }
+
+  private void absentSpeakers() {
+    Map<String, String> absent = DepartingNodes.describeStandIns(speakers);
+    absent.keySet().removeIf(this::isBack);
+    for (SpeakerView view : speakers.all()) {
+      if (attendance.status(view) == Attendance.Status.SILENT) {
+        String what =
+            view.pod().notRunningReason().isEmpty()
+                ? "its speaker does not answer: "
+                : "its speaker is not running: ";
+        absent.merge(
+            view.node(),
+            what + view.error(),
+            (standIns, silence) -> standIns + " (" + view.error() + ")");
+      }
+      if (view.pod().history().outOfMemory() && !attendance.down().containsKey(view.node())) {
+        absent.merge(
+            view.node(), describeKill(view.pod()), (absence, kill) -> kill + "; " + absence);
+      }
+    }
+    absent.forEach(
+        (node, message) ->
+            findings.add(Problem.error("SpeakerDown", node, message, fixForSpeaker(node))));
+  }
+
+  /** The others keep standing in for a few seconds after a speaker has returned. */
+  private boolean isBack(String node) {
+    return speakers.on(node).filter(view -> view.answers() && view.pod().ready()).isPresent()
+        && speakers.answering().stream()
+            .filter(view -> view.document().standsInFor().contains(node))
+            .allMatch(view -> view.hears(node));
+  }
+
+  private static String describeKill(SpeakerPod pod) {
+    String limit = pod.history().memoryLimit();
+    return "its speaker ran out of memory (OOMKilled) in the last 10 minutes, with "
+        + (limit.isEmpty() ? "no memory limit" : "a memory limit of " + limit);
+  }
+
+  private String fixForSpeaker(String node) {
+    Optional<SpeakerPod> found =
+        speakers.on(node).map(SpeakerView::pod).filter(SpeakerPod::isKnown);
+    if (found.isEmpty()) {
+      return "read the logs of the speaker's pod on that node. If there is no pod, check the nodeSelector, the tolerations and the events of the DaemonSet: "
+          + DESCRIBE_DAEMON_SET;
+    }
+    SpeakerPod pod = found.get();
+    if (!pod.history().outOfMemory()) {
+      return "run kubectl -n %s describe pod %s, and read that pod's logs"
+          .formatted(pod.namespace(), pod.name());
+    }
+    return pod.history().memoryLimit().isEmpty()
+        ? "free memory on that node, and raise resources.requests.memory in the DaemonSet %s/speaker"
+            .formatted(pod.namespace())
+        : "raise resources.limits.memory in the DaemonSet %s/speaker, or in the Helm value speaker.resources; a speaker needs at least 320Mi"
+            .formatted(pod.namespace());
+  }
+
+  private void heartbeats() {
+    for (SpeakerView view : speakers.answering()) {
+      for (SpeakerView other : speakers.answering()) {
+        if (view.misses(other.node()) && !rollout.mayAffect(other.node())) {
+          findings.add(
+              Problem.error(
+                  "PortBlocked",
+                  view.node(),
+                  (other.misses(view.node())
+                          ? "it receives no heartbeats from %1$s, and %1$s receives none from it"
+                          : "it receives no heartbeats from %1$s, although %1$s receives them from it")
+                      .formatted(other.node()),
+                  "allow UDP %s from %s to %s in the firewalls"
+                      .formatted(speakers.meshPort(), other.node(), view.node())));
+        }
+      }
+    }
+  }
+
+  /** A speaker that does not answer has been reported with the cause. */
+  private void unreachableMembers() {
+    Map<String, Set<String>> witnesses = new TreeMap<>();
+    for (SpeakerView view : speakers.answering()) {
+      view.state().objects("unreachable").stream()
+          .map(one -> nodeAt(one.text("node")))
+          .filter(node -> speakers.on(node).filter(SpeakerView::answers).isPresent())
+          .forEach(
+              node -> witnesses.computeIfAbsent(node, unused -> new TreeSet<>()).add(view.node()));
+    }
+    witnesses.forEach(
+        (node, others) ->
+            findings.add(
+                Problem.error(
+                    "PortBlocked",
+                    node,
+                    "the speakers' cluster cannot reach it, according to "
+                        + String.join(", ", others),
+                    "allow TCP %s between all nodes in the firewalls"
+                        .formatted(speakers.meshPort()))));
+  }
+
+  private void allocator() {
+    if (speakers.all().isEmpty()) {
+      findings.add(
+          Problem.error(
+              "SpeakerDown",
+              Problem.CLUSTER,
+              "no speaker is running",
+              "install Herald, or check the nodeSelector, the tolerations and the events of its DaemonSet: "
+                  + DESCRIBE_DAEMON_SET));
+    } else if (attendance.lacksAllocator()) {
+      findings.add(
+          Problem.error(
+              "NoAllocator",
+              Problem.CLUSTER,
+              "no speaker allocates: new Services get no address",
+              "if that lasts longer than 20 s, read in the speakers' logs why they cannot write their Lease to the API server"));
+    }
+  }
+
+  private void clusters() {
+    Map<String, Set<String>> clusters = new TreeMap<>();
+    for (SpeakerView view : speakers.answering()) {
+      String identity = view.state().at("cluster").text("identity");
+      if (!identity.isEmpty()) {
+        clusters.computeIfAbsent(identity, unused -> new TreeSet<>()).add(view.node());
+      }
+    }
+    if (clusters.size() > 1) {
+      findings.add(
+          Problem.error(
+              "ClusterSplit",
+              Problem.CLUSTER,
+              "the speakers have formed "
+                  + clusters.size()
+                  + " clusters: "
+                  + clusters.values().stream()
+                      .map(nodes -> String.join(", ", nodes))
+                      .collect(Collectors.joining(" | ")),
+              "allow TCP %1$s, UDP %1$s and TCP %2$d between all nodes in the firewalls; the clusters then merge by themselves"
+                  .formatted(speakers.meshPort(), speakers.all().get(0).pod().port())));
+    }
+  }
+
+  /** Returns the node of a member such as {@code akka://herald@192.168.0.11:7946}. */
+  private String nodeAt(String member) {
+    String host = member.replaceAll(".*@|:\\d+$", "").replaceAll("[\\[\\]]", "");
+    return speakers
+        .allReports()
+        .filter(report -> report.lane().host().equals(host))
+        .map(SpeakerReport::node)
+        .findFirst()
+        .orElse(host);
+  }
+
+  private void hardwareAddresses(List<SpeakerReport> reports) {
+    Map<MacAddress, Set<String>> owners = new TreeMap<>();
+    for (SpeakerReport report : reports) {
+      for (Link link : report.links()) {
+        link.macs()
+            .filter(mac -> !mac.equals(MacAddress.ZERO))
+            .forEach(
+                mac -> owners.computeIfAbsent(mac, unused -> new TreeSet<>()).add(report.node()));
+      }
+    }
+    owners.forEach(
+        (mac, nodes) -> {
+          if (nodes.size() > 1) {
+            findings.add(
+                Problem.error(
+                    "DuplicateMAC",
+                    String.join(", ", nodes),
+                    "they have the same hardware address " + mac + ", as cloned machines do",
+                    "give each of these interfaces its own MAC address, because switches send the traffic of one node to the other"));
+          }
+        });
+  }
+}

@@ -1,0 +1,65 @@
+package io.herald.speaker.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.http.javadsl.model.AttributeKeys;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.RemoteAddress;
+import akka.http.javadsl.model.headers.RawHeader;
+import io.herald.bootstrap.keys.KeytoolGenerator;
+import io.herald.bootstrap.keys.SpeakerKey;
+import io.herald.bootstrap.keys.SpeakerKeys;
+import io.herald.bootstrap.testing.Loopback;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("io")
+class AccessTest {
+  @TempDir private Path folder;
+
+  @Test
+  void isAllowed_localClientOrValidTokenFromAnyAddress_isTrue() throws Exception {
+    for (var file : KeytoolGenerator.generate(Instant.now(), folder).entrySet()) {
+      Files.write(folder.resolve(file.getKey()), file.getValue());
+    }
+    var settings =
+        new Loopback().settings(Map.of("HERALD_ENCRYPTION_FOLDER", folder.toString()), 1, 1);
+    try (var keys = new SpeakerKeys(settings)) {
+      keys.open(() -> false);
+      var access = new Access(keys);
+
+      // This is a speaker's address. A pod's requests to another node arrive with the address of
+      // the pod's node.
+      assertThat(access.isAllowed(from("192.168.1.11"))).isFalse();
+      assertThat(access.isAllowed(from("127.0.0.1"))).isTrue();
+      assertThat(access.isAllowed(from("::1"))).isTrue();
+      assertThat(access.isAllowed(from("192.168.1.99"))).isFalse();
+      assertThat(access.isAllowed(with(from("192.168.1.99"), keys.current().token()))).isTrue();
+      assertThat(access.isAllowed(with(from("192.168.1.99"), "guess"))).isFalse();
+      assertThat(access.isAllowed(HttpRequest.GET("/state"))).isFalse();
+    }
+  }
+
+  @Test
+  void isAllowed_withoutKeys_allowsEveryClient() throws Exception {
+    var access = new Access(new SpeakerKeys(new Loopback().settings(1, 1)));
+
+    assertThat(access.isAllowed(from("192.168.1.99"))).isTrue();
+  }
+
+  private static HttpRequest from(String address) throws Exception {
+    return HttpRequest.GET("/state")
+        .addAttribute(
+            AttributeKeys.remoteAddress, RemoteAddress.create(InetAddress.getByName(address)));
+  }
+
+  private static HttpRequest with(HttpRequest request, String token) {
+    return request.addHeader(RawHeader.create(SpeakerKey.TOKEN_HEADER, token));
+  }
+}

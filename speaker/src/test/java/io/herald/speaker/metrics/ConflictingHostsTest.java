@@ -1,0 +1,47 @@
+package io.herald.speaker.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.MacAddress;
+import org.junit.jupiter.api.Test;
+
+class ConflictingHostsTest {
+  private static final IpAddress ADDRESS = IpAddress.parse("192.0.2.1");
+  private static final MacAddress OTHER_HOST = new MacAddress(9);
+  private static final long REMEMBERED = ConflictingHosts.RETENTION.toNanos();
+
+  private final ConflictingHosts answerers = new ConflictingHosts();
+
+  @Test
+  void others_hostSeen_countsUntilItIsForgotten() {
+    answerers.saw(ADDRESS, OTHER_HOST, 0);
+
+    assertThat(answerers.others(ADDRESS, REMEMBERED)).containsExactly(OTHER_HOST);
+    assertThat(answerers.others(ADDRESS, REMEMBERED + 1)).isEmpty();
+  }
+
+  @Test
+  void others_forgedFrames_keepTheFirstFewHostsAndThoseSeenAgain() {
+    answerers.saw(ADDRESS, OTHER_HOST, 0);
+    for (int forged = 100; forged < 1000; forged++) {
+      answerers.saw(ADDRESS, new MacAddress(forged), 1);
+    }
+    answerers.saw(ADDRESS, OTHER_HOST, 2);
+
+    assertThat(answerers.others(ADDRESS, 2))
+        .hasSize(ConflictingHosts.MAX_HOSTS)
+        .contains(OTHER_HOST);
+    assertThat(answerers.others(ADDRESS, REMEMBERED + 2)).containsExactly(OTHER_HOST);
+  }
+
+  @Test
+  void saw_othersForgotten_makesRoomWithoutAScrape() {
+    for (int forged = 100; forged < 1000; forged++) {
+      answerers.saw(ADDRESS, new MacAddress(forged), 0);
+    }
+    answerers.saw(ADDRESS, OTHER_HOST, REMEMBERED + 1);
+
+    assertThat(answerers.others(ADDRESS, REMEMBERED + 1)).containsExactly(OTHER_HOST);
+  }
+}

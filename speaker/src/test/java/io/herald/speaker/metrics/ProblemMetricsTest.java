@@ -1,0 +1,110 @@
+package io.herald.speaker.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Records;
+import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.NodeStatus;
+import io.herald.model.nodes.NodeView;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.state.ClusterState;
+import io.herald.model.state.ReportEntry;
+import io.herald.speaker.http.StateRegistry;
+import io.herald.speaker.http.StateSections;
+import io.herald.speaker.status.ReplacedSpeakers;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the way from the states of the other nodes to the text that a scraper sees. */
+class ProblemMetricsTest {
+  private final PrometheusRegistry registry = new PrometheusRegistry();
+  private final ClusterState cluster = new ClusterState();
+  private final AtomicLong nanoTime = new AtomicLong();
+  private final ReplacedSpeakers replaced = new ReplacedSpeakers(nanoTime::get);
+
+  @BeforeEach
+  void register() {
+    StateRegistry state = new StateRegistry();
+    StateSections.register(state, new SpeakerState(cluster), Optional.empty(), List::of);
+    StateSections.register(state, replaced);
+    new ProblemMetrics("n1", state::problems, state::state, cluster)
+        .register(new Registrar(registry));
+  }
+
+  private List<String> series(Metric metric) {
+    return List.copyOf(
+        Scrape.of(new String(Exposition.scrape(registry), StandardCharsets.UTF_8))
+            .of(metric)
+            .keySet());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // Columns: the states of n2's heartbeats, the seconds since, the error, and the cause.
+    "HEARD NO_PROCESS,                    0,   SpeakerDown, speaker",
+    "HEARD NO_PROCESS RESTARTED,          0,   SpeakerDown, speaker",
+    "HEARD NO_PROCESS RESTARTED HEARD,    0,   '',          update",
+    "HEARD LEAVING,                       0,   '',          update",
+    "HEARD LEAVING NO_PROCESS RESTARTED,  110, '',          update",
+    "HEARD LEAVING NO_PROCESS,            130, SpeakerDown, speaker",
+    "UNKNOWN NO_PROCESS,                  0,   '',          update",
+    "HEARD LEAVING SILENT,                0,   NodeDown,    node"
+  })
+  void missingSpeaker_isAnError_unlessItIsBeingUpdated(
+      String states, int seconds, String code, String cause) {
+    for (String name : states.split(" ", -1)) {
+      HelloStatus hello = HelloStatus.valueOf(name);
+      boolean down = hello == HelloStatus.SILENT;
+      var entry =
+          new NodeView.Entry(
+              down ? NodeStatus.NODE_DOWN : NodeStatus.SPEAKER_DOWN, 0, hello, !down, !down, "");
+      NodeView view = new NodeView(Map.of("n2", entry), Set.of("n2"), Map.of());
+      replaced.update(view);
+      cluster.updateNodes(view);
+    }
+    nanoTime.addAndGet(Duration.ofSeconds(seconds).toNanos());
+
+    assertThat(series(Catalogue.LISTED_PROBLEMS))
+        .isEqualTo(
+            code.isEmpty()
+                ? List.of()
+                : List.of("{code=\"%s\",severity=\"error\"}".formatted(code)));
+    assertThat(series(Catalogue.MISSING_SPEAKERS))
+        .containsExactly("{cause=\"%s\",failed_node=\"n2\"}".formatted(cause));
+  }
+
+  @Test
+  void problemsInTheSpeakersReports_areCounted() {
+    String report =
+        """
+        {"node": "n%1$d", "lane": "192.168.1.%1$d:7946#1", "kubeProxy": "%2$s", "interfaces": [{"name": "eth0", "mac": "02:00:00:00:00:01"}]}
+        """;
+    cluster.updateSpeakers(
+        Stream.of(report.formatted(1, "healthy"), report.formatted(2, "down"))
+            .map(
+                text ->
+                    Records.read(Tree.parse(text).fields(), ReportEntry.class)
+                        .toReport()
+                        .orElseThrow())
+            .collect(Collectors.toMap(SpeakerReport::node, Function.identity())));
+
+    assertThat(series(Catalogue.LISTED_PROBLEMS))
+        .containsExactlyInAnyOrder(
+            "{code=\"DuplicateMAC\",severity=\"error\"}",
+            "{code=\"KubeProxyDown\",severity=\"degraded\"}");
+  }
+}

@@ -1,0 +1,128 @@
+package io.herald.speaker.simulation;
+
+import io.herald.allocator.placement.Placement;
+import io.herald.allocator.placement.PlacementInput;
+import io.herald.allocator.placement.PlacementSettings;
+import io.herald.allocator.placement.UnreachableOwners;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.SpeakerReport;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * A model of the allocator, as far as it affects takeover. It is slow, needs the Lease, and uses
+ * the real {@link Placement}.
+ */
+final class Allocator {
+  private static final long GONE = 6000 * World.MS;
+
+  /**
+   * The time that a new Lease holder spends reading the state of the other speakers before its
+   * first write.
+   */
+  private static final long READ = 1200 * World.MS;
+
+  private static final PlacementSettings SETTINGS =
+      new PlacementSettings(false, false, PlacementSettings.DEFAULT_MAX_CANDIDATES, "");
+
+  private final Speaker speaker;
+  private final World world;
+  private final Map<Claim, Long> reportedAt = new HashMap<>();
+  private long term;
+  private long gainedAt;
+  private long renewedAt = Long.MIN_VALUE / 2;
+
+  Allocator(Speaker speaker) {
+    this.speaker = speaker;
+    this.world = speaker.machine.world;
+  }
+
+  void record(List<Claim> claims) {
+    claims.forEach(claim -> reportedAt.put(claim, world.now));
+  }
+
+  void tick() {
+    reportedAt.values().removeIf(at -> world.now - at > READ);
+    boolean plans = speaker.machine.isMember() && !speaker.leaving;
+    long granted = plans ? world.lease.acquire(speaker) : 0;
+    if (granted != 0) {
+      if (granted != term) {
+        gainedAt = world.now;
+      }
+      term = granted;
+      renewedAt = world.now;
+    }
+    boolean trusted = world.now - renewedAt < Lease.TRUSTED || world.bug == Bug.LEASE_IGNORED;
+    if (term != 0 && trusted && world.now - gainedAt > READ) {
+      plan();
+    }
+  }
+
+  private void plan() {
+    world.lease.acts(speaker.machine, term);
+    Plan before = speaker.plan();
+    if (term < before.version().term()) {
+      return;
+    }
+    PlanVersion version =
+        before.version().term() == term ? before.version().next() : new PlanVersion(term, 1);
+    Plan placed = place(before, version);
+    List<Assignment> assignments = placed.assignments().values().stream().map(this::moved).toList();
+    Plan next = Plan.of(version, assignments, placed.pools());
+    if (!next.sameContent(before)) {
+      world.note(speaker.machine.name, "plans " + version);
+      speaker.adopt(next);
+    }
+  }
+
+  private Plan place(Plan before, PlanVersion version) {
+    Map<String, SpeakerReport> reports = speaker.reports();
+    Set<String> outOfSight = new TreeSet<>(reports.keySet());
+    outOfSight.removeIf(this::present);
+    reports.keySet().removeAll(outOfSight);
+    PlacementInput input = world.services.input(reports.values(), before, takeovers(before));
+    return UnreachableOwners.keep(
+            Placement.place(input, SETTINGS, version),
+            input,
+            world.bug == Bug.PLAN_DROPS_UNREACHABLE_OWNERS ? Set.of() : outOfSight,
+            SETTINGS)
+        .plan();
+  }
+
+  /** Returns the claims that reachable speakers report and that are not in the plan yet. */
+  private Set<Claim> takeovers(Plan before) {
+    return reportedAt.keySet().stream()
+        .filter(
+            claim ->
+                claim.epoch()
+                    > before.assignment(claim.address()).map(Assignment::epoch).orElse(0L))
+        .collect(Collectors.toSet());
+  }
+
+  /** Occasionally moves an address to another node, as an operator would. */
+  private Assignment moved(Assignment planned) {
+    List<Candidate> candidates = new ArrayList<>(planned.candidates());
+    int inSight = (int) candidates.stream().filter(one -> present(one.node())).count();
+    if (world.random.nextDouble() >= world.moves
+        || candidates.isEmpty()
+        || !present(candidates.get(0).node())) {
+      return planned;
+    }
+    candidates.add(0, candidates.remove(world.random.nextInt(inSight)));
+    return new Assignment(planned.address(), planned.services(), candidates, planned.epoch() + 1);
+  }
+
+  private boolean present(String node) {
+    return node.equals(speaker.machine.name)
+        || world.now - speaker.gossipAt.getOrDefault(node, Long.MIN_VALUE / 2) < GONE;
+  }
+}

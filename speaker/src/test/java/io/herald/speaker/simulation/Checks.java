@@ -1,0 +1,211 @@
+package io.herald.speaker.simulation;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Assignment;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The invariants, which are checked every few milliseconds. */
+final class Checks {
+  /**
+   * The longest time that two nodes may both answer, if frames pass between them and neither is
+   * paused. This is F4 in the README.
+   */
+  static final long TWO_ANSWERERS = 2000 * World.MS;
+
+  /**
+   * The same limit for two nodes that are connected only by the LAN, each of which may have its own
+   * plan.
+   */
+  static final long TWO_APART = 5000 * World.MS;
+
+  static final long EVERY = 5 * World.MS;
+
+  private static final long NOT = -1;
+
+  private final World world;
+
+  /** Whether a machine answers in the current sample, by address and machine. */
+  private final boolean[][] answers;
+
+  /** The start times, by address and machine, or by address and two machines. */
+  private final long[][] darkSince;
+
+  private final long[][][] twoSince;
+  private final long[][][] twoApartSince;
+  private long disturbedAt;
+  private Disturbance latest = Disturbance.SEVERAL;
+
+  /** The longest unanswered time, by disturbance. */
+  final long[] worstDark = new long[Disturbance.values().length];
+
+  long worstTwoAnswerers;
+
+  Checks(World world) {
+    this.world = world;
+    int addresses = world.addresses.size();
+    int machines = world.machines.size();
+    answers = new boolean[addresses][machines];
+    darkSince = new long[addresses][machines];
+    twoSince = new long[addresses][machines][machines];
+    twoApartSince = new long[addresses][machines][machines];
+    for (int address = 0; address < addresses; address++) {
+      Arrays.fill(darkSince[address], NOT);
+      for (int machine = 0; machine < machines; machine++) {
+        Arrays.fill(twoSince[address][machine], NOT);
+        Arrays.fill(twoApartSince[address][machine], NOT);
+      }
+    }
+    world.after(EVERY, this::look);
+  }
+
+  /** Records a disturbance. */
+  void disturbed(Disturbance kind) {
+    disturbedAt = world.now;
+    latest = kind;
+  }
+
+  private void look() {
+    world.after(EVERY, this::look);
+    world.epochs.look();
+    for (int address = 0; address < answers.length; address++) {
+      for (Machine machine : world.machines) {
+        answers[address][machine.index] = machine.answers(world.addresses.get(address));
+      }
+    }
+    for (Machine machine : world.machines) {
+      List<Machine> heard = machine.awake() ? heardBy(machine) : List.of();
+      for (int address = 0; address < answers.length; address++) {
+        lookForDarkness(address, machine, heard);
+        for (int other = machine.index + 1; other < world.machines.size(); other++) {
+          lookForTwo(address, machine, world.machines.get(other));
+        }
+      }
+    }
+  }
+
+  private void lookForTwo(int number, Machine one, Machine other) {
+    IpAddress address = world.addresses.get(number);
+    boolean both =
+        answers[number][one.index] && answers[number][other.index] && world.share(one, other);
+    boolean whole = both && world.loss == 0 && world.connected(one, other);
+    long lasted = lasted(twoSince[number][one.index], other.index, whole);
+    worstTwoAnswerers = Math.max(worstTwoAnswerers, lasted);
+    boolean apart = both && world.meetOnTheLanOnly(one, other);
+    long lastedApart = lasted(twoApartSince[number][one.index], other.index, apart);
+    if (lasted > TWO_ANSWERERS || lastedApart > TWO_APART) {
+      throw new Violation(one + " and " + other + " both answer for " + address);
+    }
+  }
+
+  /**
+   * Checks whether the address has been unanswered for too long.
+   *
+   * @param heard the machines that this machine hears, see {@link #heardBy}; empty while it is not
+   *     awake
+   */
+  private void lookForDarkness(int number, Machine machine, List<Machine> heard) {
+    IpAddress address = world.addresses.get(number);
+    boolean dark = !heard.isEmpty() && !anyAnswers(heard, number) && mayAnswer(machine, address);
+    long lasted = lasted(darkSince[number], machine.index, dark);
+    long quiet = Math.min(lasted, world.now - disturbedAt);
+    worstDark[latest.ordinal()] = Math.max(worstDark[latest.ordinal()], quiet);
+    if (quiet > latest.dark) {
+      throw new Violation(
+          "%s is dark, though %s could answer, for %d ms, after %s"
+              .formatted(address, machine, quiet / World.MS, latest));
+    }
+  }
+
+  /** Uses plain loops and tests the cheap condition first, because it runs millions of times. */
+  private boolean anyAnswers(List<Machine> machines, int number) {
+    for (Machine machine : machines) {
+      if (answers[number][machine.index]) {
+        return true;
+      }
+    }
+    for (Machine machine : machines) {
+      if (machine.answersForAnother(world.addresses.get(number))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean mayAnswer(Machine machine, IpAddress address) {
+    return !machine.speaker.leaving
+        && machine.carrier
+        && machine
+            .speaker
+            .plan()
+            .assignment(address)
+            .flatMap(assignment -> assignment.candidate(machine.name))
+            .isPresent();
+  }
+
+  /**
+   * Returns the nodes that a node hears, directly or through others. A node leaves an address to a
+   * node that hears the owner, even if it does not hear the owner itself. If frames pass in one
+   * direction only, or not between every pair of nodes, no single answerer is correct for all
+   * nodes.
+   */
+  private List<Machine> heardBy(Machine machine) {
+    List<Machine> heard = new ArrayList<>(List.of(machine));
+    for (int next = 0; next < heard.size(); next++) {
+      for (Machine other : world.machines) {
+        if (!heard.contains(other) && world.hears(heard.get(next), other)) {
+          heard.add(other);
+        }
+      }
+    }
+    return heard;
+  }
+
+  private long lasted(long[] since, int index, boolean holds) {
+    if (!holds) {
+      since[index] = NOT;
+      return 0;
+    }
+    if (since[index] == NOT) {
+      since[index] = world.now;
+    }
+    return world.now - since[index];
+  }
+
+  /**
+   * Returns the node that answers for each address. The names are joined if several nodes answer.
+   */
+  Map<IpAddress, String> answerers() {
+    Map<IpAddress, String> all = new HashMap<>();
+    for (IpAddress address : world.addresses) {
+      for (Machine machine : world.machines) {
+        if (machine.answers(address)) {
+          all.merge(address, machine.name, (one, other) -> one + "+" + other);
+        }
+      }
+    }
+    return all;
+  }
+
+  /**
+   * Checks, after all faults are repaired, that each address has exactly one answerer, which is the
+   * one in the plan.
+   */
+  void converged() {
+    for (IpAddress address : world.addresses) {
+      List<Machine> answerers =
+          world.machines.stream().filter(machine -> machine.answers(address)).toList();
+      if (answerers.size() != 1) {
+        throw new Violation("in the end " + answerers + " answer for " + address);
+      }
+      Machine answerer = answerers.get(0);
+      Assignment plan = answerer.speaker.plan().assignment(address).orElseThrow();
+      if (!plan.isOwnedBy(answerer.name)) {
+        throw new Violation("in the end " + answerer + " answers, and the plan says " + plan);
+      }
+    }
+  }
+}

@@ -1,0 +1,178 @@
+package io.herald.speaker.simulation;
+
+import io.herald.actors.protocol.AllocatorCommand;
+import io.herald.actors.protocol.AnnouncerCommand;
+import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
+import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
+import io.herald.announcer.AnnouncementCore;
+import io.herald.announcer.Announcer;
+import io.herald.announcer.AnnouncerContext;
+import io.herald.announcer.AnnouncerListener;
+import io.herald.announcer.ControllerCommand;
+import io.herald.announcer.SpeakerOutput;
+import io.herald.announcer.lane.LaneEntityId;
+import io.herald.health.NodeEvidence;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Claim;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/**
+ * Delivers the messages of one actor system to the real {@link AnnouncementCore} and {@link
+ * Announcer}s.
+ */
+final class SimulatedActors implements SpeakerOutput {
+
+  /** A local message takes some time, so that a loop of messages cannot stop the clock. */
+  private static final long LOCAL_DELAY = World.MS / 20;
+
+  final AnnouncementCore core;
+
+  private final Speaker speaker;
+  private final Machine machine;
+  private final World world;
+  private final AnnouncerContext context;
+  private final Map<IpAddress, Announcer> announcers = new HashMap<>();
+  private final Map<ControllerCommand, Long> timers = new HashMap<>();
+
+  /** The claims of other nodes that have caused the message that is being handled. */
+  private List<Claim> cause = List.of();
+
+  SimulatedActors(Speaker speaker, Runnable onLaneStarted) {
+    this.speaker = speaker;
+    machine = speaker.machine;
+    world = machine.world;
+    context =
+        new AnnouncerContext(
+            machine.name,
+            machine.lane(machine.incarnation),
+            machine.wire,
+            this,
+            AnnouncerListener.NONE,
+            () -> world.now);
+    core = new AnnouncementCore(context, onLaneStarted);
+  }
+
+  /** Returns the claim to which this node is giving up an address now, if there is one. */
+  Optional<Claim> yieldingTo(IpAddress address) {
+    return cause.stream()
+        .filter(claim -> claim.address().equals(address) && !claim.node().equals(machine.name))
+        .findFirst();
+  }
+
+  private void deliver(List<Claim> claims, Runnable handler) {
+    speaker.later(
+        LOCAL_DELAY,
+        () -> {
+          cause = claims;
+          handler.run();
+          cause = List.of();
+        });
+  }
+
+  @Override
+  public void toController(ControllerCommand message) {
+    deliver(
+        message instanceof ControllerCommand.ClaimsHeard heard ? heard.claims() : List.of(),
+        () -> core.handle(message));
+  }
+
+  @Override
+  public void toController(ControllerCommand message, Duration delay) {
+    long generation = timers.merge(message, 1L, Long::sum);
+    speaker.later(
+        delay.toNanos(),
+        () -> {
+          if (timers.get(message) == generation) {
+            toController(message);
+          }
+        });
+  }
+
+  @Override
+  public void toAnnouncer(LaneEntityId id, AnnouncerCommand message) {
+    if (!id.lane().equals(context.lane())) {
+      var request = (HandOverRequest) message;
+      Machine to = world.machineAt(id.lane().host());
+      var replyTo =
+          new Mailbox<AnnouncerCommand>(
+              machine.host(),
+              reply -> world.tell(to, machine, receiver -> request.replyTo().tell(reply)));
+      var command =
+          new ControllerCommand.HandOverRequested(
+              new HandOverRequest(request.assignment(), replyTo), Optional.empty());
+      world.tell(machine, to, receiver -> receiver.actors.toController(command));
+    } else if (machine.isMember()) {
+      deliver(
+          cause,
+          () ->
+              handle(id.address(), announcers.computeIfAbsent(id.address(), this::start), message));
+    } else {
+      // The sharding buffers messages until this speaker is a member.
+      speaker.later(machine.memberFrom - world.now, () -> toAnnouncer(id, message));
+    }
+  }
+
+  private Announcer start(IpAddress address) {
+    AtomicReference<Announcer> announcer = new AtomicReference<>();
+    Consumer<AnnouncerCommand> mailbox =
+        message ->
+            deliver(
+                message instanceof HandOverDone done ? List.of(done.claim()) : List.of(),
+                () -> handle(address, announcer.get(), message));
+    announcer.set(new Announcer(new Mailbox<>(machine.host(), mailbox), context, address));
+    return announcer.get();
+  }
+
+  /** A message to an announcer that has stopped is lost. */
+  private void handle(IpAddress address, Announcer announcer, AnnouncerCommand message) {
+    if (announcers.get(address) == announcer && !announcer.handle(message)) {
+      announcers.remove(address);
+    }
+  }
+
+  @Override
+  public void toAllocator(AllocatorCommand message) {
+    if (message instanceof AllocatorCommand.Announced announced) {
+      speaker.allocator.record(announced.claims());
+      speaker
+          .others()
+          .forEach(
+              peer ->
+                  world.tell(
+                      machine, peer, receiver -> receiver.allocator.record(announced.claims())));
+    }
+  }
+
+  @Override
+  public void toHealthMonitor(NodeEvidence evidence) {
+    speaker.record(evidence);
+  }
+
+  @Override
+  public void toCluster(List<Claim> claims) {
+    speaker
+        .others()
+        .forEach(
+            peer -> world.tell(machine, peer, receiver -> receiver.hear(asSent(claims), false)));
+  }
+
+  @Override
+  public void toNode(String node, List<Claim> claims) {
+    if (!claims.isEmpty() && world.bug != Bug.CLAIMS_NEED_THE_CLUSTER) {
+      List<Claim> sent = asSent(claims);
+      world.note(machine, world.machine(node), receiver -> receiver.hear(sent, true));
+    }
+  }
+
+  private List<Claim> asSent(List<Claim> claims) {
+    return world.bug == Bug.CLAIMS_ARE_NEVER_IN_DOUBT
+        ? claims.stream().map(claim -> claim.markedInDoubt(false)).toList()
+        : claims;
+  }
+}

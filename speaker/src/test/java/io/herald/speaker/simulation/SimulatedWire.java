@@ -1,0 +1,172 @@
+package io.herald.speaker.simulation;
+
+import io.herald.announcer.ControllerCommand;
+import io.herald.announcer.arpndp.HolderEvidence;
+import io.herald.announcer.arpndp.ProbePlan;
+import io.herald.announcer.arpndp.ProbeResult;
+import io.herald.announcer.standin.StandInTarget;
+import io.herald.announcer.takeover.AnnouncedAddress;
+import io.herald.announcer.wire.AddressWire;
+import io.herald.health.NodeEvidence;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Claim;
+import io.herald.model.plan.LinkSelection;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** One process's wire on the simulated LAN. It outlives an actor system, as the real one does. */
+final class SimulatedWire implements AddressWire {
+
+  private static final long PROBE = 30 * World.MS;
+
+  /** A node whose kernel has not answered for this long is dead. */
+  private static final long SILENCE = 200 * World.MS;
+
+  final Map<IpAddress, AnnouncedAddress> announced = new TreeMap<>();
+
+  private final Machine machine;
+  private final World world;
+  private final Set<IpAddress> retiring = new HashSet<>();
+  private final Map<String, Long> kernelHeardAt = new HashMap<>();
+  private Set<IpAddress> newClients = Set.of();
+  private List<StandInTarget> standIns = List.of();
+
+  SimulatedWire(Machine machine) {
+    this.machine = machine;
+    world = machine.world;
+  }
+
+  @Override
+  public Map<IpAddress, AnnouncedAddress> announced() {
+    return announced;
+  }
+
+  @Override
+  public void announce(AnnouncedAddress next) {
+    Claim claim = next.claim();
+    if (world.bug == Bug.TAKEOVER_KEEPS_EPOCH && claim.provisional()) {
+      claim = new Claim(claim.address(), claim.node(), claim.epoch() - 1, true);
+    }
+    world.epochs.announces(machine.speaker, claim, machine.speaker.own(claim.address()));
+    announced.put(next.address(), next);
+    if (next.retiring()) {
+      retiring.add(next.address());
+    } else if (world.bug != Bug.RETIREMENT_NEVER_ENDS) {
+      retiring.remove(next.address());
+    }
+    world.note(machine.name, "announces " + claim);
+  }
+
+  @Override
+  public void stopAnnouncing(IpAddress address) {
+    announced.computeIfPresent(address, (key, own) -> own.asQuiet());
+  }
+
+  @Override
+  public void withdraw(IpAddress address) {
+    machine.speaker.checkWithdrawal(address);
+    announced.remove(address);
+    world.note(machine.name, "stops answering for " + address);
+  }
+
+  @Override
+  public CompletionStage<ProbeResult> probe(
+      IpAddress address, LinkSelection links, ProbePlan plan) {
+    CompletableFuture<ProbeResult> result = new CompletableFuture<>();
+    HolderEvidence evidence =
+        world.bug == Bug.OWNER_ONLY_REPLIES ? HolderEvidence.ANSWER : HolderEvidence.QUESTION;
+    world.note(machine.name, "probes for " + address);
+    machine.later(
+        PROBE,
+        () ->
+            result.complete(
+                holders(address)
+                    .filter(peer -> plan.lastResort() || peer.wire.isAnnouncing(address))
+                    .<ProbeResult>map(
+                        peer -> new ProbeResult.Held(address, peer.mac, "eth0", true, evidence))
+                    .findFirst()
+                    .orElse(new ProbeResult.Free(address))));
+    return result;
+  }
+
+  /** Returns the other nodes on this LAN that answer for an address. */
+  private Stream<Machine> holders(IpAddress address) {
+    return world.machines.stream()
+        .filter(peer -> peer != machine && world.share(machine, peer) && peer.answers(address));
+  }
+
+  private boolean isAnnouncing(IpAddress address) {
+    return !announced.get(address).announcementsStopped();
+  }
+
+  /**
+   * Reports each node that announces one of this node's addresses. The real wire takes about a
+   * second.
+   */
+  void reportRivals(Consumer<ControllerCommand> controller) {
+    if (world.bug != Bug.OWNER_ONLY_REPLIES) {
+      for (IpAddress address : announced.keySet()) {
+        holders(address)
+            .filter(peer -> peer.wire.isAnnouncing(address))
+            .forEach(peer -> controller.accept(new ControllerCommand.RivalSeen(address, peer.mac)));
+      }
+    }
+  }
+
+  /** Probes the kernels of the nodes for which this one stands in. */
+  void probeAbsentNodes(Consumer<NodeEvidence> health) {
+    kernelHeardAt.keySet().retainAll(standIns.stream().map(StandInTarget::node).toList());
+    for (StandInTarget target : standIns) {
+      String node = target.node();
+      if (world.share(machine, world.machine(node))) {
+        if (kernelHeardAt.put(node, world.now) == null) {
+          health.accept(new NodeEvidence.NeighborProbed(node, true));
+        }
+      } else if (world.now - kernelHeardAt.computeIfAbsent(node, unused -> world.now) > SILENCE
+          && world.bug != Bug.STAND_IN_IGNORES_DEATH) {
+        health.accept(new NodeEvidence.NeighborProbed(node, false));
+      }
+    }
+  }
+
+  /** Returns whether this node sends clients to the address's owner, and they get there. */
+  boolean standsInFor(IpAddress address) {
+    for (StandInTarget target : standIns) {
+      if (target.addresses().containsKey(address)) {
+        Machine owner = world.machine(target.node());
+        return owner.forwards() && world.share(machine, owner);
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether this node answers broadcast requests for the address. */
+  boolean answersNewClients(IpAddress address) {
+    return newClients.contains(address)
+        || (announced.containsKey(address) && !retiring.contains(address));
+  }
+
+  @Override
+  public boolean canStandIn() {
+    return world.standIns;
+  }
+
+  @Override
+  public void standIn(Collection<StandInTarget> targets) {
+    standIns = List.copyOf(targets);
+  }
+
+  @Override
+  public void answerNewClients(Map<IpAddress, LinkSelection> addresses) {
+    newClients = addresses.keySet();
+  }
+}

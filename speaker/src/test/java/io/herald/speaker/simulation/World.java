@@ -1,0 +1,268 @@
+package io.herald.speaker.simulation;
+
+import io.herald.health.heartbeat.Hello;
+import io.herald.health.heartbeat.HelloSettings;
+import io.herald.model.net.IpAddress;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** Nodes, the network between them, and time. */
+final class World {
+  static final long MS = 1_000_000;
+
+  /** How long messages between actors are still lost after a partition has healed. */
+  private static final long RECONNECT = 700 * MS;
+
+  /** A partition that lasts longer than this leaves two separate clusters. */
+  static final long REMOVED = 8_000 * MS;
+
+  /** The time that two clusters need to merge. Until then they exchange only hellos. */
+  private static final long MERGE = 6_000 * MS;
+
+  final Random random;
+  final Bug bug;
+  final Timeline timeline = new Timeline();
+  final List<Machine> machines = new ArrayList<>();
+  final List<IpAddress> addresses = new ArrayList<>();
+  final Services services;
+  final HelloSettings settings = HelloSettings.DEFAULTS;
+  final Lease lease = new Lease(this);
+  final Epochs epochs = new Epochs(this);
+  final boolean[][] cut;
+
+  /**
+   * The cut links of the LAN that addresses are answered on. Hellos and the cluster may use another
+   * network.
+   */
+  final boolean[][] lanCut;
+
+  private final long[][] cutSince;
+  private final long[][] connectedFrom;
+  double loss;
+
+  /** The setting that lets speakers answer for a speaker that is away. */
+  boolean standIns = true;
+
+  /** The probability that the allocator moves an address in each round, as an operator would. */
+  double moves;
+
+  long now;
+  long steps;
+  private long order;
+  private final PriorityQueue<Event> events = new PriorityQueue<>();
+
+  private record Event(long at, long order, Runnable action) implements Comparable<Event> {
+    @Override
+    public int compareTo(Event other) {
+      return at != other.at ? Long.compare(at, other.at) : Long.compare(order, other.order);
+    }
+  }
+
+  World(long seed, int nodes, int addressCount, Bug bug) {
+    this.random = new Random(seed);
+    this.bug = bug;
+    cut = new boolean[nodes][nodes];
+    lanCut = new boolean[nodes][nodes];
+    cutSince = new long[nodes][nodes];
+    connectedFrom = new long[nodes][nodes];
+    for (int i = 0; i < addressCount; i++) {
+      addresses.add(IpAddress.parse("192.168.1." + (210 + i)));
+    }
+    for (int i = 0; i < nodes; i++) {
+      machines.add(new Machine(this, i, socketAddress(i)));
+    }
+    services = new Services(machines, addresses);
+    // The machines start at different times, so that their hellos are staggered.
+    machines.forEach(machine -> after(random.nextInt((int) (500 * MS)), machine::start));
+  }
+
+  private static InetSocketAddress socketAddress(int node) {
+    try {
+      return new InetSocketAddress(
+          InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) (node + 1)}), 7946);
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  void at(long time, Runnable action) {
+    events.add(new Event(Math.max(time, now), order++, action));
+  }
+
+  void after(long delay, Runnable action) {
+    at(now + delay, action);
+  }
+
+  void run(long nanos) {
+    long end = now + nanos;
+    while (!events.isEmpty() && events.peek().at <= end) {
+      Event event = events.poll();
+      now = event.at;
+      steps++;
+      event.action.run();
+    }
+    now = end;
+  }
+
+  // ---- the network
+
+  /** Cuts or restores one direction, on the LAN as well. */
+  void setCut(int from, int to, boolean isCut) {
+    if (cut[from][to] && !isCut) {
+      boolean removed = now - cutSince[from][to] > REMOVED;
+      connectedFrom[from][to] = now + (removed ? MERGE : RECONNECT);
+    } else if (!cut[from][to] && isCut) {
+      cutSince[from][to] = now;
+    }
+    cut[from][to] = isCut;
+    lanCut[from][to] = isCut;
+  }
+
+  /** Restores only the LAN. */
+  void mendLan() {
+    for (boolean[] ways : lanCut) {
+      Arrays.fill(ways, false);
+    }
+  }
+
+  /** Whether frames pass both ways between two machines that have power. */
+  boolean connected(Machine one, Machine other) {
+    return one.powered
+        && other.powered
+        && !cut[one.index][other.index]
+        && !cut[other.index][one.index];
+  }
+
+  /** Whether {@code machine} finds out that {@code other} is on the LAN and alive. */
+  boolean hears(Machine machine, Machine other) {
+    return machine == other
+        || (other.powered && other.carrier && !lanCut[other.index][machine.index]);
+  }
+
+  /** Returns whether both machines are on the LAN together. */
+  boolean share(Machine one, Machine other) {
+    return one.powered
+        && other.powered
+        && one.carrier
+        && other.carrier
+        && !lanCut[one.index][other.index]
+        && !lanCut[other.index][one.index];
+  }
+
+  /**
+   * Returns whether two machines receive no messages from each other, although both are on the LAN.
+   */
+  boolean meetOnTheLanOnly(Machine one, Machine other) {
+    return share(one, other) && cut[one.index][other.index] && cut[other.index][one.index];
+  }
+
+  void hello(Machine from, InetSocketAddress to, Hello hello) {
+    Machine target = machine(to);
+    if (lost(from, target)) {
+      return;
+    }
+    after(
+        delay(),
+        () -> {
+          if (!target.powered) {
+            return;
+          }
+          if (target.running) {
+            target.whenAwake(() -> target.peers.received(from.address, hello));
+          } else if (!lost(target, from)) {
+            after(
+                delay(),
+                () -> {
+                  if (from.running) {
+                    from.whenAwake(() -> from.peers.unreachable(to));
+                  }
+                });
+          }
+        });
+  }
+
+  /** Probes a machine. Its kernel answers for a listening process, even a paused one. */
+  void probe(Machine from, InetSocketAddress to, Runnable answered) {
+    Machine target = machine(to);
+    if (lost(from, target) || lost(target, from) || !target.running) {
+      return;
+    }
+    long process = from.incarnation;
+    after(
+        delay() + delay(),
+        () -> {
+          if (from.running && from.incarnation == process) {
+            from.whenAwake(answered);
+          }
+        });
+  }
+
+  /** Sends a message through the cluster, which loses it while the two are not connected. */
+  void tell(Machine from, Machine to, Consumer<Speaker> message) {
+    if (!connected(from, to) || !settled(from, to)) {
+      return;
+    }
+    Speaker receiver = to.speaker;
+    after(
+        MS + random.nextInt((int) (4 * MS)),
+        () -> {
+          if (to.running && to.speaker == receiver && connected(from, to)) {
+            to.whenAwake(() -> message.accept(to.speaker));
+          }
+        });
+  }
+
+  /** Whether the cluster carries messages between two machines, if frames pass. */
+  boolean settled(Machine one, Machine other) {
+    return one.isMember()
+        && other.isMember()
+        && now >= connectedFrom[one.index][other.index]
+        && now >= connectedFrom[other.index][one.index];
+  }
+
+  /** Sends a note alongside the hellos. A note may be lost, and does not need the cluster. */
+  void note(Machine from, Machine to, Consumer<Speaker> message) {
+    if (!lost(from, to) && to.running) {
+      long incarnation = to.incarnation;
+      after(
+          delay(),
+          () -> {
+            if (to.running && to.incarnation == incarnation) {
+              to.whenAwake(() -> message.accept(to.speaker));
+            }
+          });
+    }
+  }
+
+  private boolean lost(Machine from, Machine to) {
+    return !from.powered || !to.powered || cut[from.index][to.index] || random.nextDouble() < loss;
+  }
+
+  private long delay() {
+    long late = loss > 0 && random.nextInt(10) == 0 ? random.nextInt((int) (150 * MS)) : 0;
+    return MS / 10 + random.nextInt((int) MS) + late;
+  }
+
+  Machine machine(InetSocketAddress address) {
+    return machines.stream().filter(m -> m.address.equals(address)).findFirst().orElseThrow();
+  }
+
+  Machine machineAt(String host) {
+    return machines.stream().filter(m -> m.host().equals(host)).findFirst().orElseThrow();
+  }
+
+  Machine machine(String name) {
+    return machines.stream().filter(m -> m.name.equals(name)).findFirst().orElseThrow();
+  }
+
+  void note(String who, String what) {
+    timeline.add(now, who, what);
+  }
+}
