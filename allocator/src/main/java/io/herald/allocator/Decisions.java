@@ -45,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the decisions of one {@link AllocatorTerm} (addresses, the plan and Service conditions) and
- * tracks their pending writes. It uses neither messages nor timers. Not thread-safe.
+ * Makes the decisions of one {@link AllocatorActor} (addresses, the plan and Service conditions)
+ * and tracks their pending writes. It uses neither messages nor timers. Not thread-safe.
  */
 final class Decisions {
 
@@ -118,14 +118,14 @@ final class Decisions {
   /**
    * Makes one pass over the whole cluster.
    *
-   * @param now the cluster, with a configuration
+   * @param snapshot the cluster, with a configuration
    * @param mayAllocate whether statuses may be written. If not, the pass only places the addresses
    *     that statuses name, and forgets its other decisions: they would outrank what the Lease's
    *     holder writes in the meantime
    * @param mayPlace whether a plan may be made already
    */
   Outcome decide(
-      ClusterSnapshot now,
+      ClusterSnapshot snapshot,
       Planner plans,
       Collection<SpeakerReport> speakers,
       boolean mayAllocate,
@@ -138,7 +138,7 @@ final class Decisions {
             settings.loadBalancerClass(), settings.node(), quarantined, multiAddressGate.get());
     Ledger known = ledger.equals(Ledger.EMPTY) ? Ledger.after(plans.plan()) : ledger;
     AllocationResult allocation =
-        Allocation.reconcile(now, known, allocating, OptionalLong.of(nanos));
+        Allocation.reconcile(snapshot, known, allocating, OptionalLong.of(nanos));
     inUse.addAll(allocation.adoptedAddresses());
     if (mayAllocate) {
       ledger = allocation.ledger();
@@ -148,29 +148,31 @@ final class Decisions {
           .complete(
               allocation,
               mayPlace
-                  ? preview(now, allocation, plans, speakers, routers, nanos)
+                  ? preview(snapshot, allocation, plans, speakers, routers, nanos)
                   : Optional.empty())
           .forEach(write);
     }
-    usage = mayAllocate ? ledger : allocation.ledger().onlyNamed(now);
-    Map<ServiceKey, List<IpAddress>> named = allocation.withForeign(allocation.ledger().named(now));
-    RoutingResult routing = routes.route(now, named, routers);
+    usage = mayAllocate ? ledger : allocation.ledger().onlyNamed(snapshot);
+    Map<ServiceKey, List<IpAddress>> named =
+        allocation.withForeign(allocation.ledger().named(snapshot));
+    RoutingResult routing = routes.route(snapshot, named, routers);
     // BGP does not need the plan either.
-    announce.accept(new RoutingTerm.Decided(now, routing.addresses()));
+    announce.accept(new RoutingTerm.Decided(snapshot, routing.addresses()));
     Optional<PlacementResult> placement =
         mayPlace
-            ? Optional.of(place(now, named, routing, plans, speakers, nanos))
+            ? Optional.of(place(snapshot, named, routing, plans, speakers, nanos))
             : Optional.empty();
     Optional<Map<ServiceKey, Unannounced>> unannounced =
         placement.map(
             placed ->
                 Reasons.withErrors(
-                    Reasons.ofServices(placed.unannouncedServices(), routing), now.problems()));
+                    Reasons.ofServices(placed.unannouncedServices(), routing),
+                    snapshot.problems()));
     Map<ServiceKey, String> unassigned = new HashMap<>();
     if (mayAllocate) {
       conditions
           .due(
-              now,
+              snapshot,
               service -> Allocation.isOurs(service, settings.loadBalancerClass()),
               allocation,
               unannounced,
@@ -194,7 +196,8 @@ final class Decisions {
                     allocating,
                     allocation,
                     settings.placement(),
-                    new PlacementInput(now, named, List.copyOf(speakers), plans.plan(), Set.of()),
+                    new PlacementInput(
+                        snapshot, named, List.copyOf(speakers), plans.plan(), Set.of()),
                     placed,
                     routing,
                     unannounced.orElseThrow(),
@@ -203,7 +206,7 @@ final class Decisions {
 
   /** Predicts which Services would not be announced at the addresses about to be written. */
   private Optional<Map<ServiceKey, Unannounced>> preview(
-      ClusterSnapshot now,
+      ClusterSnapshot snapshot,
       AllocationResult allocation,
       Planner plans,
       Collection<SpeakerReport> speakers,
@@ -212,7 +215,7 @@ final class Decisions {
     if (allocation.writes().isEmpty()) {
       return Optional.empty();
     }
-    ClusterSnapshot expected = ServiceConditions.expectingEndpoints(now, allocation.writes());
+    ClusterSnapshot expected = ServiceConditions.expectingEndpoints(snapshot, allocation.writes());
     Map<ServiceKey, List<IpAddress>> held = allocation.heldBeingWritten();
     return Optional.of(
         Reasons.ofServices(
@@ -221,28 +224,28 @@ final class Decisions {
   }
 
   private PlacementResult place(
-      ClusterSnapshot now,
+      ClusterSnapshot snapshot,
       Map<ServiceKey, List<IpAddress>> named,
       RoutingResult routing,
       Planner plans,
       Collection<SpeakerReport> speakers,
       long nanos) {
-    reportedClaims.retainServices(now.services().keySet());
+    reportedClaims.retainServices(snapshot.services().keySet());
     PlacementResult placed =
-        plans.place(input(now, plans, speakers, named, nanos), routing.addresses(), nanos);
+        plans.place(input(snapshot, plans, speakers, named, nanos), routing.addresses(), nanos);
     // These addresses are now in the plan.
     inUse.clear();
     return placed;
   }
 
   private PlacementInput input(
-      ClusterSnapshot now,
+      ClusterSnapshot snapshot,
       Planner plans,
       Collection<SpeakerReport> speakers,
       Map<ServiceKey, List<IpAddress>> held,
       long nanos) {
     return new PlacementInput(
-        now,
+        snapshot,
         held,
         List.copyOf(speakers),
         plans.plan(),

@@ -60,7 +60,7 @@ final class Election {
    * plans already continues. If several do, as after a partition, a holder wins, or else the
    * oldest.
    */
-  static <M> boolean hasRival(M self, List<Voter<M>> byAge, Acting<M> acting) {
+  static <M> boolean hasCompetitor(M self, List<Voter<M>> byAge, Acting<M> acting) {
     List<M> planners = alive(byAge).stream().filter(acting.all()::contains).toList();
     return planners.stream()
         .filter(acting::holds)

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs this speaker's {@link Allocator} while {@link Election} lets it contend for the Lease. */
+/**
+ * Runs this speaker's {@link AllocatorSupervisor} while {@link Election} lets it contend for the
+ * Lease.
+ */
 public final class Elector {
 
   private static final Logger log = LoggerFactory.getLogger(Elector.class);
@@ -145,7 +148,7 @@ public final class Elector {
       context.stop(allocator);
     }
     if (allocator != null && !stopping) {
-      allocator.tell(new Allocator.Standing(Election.hasRival(self, byAge, acting)));
+      allocator.tell(new AllocatorSupervisor.Standing(Election.hasCompetitor(self, byAge, acting)));
     }
     return Behaviors.same();
   }
@@ -166,7 +169,7 @@ public final class Elector {
     ports.health().recordStart();
     ActorRef<AllocatorCommand> next =
         context.spawn(
-            Allocator.create(settings, ports),
+            AllocatorSupervisor.create(settings, ports),
             "allocator-" + ++startCount,
             DispatcherSelector.blocking());
     context.watchWith(next, Event.STOPPED);

@@ -8,7 +8,7 @@ import io.herald.allocator.report.StatusReports;
 import io.herald.model.threads.CpuThrottle;
 import java.time.Duration;
 
-/** Decides when the next pass of an {@link AllocatorTerm} runs, and sets its timers. */
+/** Decides when the next pass of an {@link AllocatorActor} runs, and sets its timers. */
 final class PassSchedule {
 
   /**

@@ -196,17 +196,17 @@ final class TermPlanning {
     Planner plans = planner.orElseThrow();
     Collection<SpeakerReport> speakers = inputs.speakers().values();
     networkPools.update(observed, poolFacts(observed), mayAllocate);
-    ClusterSnapshot now =
+    ClusterSnapshot snapshot =
         networkPools.resolve(
             settings.moveOnCordon() ? cordons.addTo(observed, plans.plan(), speakers) : observed);
-    quarantine.update(now, speakers);
+    quarantine.update(snapshot, speakers);
     outcome =
         decisions.decide(
-            now,
+            snapshot,
             plans,
             speakers,
             mayAllocate,
-            tryStartPlacing(now, plans),
+            tryStartPlacing(snapshot, plans),
             inputs.routing().routers(),
             quarantine.addresses(),
             System.nanoTime());
@@ -224,7 +224,7 @@ final class TermPlanning {
           .spreading()
           .accept(
               new SpreadInput(
-                  now,
+                  snapshot,
                   inputs.speakersIncludingMissing(),
                   inputs.view().down(),
                   plans.observedPlan(),
@@ -232,20 +232,20 @@ final class TermPlanning {
     }
   }
 
-  private PoolFacts poolFacts(ClusterSnapshot now) {
+  private PoolFacts poolFacts(ClusterSnapshot snapshot) {
     return new PoolFacts(
         inputs.speakers().values(),
         inputs.poolReports(),
         quarantine.ofOtherHosts(),
-        pool -> Allocation.holders(now, pool, settings.loadBalancerClass()),
+        pool -> Allocation.holders(snapshot, pool, settings.loadBalancerClass()),
         Instant.now());
   }
 
   /** Returns whether a plan may be made. If not yet, starts the timer that ends the wait. */
-  private boolean tryStartPlacing(ClusterSnapshot now, Planner plans) {
+  private boolean tryStartPlacing(ClusterSnapshot snapshot, Planner plans) {
     int speakers = inputs.speakers().size();
     boolean complete =
-        inputs.haveAllReported() && (!plans.isFirst() || speakers >= now.nodes().size());
+        inputs.haveAllReported() && (!plans.isFirst() || speakers >= snapshot.nodes().size());
     boolean places = start.tryStart(speakers, complete);
     if (!places && speakers > 0) {
       schedule.awaitFurtherSpeakers();
@@ -281,8 +281,8 @@ final class TermPlanning {
     return quarantine.addresses();
   }
 
-  List<PoolUsage> pools(ClusterSnapshot now) {
-    return decisions.pools(networkPools.resolve(now).configuration(), quarantined().keySet());
+  List<PoolUsage> pools(ClusterSnapshot snapshot) {
+    return decisions.pools(networkPools.resolve(snapshot).configuration(), quarantined().keySet());
   }
 
   /** Determines whether the members' releases support Services with several addresses. */

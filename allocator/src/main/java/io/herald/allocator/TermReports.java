@@ -97,24 +97,24 @@ final class TermReports {
     nodes.reportKubeProxies(observed.nodes().values());
   }
 
-  void reportChecks(ClusterSnapshot now) {
+  void reportChecks(ClusterSnapshot snapshot) {
     decision.recordSpeakers(
-        now.nodes(), inputs.speakersIncludingMissing().values(), inputs.missingSpeakers());
-    nodes.reportChecks(inputs.view(), now.nodes().keySet(), inputs.speakers().keySet());
+        snapshot.nodes(), inputs.speakersIncludingMissing().values(), inputs.missingSpeakers());
+    nodes.reportChecks(inputs.view(), snapshot.nodes().keySet(), inputs.speakers().keySet());
   }
 
-  void reportConfiguration(ClusterSnapshot now) {
+  void reportConfiguration(ClusterSnapshot snapshot) {
     api.reportConfiguration(
         new ConfigurationReport(
-            inputs.speakers().keySet(), now.nodes().keySet(), allProblems(now)));
+            inputs.speakers().keySet(), snapshot.nodes().keySet(), allProblems(snapshot)));
   }
 
-  void reportServices(ClusterSnapshot now, Consumer<StatusUpdate> write) {
+  void reportServices(ClusterSnapshot snapshot, Consumer<StatusUpdate> write) {
     Predicate<Service> ours = service -> Allocation.isOurs(service, settings.loadBalancerClass());
-    unconfigured.update(now, ours);
+    unconfigured.update(snapshot, ours);
     decision.pass().ifPresent(pass -> events.update(pass, System.nanoTime()));
     if (!inputs.isConfigured() && planning.planner().filter(Planner::isFirst).isPresent()) {
-      Unconfigured.corrections(now, ours).forEach(write);
+      Unconfigured.corrections(snapshot, ours).forEach(write);
     }
   }
 
@@ -153,7 +153,8 @@ final class TermReports {
     }
   }
 
-  private List<ConfigurationProblem> allProblems(ClusterSnapshot now) {
-    return Stream.concat(now.problems().stream(), inputs.routing().problems().stream()).toList();
+  private List<ConfigurationProblem> allProblems(ClusterSnapshot snapshot) {
+    return Stream.concat(snapshot.problems().stream(), inputs.routing().problems().stream())
+        .toList();
   }
 }

@@ -92,7 +92,7 @@ class DecisionsTest {
   }
 
   private String ownerAfter(int second, String pod, Service service) {
-    ClusterSnapshot now =
+    ClusterSnapshot snapshot =
         new ClusterSnapshot(
             Map.of(service.key(), service),
             Map.of(service.key(), new Endpoints(true, new TreeSet<>(Set.of(pod)))),
@@ -108,7 +108,7 @@ class DecisionsTest {
             List.of(),
             PendingConfiguration.NONE);
     decisions.decide(
-        now,
+        snapshot,
         planner,
         SPEAKERS,
         true,

@@ -60,11 +60,12 @@ class ElectionTest {
     "-a b c, a c?,  c",
     "-a b c, a,     b c",
   })
-  void hasRival(String byAge, String acting, String expected) {
+  void hasCompetitor(String byAge, String acting, String expected) {
     assertThat(words(byAge))
         .filteredOn(
             self ->
-                !self.startsWith("-") && !Election.hasRival(self, members(byAge), acting(acting)))
+                !self.startsWith("-")
+                    && !Election.hasCompetitor(self, members(byAge), acting(acting)))
         .isEqualTo(words(expected));
   }
 

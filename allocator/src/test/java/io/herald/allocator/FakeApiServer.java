@@ -187,7 +187,7 @@ final class FakeApiServer {
 
   private void grant() {
     if (holder == null && !seized && leaseRefused) {
-      contenders.forEach(each -> thread.execute(() -> each.told().onUncontested()));
+      contenders.forEach(connection -> thread.execute(() -> connection.told().onUncontested()));
     } else if (holder == null && !seized && !contenders.isEmpty()) {
       Connection next = contenders.remove(0);
       holder = next;
@@ -293,8 +293,8 @@ final class FakeApiServer {
     private void tell() {
       ClusterListener hears = watcher;
       if (hears != null && !closed && !watchesPaused) {
-        ClusterSnapshot now = snapshot();
-        thread.execute(() -> hears.onSnapshot(now));
+        ClusterSnapshot snapshot = snapshot();
+        thread.execute(() -> hears.onSnapshot(snapshot));
       }
     }
 

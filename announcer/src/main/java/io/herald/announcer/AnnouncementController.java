@@ -31,12 +31,12 @@ public final class AnnouncementController implements SpeakerOutput {
    * The other parts of the speaker.
    *
    * @param allocator the allocator, wherever it runs
-   * @param courier carries claims to a node that the cluster does not reach
+   * @param claimSender carries claims to a node that the cluster does not reach
    */
   public record Receivers(
       ActorRef<AllocatorCommand> allocator,
       Consumer<NodeEvidence> health,
-      BiConsumer<String, List<Claim>> courier) {}
+      BiConsumer<String, List<Claim>> claimSender) {}
 
   private final ActorSystem<?> system;
   private final ActorRef<ControllerCommand> self;
@@ -121,6 +121,6 @@ public final class AnnouncementController implements SpeakerOutput {
 
   @Override
   public void toNode(String node, List<Claim> claims) {
-    receivers.courier().accept(node, claims);
+    receivers.claimSender().accept(node, claims);
   }
 }

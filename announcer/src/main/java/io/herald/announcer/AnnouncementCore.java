@@ -3,6 +3,7 @@ package io.herald.announcer;
 import akka.Done;
 import io.herald.announcer.ControllerCommand.ClaimChanged;
 import io.herald.announcer.ControllerCommand.ClaimsHeard;
+import io.herald.announcer.ControllerCommand.CompetitorSeen;
 import io.herald.announcer.ControllerCommand.Connected;
 import io.herald.announcer.ControllerCommand.Drain;
 import io.herald.announcer.ControllerCommand.HandOverRequested;
@@ -12,7 +13,6 @@ import io.herald.announcer.ControllerCommand.PlanChanged;
 import io.herald.announcer.ControllerCommand.Probed;
 import io.herald.announcer.ControllerCommand.ReportsChanged;
 import io.herald.announcer.ControllerCommand.Resume;
-import io.herald.announcer.ControllerCommand.RivalSeen;
 import io.herald.announcer.ControllerCommand.Signal;
 import io.herald.announcer.ControllerCommand.Silenced;
 import io.herald.announcer.ControllerCommand.StepAside;
@@ -77,10 +77,10 @@ public final class AnnouncementCore {
       onClaimChanged(changed.claim());
     } else if (command instanceof ClaimsHeard heard) {
       onClaimsHeard(heard);
-    } else if (command instanceof RivalSeen seen) {
+    } else if (command instanceof CompetitorSeen seen) {
       // The stand-in targets are updated on the next tick, as thousands of these can arrive at
       // once.
-      claims.onRivalSeen(seen.address(), seen.mac());
+      claims.onCompetitorSeen(seen.address(), seen.mac());
       standIn.markOutdated();
     } else if (command instanceof HandOverRequested requested) {
       reconciliation.checkHandOver(requested.hand(), requested.waiting());
@@ -150,7 +150,7 @@ public final class AnnouncementCore {
 
   private void onClaimsHeard(ClaimsHeard heard) {
     boolean repeated = heard.claims().stream().allMatch(tracker::isRepeated);
-    heard.claims().forEach(claim -> claims.onClaim(claim, heard.viaHello()));
+    heard.claims().forEach(claim -> claims.onClaim(claim, heard.viaHeartbeat()));
     peers.confirmClaimants(heard.claims());
     // Around a partition, every speaker repeats its claims to all others twice a second.
     if (!repeated || standIn.isOutdated()) {

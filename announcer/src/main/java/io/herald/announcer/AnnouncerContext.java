@@ -31,7 +31,7 @@ public record AnnouncerContext(
     LongSupplier nanoTime,
     AtomicReference<OwnLinks> links) {
 
-  private static final Logger log = LoggerFactory.getLogger(Announcer.class);
+  private static final Logger log = LoggerFactory.getLogger(AnnouncerActor.class);
 
   public AnnouncerContext(
       String node,

@@ -28,7 +28,7 @@ final class AnnouncerSharding {
     ClusterSharding.get(system)
         .init(
             Entity.of(TYPE, entity -> entity(speaker, entity.getEntityId()))
-                .withStopMessage(Announcer.Stop.INSTANCE)
+                .withStopMessage(AnnouncerActor.Stop.INSTANCE)
                 .withSettings(ClusterShardingSettings.create(system))
                 .withAllocationStrategy(
                     new LaneAllocationStrategy(Cluster.get(Adapter.toClassic(system))))
@@ -44,7 +44,7 @@ final class AnnouncerSharding {
             // LaneAllocationStrategy.
             return Behaviors.stopped();
           }
-          Announcer announcer = new Announcer(context.getSelf(), speaker, id.address());
+          AnnouncerActor announcer = new AnnouncerActor(context.getSelf(), speaker, id.address());
           return Behaviors.receiveMessage(
               message -> announcer.handle(message) ? Behaviors.same() : Behaviors.stopped());
         });

@@ -56,7 +56,9 @@ final class Claims {
   /** Sends the changed claims. Other speakers learn the confirmed ones from the plan. */
   void tellChanged() {
     List<Claim> started =
-        changedAddresses.stream().flatMap(one -> tracker.own().claim(one).stream()).toList();
+        changedAddresses.stream()
+            .flatMap(address -> tracker.own().claim(address).stream())
+            .toList();
     List<Claim> provisional = started.stream().filter(Claim::provisional).toList();
     tellCluster(provisional);
     tellDisconnected(provisional);
@@ -67,9 +69,9 @@ final class Claims {
   /**
    * Handles another speaker's claim, and decides again if this node answers for the address.
    *
-   * @param viaHello whether it came over the heartbeat sockets, which the reply must use too
+   * @param viaHeartbeat whether it came over the heartbeat sockets, which the reply must use too
    */
-  void onClaim(Claim claim, boolean viaHello) {
+  void onClaim(Claim claim, boolean viaHeartbeat) {
     IpAddress address = claim.address();
     if (claim.node().equals(speaker.node())) {
       return;
@@ -82,17 +84,17 @@ final class Claims {
         .own()
         .claim(address)
         .filter(mine -> ClaimOrder.outranks(mine, claim))
-        .ifPresent(mine -> reassert(mine, claim.node(), viaHello));
+        .ifPresent(mine -> reassert(mine, claim.node(), viaHeartbeat));
   }
 
-  private void reassert(Claim mine, String node, boolean viaHello) {
+  private void reassert(Claim mine, String node, boolean viaHeartbeat) {
     speaker.wire().reannounce(mine.address());
-    answer(node, mine, viaHello);
+    answer(node, mine, viaHeartbeat);
   }
 
-  private void answer(String node, Claim claim, boolean viaHello) {
+  private void answer(String node, Claim claim, boolean viaHeartbeat) {
     tellCluster(List.of(claim));
-    if (viaHello || tracker.peers().disconnected().contains(node)) {
+    if (viaHeartbeat || tracker.peers().disconnected().contains(node)) {
       speaker.out().toNode(node, List.of(claim));
     }
   }
@@ -103,12 +105,12 @@ final class Claims {
   }
 
   /** Handles a speaker that was seen announcing one of this node's addresses. */
-  void onRivalSeen(IpAddress address, MacAddress mac) {
-    tracker.peers().nodeOf(mac).ifPresent(node -> onRivalSeen(address, node));
+  void onCompetitorSeen(IpAddress address, MacAddress mac) {
+    tracker.peers().nodeOf(mac).ifPresent(node -> onCompetitorSeen(address, node));
   }
 
-  private void onRivalSeen(IpAddress address, String node) {
-    Optional<Claim> unheard = tracker.recordRival(address, node);
+  private void onCompetitorSeen(IpAddress address, String node) {
+    Optional<Claim> unheard = tracker.recordCompetitor(address, node);
     if (unheard.isPresent()) {
       onClaim(unheard.get(), true);
     } else {

@@ -57,9 +57,9 @@ public sealed interface ControllerCommand {
   /**
    * Claims of another speaker.
    *
-   * @param viaHello whether they came over the heartbeat sockets, which the reply must use too
+   * @param viaHeartbeat whether they came over the heartbeat sockets, which the reply must use too
    */
-  record ClaimsHeard(List<Claim> claims, boolean viaHello) implements ControllerCommand {}
+  record ClaimsHeard(List<Claim> claims, boolean viaHeartbeat) implements ControllerCommand {}
 
   /**
    * The wire has withdrawn these addresses, because this process was paused for so long that other
@@ -68,7 +68,7 @@ public sealed interface ControllerCommand {
   record Silenced(Set<IpAddress> addresses) implements ControllerCommand {}
 
   /** Another speaker, with this hardware address, announces an address that this node announces. */
-  record RivalSeen(IpAddress address, MacAddress mac) implements ControllerCommand {}
+  record CompetitorSeen(IpAddress address, MacAddress mac) implements ControllerCommand {}
 
   /**
    * Another speaker hands an address over to this node.

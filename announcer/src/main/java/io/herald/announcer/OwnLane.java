@@ -27,9 +27,9 @@ final class OwnLane {
         .out()
         .toAnnouncer(
             new LaneEntityId(speaker.lane(), STARTER),
-            new Announcer.StandBy(
+            new AnnouncerActor.StandBy(
                 announcer -> {
-                  announcer.tell(Announcer.Stop.INSTANCE);
+                  announcer.tell(AnnouncerActor.Stop.INSTANCE);
                   speaker.out().toController(ControllerCommand.Signal.LANE_STARTED);
                 }));
   }

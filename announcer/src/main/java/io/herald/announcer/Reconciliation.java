@@ -81,11 +81,11 @@ final class Reconciliation {
     } else if (decision instanceof Decision.StopAnswering now) {
       steady =
           situation.ownClaim().isEmpty()
-              && situation.rival().isEmpty()
+              && situation.competitor().isEmpty()
               && situation.probe() == WireProbe.NOT_ASKED;
       situation.ownClaim().ifPresent(claim -> stop(claim, now.reason()));
       if (steady) {
-        tellReady(address, Announcer.Stop.INSTANCE);
+        tellReady(address, AnnouncerActor.Stop.INSTANCE);
       }
     }
     if (steady) {
@@ -96,15 +96,15 @@ final class Reconciliation {
   }
 
   /** Announces the address, and returns whether it was already announced in this way. */
-  private boolean announce(Situation now, long epoch, boolean provisional, String reason) {
-    Assignment planned = Retirement.ownersView(now, now.assignment().orElseThrow());
+  private boolean announce(Situation situation, long epoch, boolean provisional, String reason) {
+    Assignment planned = Retirement.ownersView(situation, situation.assignment().orElseThrow());
     Claim claim = new Claim(planned.address(), speaker.node(), epoch, provisional);
     boolean done =
         speaker
             .announcedAddress(planned.address())
             .filter(own -> own.matches(claim, planned))
             .isPresent();
-    AnnouncerCommand command = new Announcer.Announce(planned, epoch, provisional, reason);
+    AnnouncerCommand command = new AnnouncerActor.Announce(planned, epoch, provisional, reason);
     if (!done && !tellReady(planned.address(), command)) {
       send(planned.address(), command);
     }
@@ -127,7 +127,7 @@ final class Reconciliation {
     tracker
         .peers()
         .laneOf(decided.to())
-        .ifPresent(lane -> send(planned.address(), new Announcer.HandOver(handed, lane)));
+        .ifPresent(lane -> send(planned.address(), new AnnouncerActor.HandOver(handed, lane)));
   }
 
   /** Passes another speaker's hand-over to the address's announcer, unless it is outdated. */
@@ -143,12 +143,12 @@ final class Reconciliation {
       // An announcer that stands by for a probe's result has to keep running.
       waiting
           .filter(announcer -> !announcer.equals(standbyAnnouncers.get(address)))
-          .ifPresent(announcer -> announcer.tell(new Announcer.RefuseHandOver()));
+          .ifPresent(announcer -> announcer.tell(new AnnouncerActor.RefuseHandOver()));
     } else {
       speaker
           .out()
           .toAnnouncer(
-              new LaneEntityId(speaker.lane(), address), new Announcer.AcceptHandOver(hand));
+              new LaneEntityId(speaker.lane(), address), new AnnouncerActor.AcceptHandOver(hand));
     }
   }
 
@@ -164,20 +164,20 @@ final class Reconciliation {
   /** Also works before the lane has started, so that two nodes never both keep answering. */
   private void stop(Claim own, String reason) {
     if (laneStarted.getAsBoolean()) {
-      send(own.address(), new Announcer.StopAnswering(own.epoch(), reason));
+      send(own.address(), new AnnouncerActor.StopAnswering(own.epoch(), reason));
     } else {
       speaker.stop(own, reason);
     }
   }
 
   /** Does nothing before the first reports, as other speakers would look like foreign hosts. */
-  private void probe(IpAddress address, Situation now, String reason) {
+  private void probe(IpAddress address, Situation situation, String reason) {
     if (!tracker.peers().hasReports()) {
       return;
     }
-    LinkSelection links = now.assignment().map(speaker::linksIn).orElse(LinkSelection.ALL);
-    ProbePlan plan = plan(address, now).withUnicastTo(tracker.ownersMacs(address));
-    boolean urgent = now.betterCandidates().isEmpty() && !now.isUnheard();
+    LinkSelection links = situation.assignment().map(speaker::linksIn).orElse(LinkSelection.ALL);
+    ProbePlan plan = plan(address, situation).withUnicastTo(tracker.ownersMacs(address));
+    boolean urgent = situation.betterCandidates().isEmpty() && !situation.isUnheard();
     if (tracker.recordProbeStart(address)) {
       // A takeover logs at DEBUG: a dead node may leave thousands of addresses, and each is logged
       // when it is announced.
@@ -187,7 +187,9 @@ final class Reconciliation {
           .log("probing");
     }
     standbyAnnouncers.remove(address);
-    send(address, new Announcer.StandBy(announcer -> standbyAnnouncers.put(address, announcer)));
+    send(
+        address,
+        new AnnouncerActor.StandBy(announcer -> standbyAnnouncers.put(address, announcer)));
     speaker
         .wire()
         .probe(address, links, plan)
@@ -195,8 +197,8 @@ final class Reconciliation {
         .thenAccept(result -> speaker.out().toController(new ControllerCommand.Probed(result)));
   }
 
-  private ProbePlan plan(IpAddress address, Situation now) {
-    if (!now.betterCandidates().isEmpty()) {
+  private ProbePlan plan(IpAddress address, Situation situation) {
+    if (!situation.betterCandidates().isEmpty()) {
       return ProbePlan.LAST_RESORT;
     }
     if (tracker.ownerMayLive(address)) {
@@ -204,7 +206,7 @@ final class Reconciliation {
     }
     // A process that has just started has time for two probes, and may be too busy to read a reply
     // in time.
-    return now.isUnheard() ? ProbePlan.FIRST_CLAIM : ProbePlan.TAKEOVER;
+    return situation.isUnheard() ? ProbePlan.FIRST_CLAIM : ProbePlan.TAKEOVER;
   }
 
   /** Handles the result of a probe. */

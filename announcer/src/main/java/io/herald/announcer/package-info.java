@@ -1,7 +1,7 @@
 /**
  * Decides which node answers for an address. {@link io.herald.announcer.AnnouncementController},
  * one actor on each node, follows the plan and the other speakers, and starts an {@link
- * io.herald.announcer.Announcer} for each address that this node announces. {@code DESIGN.md}
+ * io.herald.announcer.AnnouncerActor} for each address that this node announces. {@code DESIGN.md}
  * explains the design.
  */
 @NullMarked

@@ -8,7 +8,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import io.herald.health.NodeEvidence;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Claim;
 import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
@@ -39,7 +39,7 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   void ownerAway_othersStandIn_untilItsNodeIsSilent_thenTheFirstTakesOver() {
     ownerIsKilled();
 
-    recordEverywhere(new NodeEvidence.Heartbeat("a", HelloStatus.NO_PROCESS, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("a", HeartbeatStatus.NO_PROCESS, 0));
     recordEverywhere(new NodeEvidence.NeighborProbed("a", true));
 
     awaitNews("b stands in for a: [192.0.2.10]", "c stands in for a: [192.0.2.10]");
@@ -58,8 +58,8 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     ownerIsKilled();
     up.add("a");
 
-    recordEverywhere(new NodeEvidence.Heartbeat("a", HelloStatus.UNKNOWN, 0));
-    recordEverywhere(new NodeEvidence.Heartbeat("a", HelloStatus.NO_PROCESS, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("a", HeartbeatStatus.UNKNOWN, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("a", HeartbeatStatus.NO_PROCESS, 0));
 
     awaitNews("b stands in for a: [192.0.2.10]", "c stands in for a: [192.0.2.10]");
     assertThat(answerers()).isEmpty();
@@ -69,8 +69,8 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   void ownerAwayAndNeverHeard_itsNodeIsUnknown_firstStandbyTakesOver() {
     ownerIsKilled();
 
-    recordEverywhere(new NodeEvidence.Heartbeat("a", HelloStatus.UNKNOWN, 0));
-    recordEverywhere(new NodeEvidence.Heartbeat("a", HelloStatus.NO_PROCESS, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("a", HeartbeatStatus.UNKNOWN, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("a", HeartbeatStatus.NO_PROCESS, 0));
 
     awaitAnswerers("b");
   }
@@ -78,11 +78,14 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   @Test
   void anotherNodeHasTakenOver_standInsStop() {
     ownerIsKilled();
-    speakers.get("c").health().record(new NodeEvidence.Heartbeat("a", HelloStatus.NO_PROCESS, 0));
+    speakers
+        .get("c")
+        .health()
+        .record(new NodeEvidence.Heartbeat("a", HeartbeatStatus.NO_PROCESS, 0));
     awaitNews("c stands in for a: [192.0.2.10]");
 
     // Node b may run an older release, or may not have watched the node.
-    speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HeartbeatStatus.SILENT, 0));
     awaitAnswerers("b");
 
     awaitNews("c stands in for a: []");
@@ -92,18 +95,18 @@ class AbsentSpeakerTest extends ThreeSpeakers {
   void claimConfirmsAnAnnouncementSeenOnTheWire_standInStopsBeforeTheNextTick() {
     ownerIsKilled();
     Speaker standIn = speakers.get("c");
-    MacAddress rival = MacAddress.parse("02:00:00:00:00:0b");
-    Link link = new Link("eth0", 2, rival, true, true, List.of());
+    MacAddress competitor = MacAddress.parse("02:00:00:00:00:0b");
+    Link link = new Link("eth0", 2, competitor, true, true, List.of());
     Map<String, SpeakerReport> next = new TreeMap<>(reports);
     next.put("b", new SpeakerReport("b", reports.get("b").lane(), List.of(link), false));
     standIn.announcers().tell(new ControllerCommand.ReportsChanged(next));
-    standIn.health().record(new NodeEvidence.Heartbeat("a", HelloStatus.NO_PROCESS, 0));
+    standIn.health().record(new NodeEvidence.Heartbeat("a", HeartbeatStatus.NO_PROCESS, 0));
     awaitNews("c stands in for a: [192.0.2.10]");
     TestProbe<Done> handled = standIn.kit().createTestProbe();
 
     // The claim equals the one that is assumed from the announcement, so it looks repeated.
     List<Claim> claims = List.of(new Claim(VIP, "b", 5, true));
-    standIn.announcers().tell(new ControllerCommand.RivalSeen(VIP, rival));
+    standIn.announcers().tell(new ControllerCommand.CompetitorSeen(VIP, competitor));
     standIn.announcers().tell(new ControllerCommand.ClaimsHeard(claims, false));
     // A node without addresses replies at once, and leaves its stand-in targets alone.
     standIn.announcers().tell(new ControllerCommand.Drain(handled.ref()));

@@ -52,9 +52,9 @@ class AnnouncerListenerTest {
   @Test
   void listener_addressPlannedHere_isNotifiedOnlyOfTheEnd() {
     ActorRef<AnnouncerCommand> announcer = announcer();
-    announcer.tell(new Announcer.Announce(assignment(4), 4, false, "planned"));
-    announcer.tell(new Announcer.Announce(assignment(5), 5, false, "planned"));
-    announcer.tell(new Announcer.StopAnswering(5, "gone"));
+    announcer.tell(new AnnouncerActor.Announce(assignment(4), 4, false, "planned"));
+    announcer.tell(new AnnouncerActor.Announce(assignment(5), 5, false, "planned"));
+    announcer.tell(new AnnouncerActor.StopAnswering(5, "gone"));
     await().until(() -> !heard.isEmpty());
 
     assertThat(heard).containsExactly("stopped " + VIP);
@@ -63,9 +63,9 @@ class AnnouncerListenerTest {
   @Test
   void listener_ownerLost_isNotifiedOfOneTakeover() {
     ActorRef<AnnouncerCommand> announcer = announcer();
-    announcer.tell(new Announcer.Announce(assignment(4), 5, true, "owner is gone"));
-    announcer.tell(new Announcer.Announce(assignment(4), 5, true, "owner is gone"));
-    announcer.tell(new Announcer.Announce(assignment(5), 5, false, "planned"));
+    announcer.tell(new AnnouncerActor.Announce(assignment(4), 5, true, "owner is gone"));
+    announcer.tell(new AnnouncerActor.Announce(assignment(4), 5, true, "owner is gone"));
+    announcer.tell(new AnnouncerActor.Announce(assignment(5), 5, false, "planned"));
     await().until(() -> !wire.announced().isEmpty() && !claim().provisional());
 
     assertThat(heard).containsExactly("took over " + VIP);
@@ -75,7 +75,7 @@ class AnnouncerListenerTest {
   void listener_handOver_isNotReportedAsATakeover() {
     ActorRef<AnnouncerCommand> announcer = announcer();
     announcer.tell(
-        new Announcer.AcceptHandOver(
+        new AnnouncerActor.AcceptHandOver(
             new AnnouncerCommand.HandOverRequest(
                 assignment(5), KIT.createTestProbe(AnnouncerCommand.class).ref())));
     await().until(() -> !wire.announced().isEmpty());

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.health.NodeEvidence;
 import io.herald.model.net.MacAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Claim;
 import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
@@ -28,7 +28,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     Speaker dead = speakers.remove("a");
     dead.wire().withdraw(VIP);
 
-    recordEverywhere(new NodeEvidence.Heartbeat("a", HelloStatus.SILENT, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("a", HeartbeatStatus.SILENT, 0));
 
     awaitAnswerers("b");
     assertThat(speakers.get("b").allocator().receiveMessage())
@@ -43,7 +43,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     Speaker standby = speakers.get("b");
     standby.wire().putOtherHost(VIP, otherHost);
 
-    standby.health().record(new NodeEvidence.Heartbeat("a", HelloStatus.SILENT, 0));
+    standby.health().record(new NodeEvidence.Heartbeat("a", HeartbeatStatus.SILENT, 0));
 
     awaitAnswerers("b");
     assertThat(standby.allocator().receiveMessage())
@@ -69,12 +69,12 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     awaitAnswerers("a");
     timeline.clear();
 
-    speakers.get("a").health().record(new NodeEvidence.Heartbeat("b", HelloStatus.SILENT, 0));
+    speakers.get("a").health().record(new NodeEvidence.Heartbeat("b", HeartbeatStatus.SILENT, 0));
     speakers
         .get("a")
         .announcers()
         .tell(new ControllerCommand.ClaimsHeard(List.of(new Claim(VIP, "b", 5, false)), true));
-    recordEverywhere(new NodeEvidence.Heartbeat("c", HelloStatus.LEAVING, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("c", HeartbeatStatus.LEAVING, 0));
 
     await()
         .untilAsserted(
@@ -90,10 +90,10 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
   void peerReturns_isSentEveryClaim() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
-    speakers.get("a").health().record(new NodeEvidence.Heartbeat("b", HelloStatus.SILENT, 0));
+    speakers.get("a").health().record(new NodeEvidence.Heartbeat("b", HeartbeatStatus.SILENT, 0));
     timeline.clear();
 
-    speakers.get("a").health().record(new NodeEvidence.Heartbeat("b", HelloStatus.HEARD, 0));
+    speakers.get("a").health().record(new NodeEvidence.Heartbeat("b", HeartbeatStatus.HEARD, 0));
 
     await().until(() -> timeline.contains("a tells b of " + new Claim(VIP, "a", 4, false)));
   }
@@ -117,7 +117,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
   void takeoverConfirmedByPlan_staysWhereItIs() {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
-    speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HeartbeatStatus.SILENT, 0));
     awaitAnswerers("b");
 
     plan(5, "b", "a", "c");

@@ -9,7 +9,7 @@ import akka.actor.typed.ActorRef;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.health.NodeEvidence;
 import io.herald.model.net.MacAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
@@ -79,10 +79,10 @@ class AnnouncersTest extends ThreeSpeakers {
     assertThat(answerers()).containsExactly("a");
     assertThat(speakers.get("a").wire().announced().get(VIP).retiring()).isTrue();
 
-    recordEverywhere(new NodeEvidence.Heartbeat("b", HelloStatus.SILENT, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("b", HeartbeatStatus.SILENT, 0));
     await("who knows b alone is told")
         .until(() -> !speakers.get("a").wire().announced().get(VIP).retiring());
-    recordEverywhere(new NodeEvidence.Heartbeat("b", HelloStatus.HEARD, 0));
+    recordEverywhere(new NodeEvidence.Heartbeat("b", HeartbeatStatus.HEARD, 0));
     await().until(() -> speakers.get("a").wire().announced().get(VIP).retiring());
 
     plan(2, "b", "a", "c");
@@ -95,7 +95,7 @@ class AnnouncersTest extends ThreeSpeakers {
     planRetiring(1, "a", "b", "c");
     await().until(() -> timeline.contains("b welcomes [" + VIP + "]"));
 
-    speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HeartbeatStatus.SILENT, 0));
 
     await().until(() -> answerers().contains("b"));
     assertThat(speakers.get("b").wire().announced().get(VIP).retiring()).isFalse();
@@ -124,9 +124,9 @@ class AnnouncersTest extends ThreeSpeakers {
     plan(4, "a", "b", "c");
     awaitAnswerers("a");
 
-    speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HelloStatus.SILENT, 0));
+    speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HeartbeatStatus.SILENT, 0));
     awaitAnswerers("b");
-    speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HelloStatus.HEARD, 0));
+    speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HeartbeatStatus.HEARD, 0));
 
     await()
         .during(Duration.ofMillis(1200))
@@ -164,10 +164,10 @@ class AnnouncersTest extends ThreeSpeakers {
     ActorRef<ControllerCommand> owner = speakers.get("a").announcers();
     TestProbe<Done> drained = speakers.get("a").kit().createTestProbe(Done.class);
 
-    speakers.get("a").health().record(new NodeEvidence.Heartbeat("b", HelloStatus.SILENT, 0));
+    speakers.get("a").health().record(new NodeEvidence.Heartbeat("b", HeartbeatStatus.SILENT, 0));
     owner.tell(new ControllerCommand.Drain(drained.ref()));
     drained.expectNoMessage(Duration.ofMillis(100));
-    speakers.get("a").health().record(new NodeEvidence.Heartbeat("b", HelloStatus.HEARD, 0));
+    speakers.get("a").health().record(new NodeEvidence.Heartbeat("b", HeartbeatStatus.HEARD, 0));
 
     drained.expectMessage(Done.getInstance());
     assertThat(answerers()).containsExactly("b");

@@ -62,14 +62,14 @@ class ClaimsTest {
   void ownerUnreachable_isStillSentTheClaim_thenGetsItsAddressBack() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, 0);
 
-    claims.onRivalSeen(VIP, OWNERS);
+    claims.onCompetitorSeen(VIP, OWNERS);
     assertThat(timeline).contains("b announce again " + VIP);
-    assertThat(sent).noneMatch(Announcer.StopAnswering.class::isInstance);
+    assertThat(sent).noneMatch(AnnouncerActor.StopAnswering.class::isInstance);
     assertThat(told).containsExactly(TAKEN);
 
     now += Duration.ofSeconds(1).toNanos();
-    claims.onRivalSeen(VIP, OWNERS);
-    assertThat(sent).last().isInstanceOf(Announcer.StopAnswering.class);
+    claims.onCompetitorSeen(VIP, OWNERS);
+    assertThat(sent).last().isInstanceOf(AnnouncerActor.StopAnswering.class);
     assertThat(told).as("or both would give way").containsExactly(TAKEN);
   }
 
@@ -78,7 +78,7 @@ class ClaimsTest {
     Views.set(tracker, "a", NodeStatus.UP, 0);
 
     for (int sight = 0; sight < 5; sight++) {
-      claims.onRivalSeen(VIP, OWNERS);
+      claims.onCompetitorSeen(VIP, OWNERS);
       now += Duration.ofSeconds(1).toNanos();
     }
 

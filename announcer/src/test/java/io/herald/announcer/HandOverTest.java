@@ -103,9 +103,11 @@ class HandOverTest {
   void addressIsHandedOverHere_andAnEarlierClaimIsToEnd_keepsAnswering() {
     ActorRef<AnnouncerCommand> announcer = announcing();
     TestProbe<AnnouncerCommand> other = KIT.createTestProbe(AnnouncerCommand.class);
-    announcer.tell(new Announcer.AcceptHandOver(new HandOverRequest(assignment(5), other.ref())));
-    announcer.tell(new Announcer.StopAnswering(4, "another answers"));
-    announcer.tell(new Announcer.AcceptHandOver(new HandOverRequest(assignment(5), other.ref())));
+    announcer.tell(
+        new AnnouncerActor.AcceptHandOver(new HandOverRequest(assignment(5), other.ref())));
+    announcer.tell(new AnnouncerActor.StopAnswering(4, "another answers"));
+    announcer.tell(
+        new AnnouncerActor.AcceptHandOver(new HandOverRequest(assignment(5), other.ref())));
 
     HandOverDone confirmed = new HandOverDone(new Claim(VIP, "a", 5, true));
     assertThat(other.receiveSeveralMessages(2)).containsExactly(confirmed, confirmed);
@@ -114,7 +116,7 @@ class HandOverTest {
 
   private ActorRef<AnnouncerCommand> announcing() {
     ActorRef<AnnouncerCommand> announcer = announcer();
-    announcer.tell(new Announcer.Announce(assignment(4), 4, false, "planned"));
+    announcer.tell(new AnnouncerActor.Announce(assignment(4), 4, false, "planned"));
     return announcer;
   }
 
@@ -130,8 +132,8 @@ class HandOverTest {
     return KIT.spawn(AnnouncerSharding.entity(context, new LaneEntityId(OURS, VIP).toString()));
   }
 
-  private static Announcer.HandOver handOver(Lane to) {
-    return new Announcer.HandOver(assignment(5), to);
+  private static AnnouncerActor.HandOver handOver(Lane to) {
+    return new AnnouncerActor.HandOver(assignment(5), to);
   }
 
   private static Assignment assignment(long epoch) {

@@ -92,7 +92,7 @@ class ReconciliationTest {
     assertThat(sent)
         .singleElement()
         .isInstanceOfSatisfying(
-            Announcer.HandOver.class, over -> assertThat(over.to()).isEqualTo(OWNERS));
+            AnnouncerActor.HandOver.class, over -> assertThat(over.to()).isEqualTo(OWNERS));
   }
 
   @Test
@@ -101,7 +101,7 @@ class ReconciliationTest {
 
     reconciliation.reconcile(VIP);
 
-    assertThat(sent).singleElement().isInstanceOf(Announcer.StopAnswering.class);
+    assertThat(sent).singleElement().isInstanceOf(AnnouncerActor.StopAnswering.class);
   }
 
   @Test
@@ -141,7 +141,7 @@ class ReconciliationTest {
     wire.withdraw(VIP);
     Views.set(tracker, "b", NodeStatus.NODE_DOWN, 0);
     reconciliation.reconcile(VIP);
-    ((Announcer.StandBy) sent.get(0)).onReady().accept(announcer.getRef());
+    ((AnnouncerActor.StandBy) sent.get(0)).onReady().accept(announcer.getRef());
     tracker.applyPlan(Plan.of(new PlanVersion(1, 2), List.of(), List.of()));
 
     reconciliation.checkHandOver(
@@ -149,7 +149,7 @@ class ReconciliationTest {
         Optional.of(announcer.getRef()));
 
     assertThat(announcer.getAllReceived()).isEmpty();
-    assertThat(sent).singleElement().isInstanceOf(Announcer.StandBy.class);
+    assertThat(sent).singleElement().isInstanceOf(AnnouncerActor.StandBy.class);
   }
 
   @Test

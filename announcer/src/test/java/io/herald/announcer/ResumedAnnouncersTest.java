@@ -51,14 +51,14 @@ class ResumedAnnouncersTest {
     Plan last = plan(6, 2, 5, "a", "b");
     wire.announce(new AnnouncedAddress(OWN, last.assignment(VIP).orElseThrow(), 0));
     timeline.clear();
-    BiConsumer<String, List<Claim>> courier =
+    BiConsumer<String, List<Claim>> claimSender =
         (node, claims) -> claims.forEach(claim -> timeline.add("tells " + node + " of " + claim));
     announcers =
         kit.spawn(
             AnnouncementController.create(
                 "a",
                 wire,
-                new AnnouncementController.Receivers(allocator.ref(), evidence -> {}, courier),
+                new AnnouncementController.Receivers(allocator.ref(), evidence -> {}, claimSender),
                 AnnouncerListener.NONE,
                 ready::countDown));
     announcers.tell(new ControllerCommand.Resume(last));

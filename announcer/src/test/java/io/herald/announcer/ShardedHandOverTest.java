@@ -61,7 +61,7 @@ class ShardedHandOverTest extends ThreeSpeakers {
    */
   private void assertRefused() throws Exception {
     CompletableFuture<ActorRef<AnnouncerCommand>> started = new CompletableFuture<>();
-    tellAnnouncerOfB("b", new Announcer.StandBy(started::complete));
+    tellAnnouncerOfB("b", new AnnouncerActor.StandBy(started::complete));
     ActorRef<AnnouncerCommand> announcer = started.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
     handOver();

@@ -16,7 +16,7 @@ import io.herald.health.NodeEvidence;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
@@ -93,7 +93,7 @@ abstract class ThreeSpeakers {
       TestHealth health = new TestHealth(node, up);
       var receivers =
           new AnnouncementController.Receivers(
-              allocator.ref(), health::record, courier(node, timeline));
+              allocator.ref(), health::record, claimSender(node, timeline));
       var controller =
           kit.spawn(
               AnnouncementController.create(
@@ -103,7 +103,7 @@ abstract class ThreeSpeakers {
       return new Speaker(node, kit, wire, allocator, ready, health, controller);
     }
 
-    private static BiConsumer<String, List<Claim>> courier(String node, List<String> timeline) {
+    private static BiConsumer<String, List<Claim>> claimSender(String node, List<String> timeline) {
       return (other, claims) ->
           claims.forEach(claim -> timeline.add(node + " tells " + other + " of " + claim));
     }
@@ -142,7 +142,7 @@ abstract class ThreeSpeakers {
     recordEverywhere(new NodeEvidence.Reports(Map.copyOf(reports)));
     tellAll(new ControllerCommand.ReportsChanged(reports));
     for (String node : speakers.keySet()) {
-      recordEverywhere(new NodeEvidence.Heartbeat(node, HelloStatus.HEARD, 0));
+      recordEverywhere(new NodeEvidence.Heartbeat(node, HeartbeatStatus.HEARD, 0));
     }
   }
 

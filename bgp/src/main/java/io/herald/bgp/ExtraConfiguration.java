@@ -228,7 +228,7 @@ final class ExtraConfiguration {
     return text.replaceAll("( password) .*", "$1");
   }
 
-  /** Restores the first line of a part from its {@linkplain Receipts receipt}. */
+  /** Restores the first line of a part from its {@linkplain OwnershipMarkers receipt}. */
   static Part fromDescription(String description) {
     String identity = description.replaceFirst(" .*", "");
     List<String> place = List.of(description.replaceFirst("\\S* ", "").split(PATH_SEPARATOR));

@@ -347,8 +347,8 @@ final class Frr implements AutoCloseable {
   }
 
   private void confirm(Part part) throws IOException {
-    if (Receipts.header(part).isPresent()) {
-      client(Daemon.BGPD).configure(Receipts.lines(part));
+    if (OwnershipMarkers.header(part).isPresent()) {
+      client(Daemon.BGPD).configure(OwnershipMarkers.lines(part));
     }
     applied.added(part);
   }
@@ -374,7 +374,7 @@ final class Frr implements AutoCloseable {
   }
 
   private void forget(Part part) throws IOException {
-    Optional<String> receipt = Receipts.header(part);
+    Optional<String> receipt = OwnershipMarkers.header(part);
     if (receipt.isPresent()) {
       client(Daemon.BGPD).configure(List.of("no " + receipt.get()));
     }

@@ -151,7 +151,8 @@ record Rendering(
         .flatMap(part -> part.path().stream().limit(1))
         .flatMap(header -> InstanceParser.ofHeader(header).stream())
         .forEach(
-            one -> byVrf.putIfAbsent(one.vrf(), instance(List.of(one.key(), Markers.INSTANCE))));
+            parser ->
+                byVrf.putIfAbsent(parser.vrf(), instance(List.of(parser.key(), Markers.INSTANCE))));
     byVrf.keySet().removeAll(others.keySet());
     peers.forEach(peer -> byVrf.remove(peer.vrf()));
     return List.copyOf(byVrf.values());

@@ -83,12 +83,12 @@ final class RouteMaps {
     String fingerprint() {
       return byPeer.entrySet().stream()
           .map(
-              one ->
-                  one.getKey()
+              entry ->
+                  entry.getKey()
                       + "=Attributes[localPref="
-                      + one.getValue().localPref()
+                      + entry.getValue().localPref()
                       + ", communities="
-                      + one.getValue().communities()
+                      + entry.getValue().communities()
                       + "]")
           .collect(joining(", ", "{", "}"));
     }

@@ -79,20 +79,22 @@ final class RunningConfiguration {
 
   /** Gives a neighbor the checksum from its receipt. Other receipts remain as unused route maps. */
   private Part takeReceipt(Part part) {
-    Optional<String> header = Receipts.header(part);
+    Optional<String> header = OwnershipMarkers.header(part);
     if (header.isEmpty() || part.checksum().equals(PeerRendering.UNFINISHED)) {
       return part;
     }
     parts.removeIf(other -> other.key().equals(header.get()));
-    return Receipts.text(shown.in(List.of(header.get()))).map(part::withChecksum).orElse(part);
+    return OwnershipMarkers.text(shown.in(List.of(header.get())))
+        .map(part::withChecksum)
+        .orElse(part);
   }
 
   private void read(List<String> block) {
     String header = block.get(0);
     List<String> body = block.subList(1, block.size()).stream().map(String::strip).toList();
     InstanceParser.read(header, body, made).ifPresent(instances::add);
-    Optional<String> receipt = Receipts.text(body);
-    if (Receipts.isForExtra(header) && receipt.isPresent()) {
+    Optional<String> receipt = OwnershipMarkers.text(body);
+    if (OwnershipMarkers.isForExtra(header) && receipt.isPresent()) {
       Part extra = ExtraConfiguration.fromDescription(receipt.get());
       parts.add(
           extra.withLines(

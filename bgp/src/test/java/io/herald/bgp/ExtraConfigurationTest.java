@@ -54,7 +54,7 @@ class ExtraConfigurationTest {
     List<String> remembered =
         new ExtraConfiguration(INDENTED, true)
             .parts.stream()
-                .flatMap(part -> Receipts.lines(part).stream())
+                .flatMap(part -> OwnershipMarkers.lines(part).stream())
                 .filter(line -> line.startsWith("description "))
                 .toList();
     assertThat(remembered).hasSize(5).noneMatch(line -> line.contains("secret"));
@@ -63,7 +63,7 @@ class ExtraConfigurationTest {
   @Test
   void storedDescription_restoresTheSamePart() {
     for (Part part : new ExtraConfiguration(INDENTED, true).parts) {
-      for (String line : Receipts.lines(part)) {
+      for (String line : OwnershipMarkers.lines(part)) {
         if (line.startsWith("description ")) {
           Part recalled =
               ExtraConfiguration.fromDescription(line.substring("description ".length()));

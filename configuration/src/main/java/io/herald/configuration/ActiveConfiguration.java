@@ -143,7 +143,7 @@ public final class ActiveConfiguration {
         ? new PendingConfiguration(
             active
                 .map(all -> allocating(all, allocatablePools))
-                .filter(some -> !some.pools().equals(active.get().pools())),
+                .filter(configuration -> !configuration.pools().equals(active.get().pools())),
             false,
             rejectedPools)
         : new PendingConfiguration(

@@ -46,7 +46,7 @@ final class AddressReader {
 
   private static String fix(String text) {
     return IpAddress.tryParse(text)
-        .map(one -> "for a single address write " + text + "/" + one.family().bits())
+        .map(address -> "for a single address write " + text + "/" + address.family().bits())
         .orElse(isVariable(text) ? VARIABLE_FIX : RANGE_FIX);
   }
 

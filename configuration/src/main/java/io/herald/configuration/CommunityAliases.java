@@ -24,7 +24,7 @@ final class CommunityAliases {
 
   private final Map<String, BgpCommunity> values = new HashMap<>();
   private final Map<String, ObjectRef> owners = new HashMap<>();
-  private final Map<ObjectRef, List<ObjectRef>> rivals = new HashMap<>();
+  private final Map<ObjectRef, List<ObjectRef>> competitors = new HashMap<>();
   private final Set<String> unusable = new HashSet<>();
   private final Set<Use> undefined = new HashSet<>();
   private final Set<String> incomplete = new HashSet<>();
@@ -62,7 +62,7 @@ final class CommunityAliases {
     }
     ObjectRef owner = owners.putIfAbsent(alias, object);
     if (owner != null) {
-      rivals.computeIfAbsent(object, unused -> new ArrayList<>()).add(owner);
+      competitors.computeIfAbsent(object, unused -> new ArrayList<>()).add(owner);
       fields.problem(
           "name",
           "\"" + Value.shorten(alias) + "\" appears twice, here and in " + owner,
@@ -98,7 +98,7 @@ final class CommunityAliases {
   ConfigurationProblem relate(ConfigurationProblem problem) {
     if (problem.object().kind().equals("Community")) {
       return problem.conflictingWith(
-          rivals.getOrDefault(problem.object(), List.of()).toArray(ObjectRef[]::new));
+          competitors.getOrDefault(problem.object(), List.of()).toArray(ObjectRef[]::new));
     }
     return undefined.contains(new Use(problem.object(), problem.field()))
         ? problem.lacking("Community")

@@ -182,7 +182,7 @@ final class PoolNetworkReader {
     Optional<String> text = fields.text(field);
     Optional<Cidr> network =
         text.flatMap(Cidr::tryParse)
-            .filter(one -> one.address().family() == family && one.prefixLength() <= maxLength);
+            .filter(cidr -> cidr.address().family() == family && cidr.prefixLength() <= maxLength);
     if (text.isPresent() && network.isEmpty()) {
       fields.problem(
           field,

@@ -67,15 +67,20 @@ final class RememberedObjects {
     current.resources().forEach(source -> statuses.put(source.ref(), source.network()));
     return new ConfigurationInput(
         Optional.of(Json.child(json, "configMap"))
-            .filter(one -> one.has("text"))
-            .map(one -> new ConfigMapSource(object(one), Optional.of(Json.text(one, "text")))),
+            .filter(object -> object.has("text"))
+            .map(
+                object ->
+                    new ConfigMapSource(object(object), Optional.of(Json.text(object, "text")))),
         Json.objects(json, "resources").stream()
             .map(
-                one ->
+                object ->
                     new ResourceSource(
-                            object(one), Json.map(one, "labels"), Json.child(one, "spec"), false)
-                        .withGateway(Json.text(one, "gateway"))
-                        .withNetwork(statuses.getOrDefault(object(one), NetworkState.NONE)))
+                            object(object),
+                            Json.map(object, "labels"),
+                            Json.child(object, "spec"),
+                            false)
+                        .withGateway(Json.text(object, "gateway"))
+                        .withNetwork(statuses.getOrDefault(object(object), NetworkState.NONE)))
             .toList(),
         current.nodeLabels());
   }

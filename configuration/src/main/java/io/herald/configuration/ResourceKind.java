@@ -43,7 +43,7 @@ public enum ResourceKind {
   }
 
   public static Optional<ResourceKind> of(String kind) {
-    return Stream.of(values()).filter(each -> each.kind.equals(kind)).findFirst();
+    return Stream.of(values()).filter(resourceKind -> resourceKind.kind.equals(kind)).findFirst();
   }
 
   public String path(String namespace) {

@@ -1,8 +1,8 @@
 package io.herald.datapath;
 
 import io.herald.datapath.netlink.NfTables;
+import io.herald.datapath.rules.ObservedProbe;
 import io.herald.datapath.rules.Schema;
-import io.herald.datapath.rules.Sighting;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import java.io.IOException;
@@ -135,8 +135,9 @@ public final class Nft {
   }
 
   /** How far this node's recent path probes got. */
-  Set<Sighting> sightings(String table, IpFamily family) throws IOException, InterruptedException {
-    return Sighting.parse(
+  Set<ObservedProbe> sightings(String table, IpFamily family)
+      throws IOException, InterruptedException {
+    return ObservedProbe.parse(
         program.run("", "list", "set", Schema.tableFamily(family), table, "probes"));
   }
 

@@ -1,10 +1,10 @@
 package io.herald.datapath;
 
+import io.herald.datapath.rules.ObservedProbe;
 import io.herald.datapath.rules.PathProbe;
 import io.herald.datapath.rules.PathProbePlan;
-import io.herald.datapath.rules.PathProof;
+import io.herald.datapath.rules.PathVerifier;
 import io.herald.datapath.rules.Ruleset;
-import io.herald.datapath.rules.Sighting;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.report.DataPathStatus;
@@ -27,7 +27,7 @@ final class PathProber {
   private final Nft nft;
   private final Consumer<List<PathProbe>> wire;
   private final LongSupplier clock;
-  private final PathProof proof = new PathProof();
+  private final PathVerifier proof = new PathVerifier();
   private @Nullable Ruleset probed;
   private long sentAt;
 
@@ -59,7 +59,7 @@ final class PathProber {
     } else if (readAt - sentAt < INTERVAL.toNanos()) {
       return;
     }
-    Set<Sighting> seen = new HashSet<>();
+    Set<ObservedProbe> seen = new HashSet<>();
     for (IpFamily family : ruleset.schema().families()) {
       seen.addAll(nft.sightings(ruleset.table(), family));
     }

@@ -244,7 +244,7 @@ final class Reconciler {
     HostState nextHost =
         readHost(table.isEmpty() ? RETRY_INTERVAL : HOST_INTERVAL, now)
             .withNetfilter(tcpLoose.getAsBoolean(), canReject);
-    Set<String> blocked = table.isEmpty() ? Set.of() : rings.outsiders();
+    Set<String> blocked = table.isEmpty() ? Set.of() : rings.nonMembers();
     Set<String> heard = view.skippedSince().isEmpty() ? Set.of() : heard(next.nodes());
     if (!ringsChanged
         && next.equals(inputs)

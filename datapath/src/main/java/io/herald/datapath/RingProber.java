@@ -3,13 +3,13 @@ package io.herald.datapath;
 import io.herald.datapath.netlink.NfTables;
 import io.herald.datapath.rules.Device;
 import io.herald.datapath.rules.LocalView;
+import io.herald.datapath.rules.ObservedProbe;
 import io.herald.datapath.rules.OrdinaryAddresses;
 import io.herald.datapath.rules.PathProbe;
 import io.herald.datapath.rules.Ring;
-import io.herald.datapath.rules.RingProof;
+import io.herald.datapath.rules.RingVerifier;
 import io.herald.datapath.rules.Ruleset;
 import io.herald.datapath.rules.Schema;
-import io.herald.datapath.rules.Sighting;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
@@ -51,7 +51,7 @@ final class RingProber {
   private final Duration timeout;
   private final Consumer<List<PathProbe>> wire;
   private final LongSupplier clock;
-  private final Map<LocalView.Path, RingProof> proofs = new HashMap<>();
+  private final Map<LocalView.Path, RingVerifier> proofs = new HashMap<>();
   private Set<IpAddress> addresses = Set.of();
   private long sentAt;
 
@@ -76,7 +76,8 @@ final class RingProber {
             (path, segment) ->
                 proofs.computeIfAbsent(
                     path,
-                    unused -> new RingProof(own.node(), path, segment, inputs.nodes(), timeout)));
+                    unused ->
+                        new RingVerifier(own.node(), path, segment, inputs.nodes(), timeout)));
     proofs.values().removeIf(proof -> addresses.isEmpty() || proof.ring().peers().isEmpty());
     // Only probes age a ring, and none are sent on an interface that is gone.
     Set<String> links = own.links().stream().map(Link::name).collect(Collectors.toSet());
@@ -100,10 +101,10 @@ final class RingProber {
 
   /** Returns the rings in which no probe returns, although it should. */
   List<RingReport> blocked() {
-    return reports(RingProof::isBlocked);
+    return reports(RingVerifier::isBlocked);
   }
 
-  private List<RingReport> reports(Predicate<RingProof> wanted) {
+  private List<RingReport> reports(Predicate<RingVerifier> wanted) {
     List<RingReport> reports = new ArrayList<>();
     proofs.forEach(
         (path, proof) -> {
@@ -116,12 +117,12 @@ final class RingProber {
   }
 
   /** Returns the peers that are members of no ring. */
-  Set<String> outsiders() {
-    Set<String> outsiders = new HashSet<>();
+  Set<String> nonMembers() {
+    Set<String> nonMembers = new HashSet<>();
     Collection<Ring> rings = rings().values();
-    rings.forEach(ring -> ring.peers().forEach(peer -> outsiders.add(peer.node())));
-    rings.forEach(ring -> ring.members().forEach(peer -> outsiders.remove(peer.node())));
-    return outsiders;
+    rings.forEach(ring -> ring.peers().forEach(peer -> nonMembers.add(peer.node())));
+    rings.forEach(ring -> ring.members().forEach(peer -> nonMembers.remove(peer.node())));
+    return nonMembers;
   }
 
   /** Returns the nanoseconds until the next round is due. */
@@ -141,7 +142,7 @@ final class RingProber {
       boolean carrier =
           links.stream().anyMatch(link -> link.name().equals(device.name()) && link.carrier());
       for (IpFamily family : ruleset.schema().families()) {
-        RingProof proof = proofs.get(new LocalView.Path(device.name(), family));
+        RingVerifier proof = proofs.get(new LocalView.Path(device.name(), family));
         if (proof != null) {
           Ring before = proof.ring();
           proof.evaluate(returned(ruleset, device, family), elapsed, nodes, carrier);
@@ -168,7 +169,8 @@ final class RingProber {
         NfTables.expiringMacs(
             Schema.tableFamily(family) + " " + ruleset.table(),
             Schema.set("returned", family, device));
-    Duration least = Sighting.LIFETIME.minusNanos(clock.getAsLong() - sentAt).minus(CLOCK_ERROR);
+    Duration least =
+        ObservedProbe.LIFETIME.minusNanos(clock.getAsLong() - sentAt).minus(CLOCK_ERROR);
     left.values().removeIf(time -> time.compareTo(least) < 0);
     return left.keySet();
   }

@@ -22,11 +22,11 @@ public final class Shares implements Supplier<List<Shares.Share>> {
   public record Share(IpAddress address, double ratio, Traffic traffic) {}
 
   private final String node;
-  private final DataPath path;
+  private final ConnectionRules path;
   private List<Share> last = List.of();
   private long readAt = System.nanoTime() - MAX_AGE.toNanos();
 
-  public Shares(String node, DataPath path) {
+  public Shares(String node, ConnectionRules path) {
     this.node = node;
     this.path = path;
   }

@@ -3,7 +3,7 @@ package io.herald.datapath;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Lane;
@@ -50,7 +50,7 @@ public final class ThreeNodes {
 
   /** The view in which node b has this status. */
   public static NodeView view(NodeStatus status) {
-    var entry = new NodeView.Entry(status, 0, HelloStatus.UNKNOWN, false, false, "");
+    var entry = new NodeView.Entry(status, 0, HeartbeatStatus.UNKNOWN, false, false, "");
     return new NodeView(Map.of("b", entry), Set.of("b"), Map.of());
   }
 

@@ -16,7 +16,7 @@ import io.herald.dynamicpools.dhcp.DhcpClient;
 import io.herald.dynamicpools.dhcp.DhcpPool;
 import io.herald.dynamicpools.dhcp.DhcpReply;
 import io.herald.dynamicpools.dhcp.DhcpRequest;
-import io.herald.dynamicpools.prefix.PrefixSighting;
+import io.herald.dynamicpools.prefix.ObservedPrefix;
 import io.herald.dynamicpools.prefix.RouterAdvertisement;
 import io.herald.dynamicpools.tracking.PoolDemand;
 import io.herald.dynamicpools.tracking.PoolReport;
@@ -135,7 +135,7 @@ public final class PoolAgent {
     reports = nextReports;
     client.update(
         demand.dhcp(),
-        reports.values().stream().flatMap(one -> one.leases().stream()).toList(),
+        reports.values().stream().flatMap(report -> report.leases().stream()).toList(),
         millis());
     return onTick();
   }
@@ -169,7 +169,7 @@ public final class PoolAgent {
     return Behaviors.same();
   }
 
-  private void report(Map<String, List<PrefixSighting>> sightings) {
+  private void report(Map<String, List<ObservedPrefix>> sightings) {
     List<DhcpClient.Known> all = client.leases();
     setup.leases().accept(all);
     List<DhcpLease> own =
@@ -191,7 +191,7 @@ public final class PoolAgent {
     var report = new PoolReport(lane, subnets, own, sightings);
     writer.tell(
         new ReplicaWriter.Write<>(
-            Optional.of(report).filter(one -> !one.equals(PoolReport.empty(lane)))));
+            Optional.of(report).filter(poolReport -> !poolReport.equals(PoolReport.empty(lane)))));
   }
 
   private static void logResult(DhcpLease lease) {

@@ -9,7 +9,7 @@ import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.ReplicatedTable;
 import io.herald.actors.serialization.Codec;
 import io.herald.dynamicpools.dhcp.DhcpPool;
-import io.herald.dynamicpools.prefix.PrefixSighting;
+import io.herald.dynamicpools.prefix.ObservedPrefix;
 import io.herald.dynamicpools.tracking.PoolDemand;
 import io.herald.dynamicpools.tracking.PoolReport;
 import io.herald.model.json.Json;
@@ -99,7 +99,7 @@ public final class PoolReplicas {
 
   private static PoolReport readReport(JsonObject json) {
     JsonObject links = Json.child(json, "prefixes");
-    Map<String, List<PrefixSighting>> prefixes = new HashMap<>();
+    Map<String, List<ObservedPrefix>> prefixes = new HashMap<>();
     for (String link : links.keySet()) {
       prefixes.put(
           link, Json.objects(links, link).stream().map(PoolReplicas::readSighting).toList());
@@ -111,7 +111,7 @@ public final class PoolReplicas {
         prefixes);
   }
 
-  private static JsonObject writeSighting(PrefixSighting seen) {
+  private static JsonObject writeSighting(ObservedPrefix seen) {
     return Json.object(
         field("prefix", seen.prefix()),
         field("router", seen.router()),
@@ -120,8 +120,8 @@ public final class PoolReplicas {
         field("routed", seen.routed()));
   }
 
-  private static PrefixSighting readSighting(JsonObject json) {
-    return new PrefixSighting(
+  private static ObservedPrefix readSighting(JsonObject json) {
+    return new ObservedPrefix(
         Cidr.parse(Json.text(json, "prefix")),
         MacAddress.parse(Json.text(json, "router")),
         Long.parseLong(Json.text(json, "since")),

@@ -1,6 +1,6 @@
 package io.herald.dynamicpools;
 
-import io.herald.dynamicpools.prefix.PrefixSighting;
+import io.herald.dynamicpools.prefix.ObservedPrefix;
 import io.herald.dynamicpools.prefix.PrefixWatch;
 import io.herald.dynamicpools.prefix.RouterAdvertisement;
 import io.herald.model.net.IpAddress;
@@ -30,7 +30,7 @@ final class PrefixListener {
   }
 
   /** Handles the advertisements that have arrived, and returns the sightings by requested name. */
-  Map<String, List<PrefixSighting>> poll(List<String> requested, long now) {
+  Map<String, List<ObservedPrefix>> poll(List<String> requested, long now) {
     Map<String, Link> links = new HashMap<>();
     requested.forEach(name -> find(name).ifPresent(link -> links.put(name, link)));
     if (watches.keySet().retainAll(links.values().stream().map(Link::name).toList())) {
@@ -41,8 +41,8 @@ final class PrefixListener {
         RouterAdvertisement.FILTER,
         (link, frame) ->
             RouterAdvertisement.parse(frame)
-                .ifPresent(one -> watch(link).onAdvertisement(one, now)));
-    Map<String, List<PrefixSighting>> sightings = new HashMap<>();
+                .ifPresent(advertisement -> watch(link).onAdvertisement(advertisement, now)));
+    Map<String, List<ObservedPrefix>> sightings = new HashMap<>();
     links.forEach(
         (name, link) -> {
           if (watch(link.name()).onTick(now)) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.serialization.Codec;
 import io.herald.dynamicpools.dhcp.DhcpPool;
-import io.herald.dynamicpools.prefix.PrefixSighting;
+import io.herald.dynamicpools.prefix.ObservedPrefix;
 import io.herald.dynamicpools.tracking.PoolDemand;
 import io.herald.dynamicpools.tracking.PoolReport;
 import io.herald.model.config.DhcpLease;
@@ -41,7 +41,7 @@ class PoolReplicasTest {
     var demand =
         new PoolDemand(
             List.of(new DhcpPool("lan", SUBNET, true, excluded, leases)), List.of("", "eth1"));
-    var seen = new PrefixSighting(Cidr.parse("2001:db8::/64"), mac(), 1L << 40, true, true);
+    var seen = new ObservedPrefix(Cidr.parse("2001:db8::/64"), mac(), 1L << 40, true, true);
     var report =
         new PoolReport(
             new Lane("10.0.0.1:7946#-5"),

@@ -18,12 +18,12 @@ import io.herald.health.heartbeat.WatchPlan;
 import io.herald.health.liveness.NodeStates;
 import io.herald.health.neighbor.LanProbes;
 import io.herald.health.neighbor.NodeIdentity;
-import io.herald.health.peers.HelloCourier;
-import io.herald.health.peers.HelloKeys;
-import io.herald.health.peers.HelloPort;
+import io.herald.health.peers.ClaimSender;
+import io.herald.health.peers.HeartbeatKeys;
+import io.herald.health.peers.HeartbeatPort;
 import io.herald.health.peers.MemberHosts;
 import io.herald.health.probe.KubeletProbes;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
@@ -64,9 +64,9 @@ public final class HealthMonitor {
    * @param onForeignHost receives the hosts of speakers that belong to another cluster
    */
   public record Setup(
-      HelloPort hello,
-      HelloCourier courier,
-      HelloKeys keys,
+      HeartbeatPort heartbeat,
+      ClaimSender claimSender,
+      HeartbeatKeys keys,
       KubeletProbes kubelets,
       LanProbes lan,
       Consumer<String> onForeignHost) {}
@@ -106,13 +106,13 @@ public final class HealthMonitor {
   /** The spread addresses have changed. */
   public record SpreadChanged(List<SpreadAddress> table) implements Command {}
 
-  private final HelloPort hello;
+  private final HeartbeatPort heartbeat;
   private final HealthTracker tracker;
   private final LanProbes lan;
   private Optional<LanCheck> lanCheck = Optional.empty();
   private final NodeFeed feed;
   private Listen listener = new Listen(view -> {}, claims -> {});
-  private final HelloCourier courier;
+  private final ClaimSender claimSender;
   private final Consumer<String> onForeignHost;
   private final MemberHosts membership;
   private Set<String> unreachable = Set.of();
@@ -122,17 +122,17 @@ public final class HealthMonitor {
   private List<SpreadAddress> spread = List.of();
   private Set<List<String>> candidateLists = Set.of();
   private Map<InetSocketAddress, String> nodes = Map.of();
-  private final HelloKeys keys;
+  private final HeartbeatKeys keys;
   private Optional<MeshKeys> signingKeys = Optional.empty();
 
   /** The members by age. The allocator usually runs on the first, and the next one watches it. */
   private List<InetSocketAddress> seniority = List.of();
 
   private HealthMonitor(ActorContext<Command> context, NodeStates states, Setup setup) {
-    hello = setup.hello();
+    heartbeat = setup.heartbeat();
     keys = setup.keys();
     lan = setup.lan();
-    courier = setup.courier();
+    claimSender = setup.claimSender();
     onForeignHost = setup.onForeignHost();
     ActorRef<Command> self = context.getSelf();
     feed = NodeFeed.of(context.getSystem());
@@ -140,11 +140,11 @@ public final class HealthMonitor {
         new HealthTracker(
             states, setup.kubelets(), result -> self.tell(new Evidence(result)), this::publish);
     membership = new MemberHosts(Cluster.get(context.getSystem()));
-    hello.listen(
+    heartbeat.listen(
         observation -> {
           if (observation instanceof Observation.Suspected suspected
               && suspected.reason() == Suspicion.SILENT
-              && !hello.service().hearsAnyPeer()) {
+              && !heartbeat.service().hearsAnyPeer()) {
             self.tell(new ContactLost(suspected.peer()));
           }
           self.tell(new Observed(observation));
@@ -204,7 +204,7 @@ public final class HealthMonitor {
       log.info(
           "no speaker is heard: takeovers wait until another host shows that this node is not cut off");
       NodeIdentity silent = NodeIdentity.of(reports.get(node), reports.values());
-      lanCheck = Optional.of(new LanCheck(lan, hello, silent, System.nanoTime()));
+      lanCheck = Optional.of(new LanCheck(lan, heartbeat, silent, System.nanoTime()));
       tracker.record(new NodeEvidence.ContactLost());
       checkLan(self);
     }
@@ -244,11 +244,11 @@ public final class HealthMonitor {
 
     Map<String, InetSocketAddress> byNode = new HashMap<>();
     next.forEach((address, node) -> byNode.put(node, address));
-    courier.updateAddresses(byNode);
+    claimSender.updateAddresses(byNode);
     watch();
     tellUnreachable();
     // The hello may have heard these speakers before their reports said who they are.
-    hello
+    heartbeat
         .service()
         .show(
             peers ->
@@ -293,8 +293,8 @@ public final class HealthMonitor {
     candidates.add(seniority);
     // A member without a report is behind a partition. If both sides send hellos, they find each
     // other sooner afterwards, as each kernel resolves a lost neighbor only once a second.
-    PeerSet peers = watchPlan.peersOf(hello.local(), nodes.keySet(), seniority, candidates);
-    hello.service().updatePeers(peers);
+    PeerSet peers = watchPlan.peersOf(heartbeat.local(), nodes.keySet(), seniority, candidates);
+    heartbeat.service().updatePeers(peers);
     Set<String> watched = peers.watched().stream().map(nodes::get).collect(Collectors.toSet());
     tracker.record(new NodeEvidence.Watched(watched));
   }
@@ -304,7 +304,7 @@ public final class HealthMonitor {
   }
 
   private InetSocketAddress addressOf(String host) {
-    return new InetSocketAddress(host, hello.local().getPort());
+    return new InetSocketAddress(host, heartbeat.local().getPort());
   }
 
   private void onSecret(SecretChanged changed) {
@@ -316,16 +316,16 @@ public final class HealthMonitor {
     Optional<MeshKeys> now = keys.now();
     if (!now.equals(signingKeys)) {
       signingKeys = now;
-      now.ifPresent(hello.service()::updateKeys);
+      now.ifPresent(heartbeat.service()::updateKeys);
     }
   }
 
   private void onObserved(Observed observed) {
     Observation observation = observed.observation();
     if (observation instanceof Observation.Alive alive) {
-      tell(alive.peer(), HelloStatus.HEARD, alive.incarnation());
+      tell(alive.peer(), HeartbeatStatus.HEARD, alive.incarnation());
     } else if (observation instanceof Observation.Leaving leaving) {
-      tell(leaving.peer(), HelloStatus.LEAVING, leaving.incarnation());
+      tell(leaving.peer(), HeartbeatStatus.LEAVING, leaving.incarnation());
     } else if (observation instanceof Observation.Suspected suspected) {
       log.atInfo()
           .addKeyValue("peer", suspected.peer())
@@ -333,10 +333,10 @@ public final class HealthMonitor {
           .log("peer suspected");
       // Every other reason implies that the node's kernel has answered.
       boolean silent = suspected.reason() == Suspicion.SILENT;
-      tell(observation.peer(), silent ? HelloStatus.SILENT : HelloStatus.NO_PROCESS, 0);
+      tell(observation.peer(), silent ? HeartbeatStatus.SILENT : HeartbeatStatus.NO_PROCESS, 0);
     } else if (observation instanceof Observation.Forgotten forgotten) {
       // Nobody watched the peer, so the cluster's failure detector judges it from now on.
-      tell(forgotten.peer(), HelloStatus.UNKNOWN, 0);
+      tell(forgotten.peer(), HeartbeatStatus.UNKNOWN, 0);
       tracker.record(new NodeEvidence.Unreachable(unreachable));
     } else if (observation instanceof Observation.Noted noted) {
       onNote(noted);
@@ -366,7 +366,7 @@ public final class HealthMonitor {
             .filter(
                 node ->
                     reports.containsKey(node)
-                        && !addressOf(reports.get(node)).equals(hello.local()))
+                        && !addressOf(reports.get(node)).equals(heartbeat.local()))
             .filter(node -> isLost.test(host(addressOf(reports.get(node)))))
             .collect(Collectors.toSet());
     if (!lost.equals(unreachable)) {
@@ -381,7 +381,7 @@ public final class HealthMonitor {
 
   private void onNote(Observation.Noted noted) {
     try {
-      listener.onClaims().accept(courier.receive(noted.peer(), noted.content()));
+      listener.onClaims().accept(claimSender.receive(noted.peer(), noted.content()));
     } catch (IllegalArgumentException e) {
       log.atDebug().addKeyValue("peer", noted.peer()).setCause(e).log("ignoring an invalid note");
     }
@@ -390,9 +390,9 @@ public final class HealthMonitor {
   private void onListed(Listed listed) {
     for (PeerView peer : listed.peers()) {
       switch (peer.status()) {
-        case ALIVE -> tell(peer.peer(), HelloStatus.HEARD, peer.incarnation());
-        case LEAVING -> tell(peer.peer(), HelloStatus.LEAVING, peer.incarnation());
-        case DEAD -> tell(peer.peer(), HelloStatus.SILENT, 0);
+        case ALIVE -> tell(peer.peer(), HeartbeatStatus.HEARD, peer.incarnation());
+        case LEAVING -> tell(peer.peer(), HeartbeatStatus.LEAVING, peer.incarnation());
+        case DEAD -> tell(peer.peer(), HeartbeatStatus.SILENT, 0);
         case UNKNOWN -> {
           // There is nothing to report.
         }
@@ -400,7 +400,7 @@ public final class HealthMonitor {
     }
   }
 
-  private void tell(InetSocketAddress peer, HelloStatus status, long process) {
+  private void tell(InetSocketAddress peer, HeartbeatStatus status, long process) {
     String node = nodes.get(peer);
     if (node != null) {
       tracker.record(new NodeEvidence.Heartbeat(node, status, process));

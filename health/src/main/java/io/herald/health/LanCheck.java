@@ -5,7 +5,7 @@ import io.herald.health.neighbor.LanProbes;
 import io.herald.health.neighbor.LanReference;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NodeIdentity;
-import io.herald.health.peers.HelloPort;
+import io.herald.health.peers.HeartbeatPort;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import java.time.Duration;
@@ -19,20 +19,20 @@ import java.util.function.Consumer;
  * @param silent a node that has fallen silent
  * @param since when that was noticed, as {@link System#nanoTime}
  */
-record LanCheck(LanProbes lan, HelloPort hello, NodeIdentity silent, long since) {
+record LanCheck(LanProbes lan, HeartbeatPort heartbeat, NodeIdentity silent, long since) {
 
   private static final Duration TIMEOUT = Duration.ofMillis(250);
 
   /** Passes the result to {@code receiver}, on the hello's thread. */
   void run(Consumer<Lan> receiver) {
-    IpAddress self = IpAddress.of(hello.local().getAddress());
+    IpAddress self = IpAddress.of(heartbeat.local().getAddress());
     List<Link> links = lan.links();
     List<NeighborPath> paths = LanReference.paths(silent, self, links);
     Lan unanswered = paths.isEmpty() ? withoutReference(self, links) : Lan.SILENT;
     lan.check(paths, TIMEOUT)
         .thenAccept(
             result ->
-                hello
+                heartbeat
                     .service()
                     .show(peers -> receiver.accept(isHeard(result) ? Lan.HEARD : unanswered)));
   }
@@ -40,7 +40,7 @@ record LanCheck(LanProbes lan, HelloPort hello, NodeIdentity silent, long since)
   private boolean isHeard(LanProbes.Result result) {
     return result == LanProbes.Result.ANSWERED
         || lan.hasReceivedSince(since)
-        || hello.service().hearsAnyPeer();
+        || heartbeat.service().hearsAnyPeer();
   }
 
   private Lan withoutReference(IpAddress self, List<Link> links) {

@@ -4,7 +4,7 @@ import io.herald.health.liveness.Forwarding;
 import io.herald.health.liveness.Kubelet;
 import io.herald.health.liveness.NodeStates;
 import io.herald.health.liveness.OwnConnectivity;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.SpeakerlessNode;
 import io.herald.model.report.SpeakerReport;
@@ -50,10 +50,10 @@ public sealed interface NodeEvidence {
   }
 
   /** What the heartbeats say about a node's speaker. */
-  record Heartbeat(String node, HelloStatus status, long process) implements NodeEvidence {
+  record Heartbeat(String node, HeartbeatStatus status, long process) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
-      nodes.hello(node, status, process);
+      nodes.heartbeat(node, status, process);
     }
   }
 

@@ -10,13 +10,13 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Join;
 import com.typesafe.config.ConfigFactory;
 import io.herald.actors.nodes.NodeFeed;
-import io.herald.health.heartbeat.HelloSettings;
+import io.herald.health.heartbeat.HeartbeatSettings;
 import io.herald.health.heartbeat.MeshKey;
 import io.herald.health.liveness.Kubelet;
 import io.herald.health.neighbor.LanProbes;
-import io.herald.health.peers.HelloCourier;
-import io.herald.health.peers.HelloKeys;
-import io.herald.health.peers.HelloPort;
+import io.herald.health.peers.ClaimSender;
+import io.herald.health.peers.HeartbeatKeys;
+import io.herald.health.peers.HeartbeatPort;
 import io.herald.health.probe.KubeletProbes;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeStatus;
@@ -55,44 +55,46 @@ class HealthMonitorTest {
       """;
 
   /** The deadlines are long, so that a busy machine causes no suspicion. */
-  private static final HelloSettings PATIENT =
-      new HelloSettings(Duration.ofMillis(50), Duration.ofSeconds(30), Duration.ofSeconds(30));
+  private static final HeartbeatSettings PATIENT =
+      new HeartbeatSettings(Duration.ofMillis(50), Duration.ofSeconds(30), Duration.ofSeconds(30));
 
   private final ActorTestKit kit =
       ActorTestKit.create(ConfigFactory.parseString(CONFIG).withFallback(ConfigFactory.load()));
-  private HelloPort hello;
+  private HeartbeatPort heartbeat;
 
   @BeforeEach
-  void openHello() throws IOException {
+  void openHeartbeat() throws IOException {
     InetAddress loopback = InetAddress.getByName("127.0.0.1");
     int free;
     try (DatagramSocket socket = new DatagramSocket(0, loopback)) {
       free = socket.getLocalPort();
     }
-    hello = HelloPort.open(new InetSocketAddress(loopback, free), PATIENT);
+    heartbeat = HeartbeatPort.open(new InetSocketAddress(loopback, free), PATIENT);
   }
 
   @AfterEach
   void stop() {
     kit.shutdownTestKit();
-    hello.close();
+    heartbeat.close();
   }
 
   @Test
   void reportsChanged_viewHasTheWatchedNodes() {
-    monitor(kit, "1", hello).tell(new HealthMonitor.ReportsChanged(reports("1", "2", "3")));
+    monitor(kit, "1", heartbeat).tell(new HealthMonitor.ReportsChanged(reports("1", "2", "3")));
 
     await().untilAsserted(() -> assertThat(view().watched()).containsOnly("2", "3"));
   }
 
   @Test
-  void helloAndOtherEvidence_endUpInOneView_whichTheListenerAndTheFeedShare() throws IOException {
-    ActorRef<HealthMonitor.Command> monitor = monitor(kit, "1", hello);
+  void heartbeatAndOtherEvidence_endUpInOneView_whichTheListenerAndTheFeedShare()
+      throws IOException {
+    ActorRef<HealthMonitor.Command> monitor = monitor(kit, "1", heartbeat);
     AtomicReference<NodeHealthView> heard = new AtomicReference<>(NodeHealthView.EMPTY);
     monitor.tell(new HealthMonitor.Listen(heard::set, claims -> {}));
     ActorTestKit otherKit = ActorTestKit.create(kit.system().settings().config());
-    try (HelloPort second =
-        HelloPort.open(new InetSocketAddress("127.0.0.2", hello.local().getPort()), PATIENT)) {
+    try (HeartbeatPort second =
+        HeartbeatPort.open(
+            new InetSocketAddress("127.0.0.2", heartbeat.local().getPort()), PATIENT)) {
       MeshKey secret = MeshKey.derive(new byte[MeshKey.MINIMUM_SECRET_BYTES]);
       for (var each : List.of(monitor, monitor(otherKit, "2", second))) {
         each.tell(new HealthMonitor.SecretChanged(secret));
@@ -120,23 +122,23 @@ class HealthMonitorTest {
   }
 
   @Test
-  void memberWhoseReportIsForgotten_getsHellos_soThatItIsHeardWhenAPartitionHeals() {
+  void memberWhoseReportIsForgotten_getsHeartbeats_soThatItIsHeardWhenAPartitionHeals() {
     ActorTestKit other =
         ActorTestKit.create(
             kit.system().name(),
             ConfigFactory.parseString("akka.remote.artery.canonical.hostname = 127.0.0.2")
                 .withFallback(kit.system().settings().config()));
     try {
-      monitor(kit, "1", hello);
+      monitor(kit, "1", heartbeat);
       Cluster first = Cluster.get(kit.system());
       first.manager().tell(Join.create(first.selfMember().address()));
       Cluster.get(other.system()).manager().tell(Join.create(first.selfMember().address()));
 
-      InetSocketAddress greeted = new InetSocketAddress("127.0.0.2", hello.local().getPort());
+      InetSocketAddress greeted = new InetSocketAddress("127.0.0.2", heartbeat.local().getPort());
       await()
           .until(
               () ->
-                  hello
+                  heartbeat
                       .service()
                       .peers()
                       .toCompletableFuture()
@@ -149,12 +151,12 @@ class HealthMonitorTest {
   }
 
   private static ActorRef<HealthMonitor.Command> monitor(
-      ActorTestKit kit, String node, HelloPort hello) {
+      ActorTestKit kit, String node, HeartbeatPort heartbeat) {
     var setup =
         new HealthMonitor.Setup(
-            hello,
-            new HelloCourier(hello),
-            new HelloKeys(List::of),
+            heartbeat,
+            new ClaimSender(heartbeat),
+            new HeartbeatKeys(List::of),
             new NoKubelets(),
             LanProbes.NONE,
             host -> {});

@@ -39,9 +39,9 @@ final class Manifests {
     if (Files.isDirectory(file)) {
       try (Stream<Path> files = Files.list(file)) {
         files
-            .filter(each -> each.toString().matches(".*\\.ya?ml"))
+            .filter(path -> path.toString().matches(".*\\.ya?ml"))
             .sorted()
-            .forEach(each -> apply(api, each));
+            .forEach(path -> apply(api, path));
         return;
       } catch (IOException e) {
         throw new LabException("cannot list " + file, e);

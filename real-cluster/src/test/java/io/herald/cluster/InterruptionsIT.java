@@ -394,7 +394,7 @@ class InterruptionsIT {
       workload.awaitStandbys(targets);
       assertReset("the node stays dead", c, c::powerOff);
       assertThat(earlier.end(RECOVERY))
-          .filteredOn(one -> !one.greeting().dependsOn(c))
+          .filteredOn(outcome -> !outcome.greeting().dependsOn(c))
           .isNotEmpty()
           .noneMatch(Outcome::broken);
     }
@@ -613,9 +613,9 @@ class InterruptionsIT {
       long begun = System.nanoTime();
       var outcomes =
           connections.end(RESET_LIMIT).stream()
-              .filter(one -> one.greeting().entry(cluster.nodes()).equals(forwarder.name()))
+              .filter(outcome -> outcome.greeting().entry(cluster.nodes()).equals(forwarder.name()))
               .toList();
-      assertThat(outcomes).as(what).isNotEmpty().allMatch(one -> one.resetAt().isPresent());
+      assertThat(outcomes).as(what).isNotEmpty().allMatch(outcome -> outcome.resetAt().isPresent());
       printResets(what, outcomes, begun);
     }
   }

@@ -127,7 +127,7 @@ final class Manual {
    * @param begin a part of its heading, or of the first line of a numbered step
    */
   List<Command> commands(String begin) {
-    var found = commands.stream().filter(each -> each.section().contains(begin)).toList();
+    var found = commands.stream().filter(command -> command.section().contains(begin)).toList();
     assertThat(found).as("commands of \"%s\" in %s", begin, page).isNotEmpty();
     return found;
   }

@@ -76,7 +76,7 @@ class OverlayIT {
     try (var clients = new OverlayClients(herald)) {
       var workload = new Workload(herald.cluster(), herald.api());
       workload.create(List.of());
-      var attempts = clients.start().stream().flatMap(each -> attempts(each).stream()).toList();
+      var attempts = clients.start().stream().flatMap(origin -> attempts(origin).stream()).toList();
       workload.awaitHealthy(List.of());
       createServices(clients);
       awaitAnnouncers();
@@ -227,7 +227,9 @@ class OverlayIT {
         attempts.stream()
             .map(Attempt::origin)
             .distinct()
-            .map(origin -> attempts.stream().filter(each -> each.origin().equals(origin)).toList())
+            .map(
+                origin ->
+                    attempts.stream().filter(attempt -> attempt.origin().equals(origin)).toList())
             .map(
                 own ->
                     CompletableFuture.supplyAsync(

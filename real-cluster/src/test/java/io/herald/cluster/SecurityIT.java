@@ -81,9 +81,9 @@ class SecurityIT {
     // Pods of an earlier test may still exist, either unscheduled or on a deleted node.
     var pod =
         herald.api().list("/api/v1/namespaces/default/pods").stream()
-            .filter(each -> Json.text(each, "metadata", "name").startsWith("web"))
-            .filter(each -> Json.text(each, "status", "phase").equals("Running"))
-            .filter(each -> nodes.containsKey(Json.text(each, "spec", "nodeName")))
+            .filter(objectNode -> Json.text(objectNode, "metadata", "name").startsWith("web"))
+            .filter(objectNode -> Json.text(objectNode, "status", "phase").equals("Running"))
+            .filter(objectNode -> nodes.containsKey(Json.text(objectNode, "spec", "nodeName")))
             .findFirst()
             .orElseThrow();
     var node = nodes.get(Json.text(pod, "spec", "nodeName"));
@@ -200,7 +200,7 @@ class SecurityIT {
   private String steal(String node) {
     var pod =
         herald.api().list("/api/v1/namespaces/herald-system/pods").stream()
-            .filter(each -> Json.text(each, "spec", "nodeName").equals(node))
+            .filter(objectNode -> Json.text(objectNode, "spec", "nodeName").equals(node))
             .findFirst()
             .orElseThrow();
     var token =

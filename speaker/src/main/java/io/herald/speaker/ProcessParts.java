@@ -11,16 +11,16 @@ import io.herald.bgp.node.RouterProblems;
 import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
 import io.herald.bootstrap.settings.Settings;
-import io.herald.datapath.DataPath;
+import io.herald.datapath.ConnectionRules;
 import io.herald.datapath.Nft;
 import io.herald.datapath.Shares;
 import io.herald.datapath.features.AddressRules;
 import io.herald.datapath.features.NodeRules;
 import io.herald.health.deadnodes.WithdrawnPods;
 import io.herald.health.heartbeat.ClusterIdentity;
-import io.herald.health.heartbeat.HelloSettings;
-import io.herald.health.peers.HelloKeys;
-import io.herald.health.peers.HelloPort;
+import io.herald.health.heartbeat.HeartbeatSettings;
+import io.herald.health.peers.HeartbeatKeys;
+import io.herald.health.peers.HeartbeatPort;
 import io.herald.health.peers.PeerViews;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeView;
@@ -40,7 +40,7 @@ import io.herald.speaker.metrics.ApiTraffic;
 import io.herald.speaker.metrics.BgpMetrics;
 import io.herald.speaker.metrics.Catalogue;
 import io.herald.speaker.metrics.DhcpMetrics;
-import io.herald.speaker.metrics.HelloMetrics;
+import io.herald.speaker.metrics.HeartbeatMetrics;
 import io.herald.speaker.metrics.ProblemMetrics;
 import io.herald.speaker.metrics.Registrar;
 import io.herald.speaker.metrics.SpeakerState;
@@ -81,7 +81,7 @@ public final class ProcessParts implements AutoCloseable {
   private final ReplacedSpeakers replacedSpeakers = new ReplacedSpeakers(System::nanoTime);
   private final LabWire labWire = new LabWire();
   private @Nullable Wire wire;
-  private @Nullable HelloPort hello;
+  private @Nullable HeartbeatPort heartbeat;
   private @Nullable NodeBgp bgp;
   private @Nullable NodeRules dataPath;
 
@@ -101,14 +101,14 @@ public final class ProcessParts implements AutoCloseable {
       if (context.settings().lab().wireEnabled()) {
         parts.wire = parts.closeOnExit(openWire(context.settings(), parts.wireEvents));
       }
-      parts.hello = parts.closeOnExit(openHello(context.settings()));
-      var hello = parts.hello.service();
-      new HelloKeys(context.keys()::forHello).now().ifPresent(hello::updateKeys);
+      parts.heartbeat = parts.closeOnExit(openHeartbeat(context.settings()));
+      var heartbeat = parts.heartbeat.service();
+      new HeartbeatKeys(context.keys()::forHeartbeat).now().ifPresent(heartbeat::updateKeys);
       context
           .cluster()
           .onIdentity(
               identity ->
-                  hello.updateCluster(
+                  heartbeat.updateCluster(
                       identity.map(ClusterIdentity::of).orElse(ClusterIdentity.NONE)));
       parts.wire().ifPresent(wire -> parts.detectStalls(wire, context.settings()));
       parts.openBgp(context.settings());
@@ -119,7 +119,7 @@ public final class ProcessParts implements AutoCloseable {
     }
     context.state().readiness("wire", parts::wireProblem);
     // Only a restart recovers a thread that has terminated or is stuck.
-    context.state().liveness("hello", parts.hello().service()::stuck);
+    context.state().liveness("hello", parts.heartbeat().service()::stuck);
     context.state().liveness("keys", context.keys()::stuck);
     parts.wire().ifPresent(wire -> context.state().liveness("wire", wire::stuck));
     parts.registerStatus(context);
@@ -133,12 +133,12 @@ public final class ProcessParts implements AutoCloseable {
    */
   private void detectStalls(Wire open, Settings settings) {
     var liveness = settings.liveness();
-    var longestPause = liveness.stalledDeadline().minus(liveness.helloInterval());
-    hello().service().everyRound(open.detectStalls(longestPause));
+    var longestPause = liveness.stalledDeadline().minus(liveness.heartbeatInterval());
+    heartbeat().service().everyRound(open.detectStalls(longestPause));
   }
 
   private void registerStatus(SpeakerContext context) {
-    var peers = new PeerViews(hello().service());
+    var peers = new PeerViews(heartbeat().service());
     speakerState.announced(addresses().announced()::values);
     registerMetrics(context, peers);
     StateSections.register(context.state(), speakerState, wire(), peers);
@@ -173,7 +173,7 @@ public final class ProcessParts implements AutoCloseable {
     StateSections.registerRules(context.state(), path.served()::status);
   }
 
-  private List<IpAddress> servedAddresses(DataPath path) {
+  private List<IpAddress> servedAddresses(ConnectionRules path) {
     Stream<IpAddress> ordinary =
         path.rings().rings().isEmpty()
             ? Stream.empty()
@@ -210,7 +210,7 @@ public final class ProcessParts implements AutoCloseable {
         .register(registrar);
     apiTraffic.register(registrar);
     dhcpMetrics.register(registrar);
-    HelloMetrics.register(registrar, hello().service()::stats, peers);
+    HeartbeatMetrics.register(registrar, heartbeat().service()::stats, peers);
     WireMetrics.register(
         registrar,
         () -> wire().map(Wire::stats).orElse(Map.of()),
@@ -239,7 +239,7 @@ public final class ProcessParts implements AutoCloseable {
       dataPath =
           new NodeRules(
               closeOnExit(
-                  DataPath.start(
+                  ConnectionRules.start(
                       node,
                       Nft.INSTALLED,
                       () -> new PathProbeSender(open),
@@ -256,13 +256,16 @@ public final class ProcessParts implements AutoCloseable {
     }
   }
 
-  private static HelloPort openHello(Settings settings) {
+  private static HeartbeatPort openHeartbeat(Settings settings) {
     var local = new InetSocketAddress(settings.network().host(), settings.network().meshPort());
-    var hello = settings.liveness();
+    var heartbeat = settings.liveness();
     try {
-      return HelloPort.open(
+      return HeartbeatPort.open(
           local,
-          new HelloSettings(hello.helloInterval(), hello.helloDeadline(), hello.stalledDeadline()));
+          new HeartbeatSettings(
+              heartbeat.heartbeatInterval(),
+              heartbeat.heartbeatDeadline(),
+              heartbeat.stalledDeadline()));
     } catch (IOException e) {
       throw new StartException(
           ExitCode.UNAVAILABLE,
@@ -313,8 +316,8 @@ public final class ProcessParts implements AutoCloseable {
     return Optional.ofNullable(dataPath);
   }
 
-  public HelloPort hello() {
-    return Objects.requireNonNull(hello, "opened first");
+  public HeartbeatPort heartbeat() {
+    return Objects.requireNonNull(heartbeat, "opened first");
   }
 
   /** Passes the view of the other nodes to the components. It does not block. */

@@ -19,7 +19,7 @@ import io.herald.announcer.ControllerCommand;
 import io.herald.announcer.QuarantineProber;
 import io.herald.announcer.wire.Wire;
 import io.herald.bootstrap.merge.ClusterMerge;
-import io.herald.bootstrap.merge.OutsiderWatch;
+import io.herald.bootstrap.merge.NonMemberWatch;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.dynamicpools.PoolAgent;
 import io.herald.health.HealthMonitor;
@@ -28,8 +28,8 @@ import io.herald.health.NodeEvidence;
 import io.herald.health.deadnodes.DeadNodes;
 import io.herald.health.deadnodes.verdict.Verdicts;
 import io.herald.health.neighbor.LanProbes;
-import io.herald.health.peers.HelloCourier;
-import io.herald.health.peers.HelloKeys;
+import io.herald.health.peers.ClaimSender;
+import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.probe.KubeProxyHealth;
 import io.herald.health.probe.KubeletClient;
 import io.herald.kubernetes.endpoints.ApiPodWithdrawal;
@@ -109,9 +109,9 @@ public final class SpeakerGuardian {
   private Behavior<Command> start() {
     var readiness = new StandbyReadiness(parts.clusterState, node, () -> OwnReport.lane(system));
     readiness.register(speaker.state());
-    var courier = new HelloCourier(parts.hello());
-    var health = startHealthMonitor(courier);
-    startAnnouncing(startAllocator(), health, courier, readiness);
+    var claimSender = new ClaimSender(parts.heartbeat());
+    var health = startHealthMonitor(claimSender);
+    startAnnouncing(startAllocator(), health, claimSender, readiness);
     children.spawn(deadNodes(health), "dead-nodes", URGENT);
     children.spawn(
         QuarantineProber.create(parts.addresses(), lan(), parts.clusterState), "quarantine-prober");
@@ -141,15 +141,16 @@ public final class SpeakerGuardian {
   private void startAnnouncing(
       ActorRef<AllocatorCommand> allocator,
       ActorRef<HealthMonitor.Command> health,
-      HelloCourier courier,
+      ClaimSender claimSender,
       StandbyReadiness readiness) {
     var takeover = takeoverGate();
     var reporter = children.spawn(Replicas.reporter(node), "reporter");
     var ownReport =
         children.spawn(
-            OwnReport.create(settings, parts.hello(), parts.dataPath(), reporter), "own-report");
+            OwnReport.create(settings, parts.heartbeat(), parts.dataPath(), reporter),
+            "own-report");
     var receivers =
-        new AnnouncementController.Receivers(allocator, evidenceTo(health), courier::tell);
+        new AnnouncementController.Receivers(allocator, evidenceTo(health), claimSender::tell);
     var controller = startController(receivers, takeover, ownReport);
     health.tell(
         new HealthMonitor.Listen(
@@ -178,7 +179,7 @@ public final class SpeakerGuardian {
   private TakeoverGate takeoverGate() {
     var shutdown = CoordinatedShutdown.get(system);
     return new TakeoverGate(
-        () -> parts.hello().service().setLeaving(shutdown.getShutdownReason().isPresent()));
+        () -> parts.heartbeat().service().setLeaving(shutdown.getShutdownReason().isPresent()));
   }
 
   private ActorRef<ControllerCommand> startController(
@@ -205,20 +206,20 @@ public final class SpeakerGuardian {
         NodeChecks.create(
             node,
             parts.wire().orElseThrow().probeWire(),
-            KubeProxyHealth.onNode(parts.hello().local().getAddress())::check,
+            KubeProxyHealth.onNode(parts.heartbeat().local().getAddress())::check,
             evidenceTo(health),
             outcome -> ownReport.tell(new OwnReport.Checked(outcome)),
             StateSections.registerPodProbes(speaker.state())),
         "node-checks");
   }
 
-  private ActorRef<HealthMonitor.Command> startHealthMonitor(HelloCourier courier) {
+  private ActorRef<HealthMonitor.Command> startHealthMonitor(ClaimSender claimSender) {
     var setup =
         new HealthMonitor.Setup(
-            parts.hello(),
-            courier,
-            new HelloKeys(speaker.keys()::forHello),
-            new KubeletClient(parts.hello().local().getAddress()),
+            parts.heartbeat(),
+            claimSender,
+            new HeartbeatKeys(speaker.keys()::forHeartbeat),
+            new KubeletClient(parts.heartbeat().local().getAddress()),
             lan(),
             speaker.cluster()::foreign);
     var health =
@@ -260,7 +261,7 @@ public final class SpeakerGuardian {
     new Shutdown(
             system,
             settings,
-            parts.hello().service(),
+            parts.heartbeat().service(),
             parts.addresses(),
             controller,
             cleanup,
@@ -275,13 +276,13 @@ public final class SpeakerGuardian {
     return DeadNodes.create(
         new DeadNodes.Setup(
             node,
-            marks || skips ? Verdicts.Role.INITIATOR : Verdicts.Role.WITNESS,
+            marks || skips ? Verdicts.Role.INITIATOR : Verdicts.Role.VOTER,
             parts.clusterState,
             parts.deadNodes,
-            condemned ->
-                parts.dataPath().ifPresent(rules -> rules.served().updateDeadNodes(condemned)),
+            declaredDead ->
+                parts.dataPath().ifPresent(rules -> rules.served().updateDeadNodes(declaredDead)),
             evidenceTo(health)),
-        parts.hello().local(),
+        parts.heartbeat().local(),
         lan(),
         marks ? Optional.of(podWithdrawal()) : Optional.empty());
   }
@@ -318,7 +319,7 @@ public final class SpeakerGuardian {
         ClusterMerge.create(settings, speaker.cluster(), speaker.keys(), speaker.control()),
         "cluster-merge");
     children.spawn(
-        OutsiderWatch.create(
+        NonMemberWatch.create(
             settings,
             speaker.cluster(),
             message -> NodeEvents.warn(settings, "SpeakersUnreachable", message),

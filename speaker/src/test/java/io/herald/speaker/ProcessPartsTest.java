@@ -28,12 +28,12 @@ class ProcessPartsTest {
   }
 
   @Test
-  void helloThread_hasEnded_isNotAlive() {
+  void heartbeatThread_hasEnded_isNotAlive() {
     var context = new SpeakerProcess(new Loopback().settings(1, 1)).context();
     try (var parts = ProcessParts.open(context)) {
       assertThat(context.state().notAlive()).isEmpty();
 
-      parts.hello().close();
+      parts.heartbeat().close();
 
       assertThat(context.state().notAlive()).containsEntry("hello", "herald-hello has ended");
     }

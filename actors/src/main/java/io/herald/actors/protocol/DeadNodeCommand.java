@@ -21,7 +21,7 @@ public interface DeadNodeCommand {
    *
    * @param alive whether the node answered
    */
-  record Examined(String node, String witness, boolean alive) implements DeadNodeCommand {}
+  record Examined(String node, String voter, boolean alive) implements DeadNodeCommand {}
 
   /**
    * A speaker has marked the pods of a dead node as not ready, so no other one needs to.
@@ -34,7 +34,7 @@ public interface DeadNodeCommand {
       implements DeadNodeCommand {}
 
   /** All nodes that a speaker holds to be dead. It is repeated, and not sent to release 0.1.0. */
-  record Condemned(String by, Set<String> nodes) implements DeadNodeCommand {}
+  record DeclaredDead(String by, Set<String> nodes) implements DeadNodeCommand {}
 
   /** Sent to the speaker of a node that was wrongly considered dead. */
   enum TakeBack implements DeadNodeCommand {

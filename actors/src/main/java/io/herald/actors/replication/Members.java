@@ -18,7 +18,7 @@ import java.util.List;
 public final class Members {
 
   public static final Comparator<Member> BY_AGE =
-      (one, other) -> one.isOlderThan(other) ? -1 : other.isOlderThan(one) ? 1 : 0;
+      (member, other) -> member.isOlderThan(other) ? -1 : other.isOlderThan(member) ? 1 : 0;
 
   private Members() {}
 

@@ -13,8 +13,8 @@ import io.herald.actors.protocol.TakeoverCommand;
 import io.herald.actors.serialization.proto.AddressProbed;
 import io.herald.actors.serialization.proto.Announced;
 import io.herald.actors.serialization.proto.Claims;
-import io.herald.actors.serialization.proto.Condemned;
 import io.herald.actors.serialization.proto.Conflict;
+import io.herald.actors.serialization.proto.DeclaredDead;
 import io.herald.actors.serialization.proto.Examine;
 import io.herald.actors.serialization.proto.Examined;
 import io.herald.actors.serialization.proto.Hand;
@@ -71,7 +71,7 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
           new Kind<>("E1", DeadNodeCommand.Examine.class, examine()),
           new Kind<>("F1", DeadNodeCommand.Examined.class, examined()),
           new Kind<>("W1", DeadNodeCommand.Withdrawn.class, withdrawn()),
-          new Kind<>("DN1", DeadNodeCommand.Condemned.class, condemned()),
+          new Kind<>("DN1", DeadNodeCommand.DeclaredDead.class, declaredDead()),
           new Kind<>("T1", DeadNodeCommand.TakeBack.class, only(DeadNodeCommand.TakeBack.MARKS)));
 
   public HeraldSerializer(ExtendedActorSystem system) {
@@ -261,20 +261,20 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
         examined ->
             Examined.newBuilder()
                 .setNode(examined.node())
-                .setWitness(examined.witness())
+                .setVoter(examined.voter())
                 .setAlive(examined.alive())
                 .build(),
         Examined.parser(),
         examined ->
             new DeadNodeCommand.Examined(
-                examined.getNode(), examined.getWitness(), examined.getAlive()));
+                examined.getNode(), examined.getVoter(), examined.getAlive()));
   }
 
-  private static Codec<DeadNodeCommand.Condemned> condemned() {
+  private static Codec<DeadNodeCommand.DeclaredDead> declaredDead() {
     return Codec.of(
-        dead -> Condemned.newBuilder().setBy(dead.by()).addAllNodes(dead.nodes()).build(),
-        Condemned.parser(),
-        dead -> new DeadNodeCommand.Condemned(dead.getBy(), Set.copyOf(dead.getNodesList())));
+        dead -> DeclaredDead.newBuilder().setBy(dead.by()).addAllNodes(dead.nodes()).build(),
+        DeclaredDead.parser(),
+        dead -> new DeadNodeCommand.DeclaredDead(dead.getBy(), Set.copyOf(dead.getNodesList())));
   }
 
   private static Codec<DeadNodeCommand.Withdrawn> withdrawn() {

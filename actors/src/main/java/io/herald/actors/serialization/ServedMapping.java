@@ -118,7 +118,7 @@ final class ServedMapping {
         report.getInUseList().stream()
             .collect(
                 Collectors.toMap(
-                    each -> ProtoMapping.fromProto(each.getAddress()),
-                    each -> new MacAddress(each.getLinkMac()))));
+                    use -> ProtoMapping.fromProto(use.getAddress()),
+                    use -> new MacAddress(use.getLinkMac()))));
   }
 }

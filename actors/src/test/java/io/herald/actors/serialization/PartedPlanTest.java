@@ -108,7 +108,7 @@ class PartedPlanTest {
                 assertThat(ReplicatedBytes.PLAN_PART.write(part).length).isLessThan(FRAME * 4 / 5));
     assertThat(parted.parts().stream().flatMap(part -> part.assignments().stream()))
         .hasSize(addresses)
-        .allSatisfy(each -> assertThat(each.services()).isNotEmpty());
+        .allSatisfy(assignment -> assertThat(assignment.services()).isNotEmpty());
   }
 
   /** Returns an incompressible name of maximum length. */

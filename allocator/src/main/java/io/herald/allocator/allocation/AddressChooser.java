@@ -255,7 +255,9 @@ final class AddressChooser {
       return found;
     }
     Optional<Choice.Found> partial =
-        meanwhile.stream().flatMap(one -> find(service, request, pool, one).stream()).findFirst();
+        meanwhile.stream()
+            .flatMap(stack -> find(service, request, pool, stack).stream())
+            .findFirst();
     return partial.isPresent() ? partial : wait;
   }
 

@@ -109,7 +109,7 @@ final class NetworkAddresses {
     return new Choice.None(
         Unassigned.Cause.WAITING_FOR_NETWORK,
         "pool " + Texts.quoted(pool.name()) + " waits for a DHCP lease",
-        lease.map(one -> one.attempt().problem()).orElse(""),
+        lease.map(dhcpLease -> dhcpLease.attempt().problem()).orElse(""),
         pool.network()
             .state()
             .subnet()

@@ -91,7 +91,9 @@ final class PendingPools {
         rejectedPools.stream().filter(pool -> isWanted(pool, request)).findFirst();
     ConfigurationProblem problem =
         problems.stream()
-            .filter(one -> wanted.filter(pool -> isOf(one, pool)).isPresent())
+            .filter(
+                configurationProblem ->
+                    wanted.filter(pool -> isOf(configurationProblem, pool)).isPresent())
             .findFirst()
             .orElse(problems.get(0));
     String what =

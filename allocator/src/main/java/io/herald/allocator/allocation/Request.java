@@ -123,7 +123,7 @@ record Request(
   private static Request possible(List<IpAddress> addresses, String where, Optional<String> pool) {
     for (IpAddress address : addresses) {
       Optional<SpecialAddresses> special =
-          SpecialAddresses.of(address).filter(each -> !each.isUsable());
+          SpecialAddresses.of(address).filter(specialAddresses -> !specialAddresses.isUsable());
       if (special.isPresent()) {
         return invalid(
             Texts.quoted(address) + " " + special.get().meaning() + ", and no Service can have it",

@@ -115,7 +115,7 @@ public final class AllocatorProblems {
                 .flatMap(known -> known.pools().stream())
                 .flatMap(pool -> ofLeases(pool.network().state())),
             ofGateways())
-        .flatMap(some -> some);
+        .flatMap(stream -> stream);
   }
 
   /** Returns the problems for which allocation or placement publishes an event. */

@@ -44,7 +44,7 @@ public final class LastDecision {
 
   public List<Problem> problems() {
     List<Problem> all = new ArrayList<>(nodes);
-    configuration.forEach(one -> all.add(AllocatorProblems.of(one)));
+    configuration.forEach(problem -> all.add(AllocatorProblems.of(problem)));
     pass.ifPresent(last -> new AllocatorProblems(last).all().forEach(all::add));
     return all;
   }

@@ -70,7 +70,7 @@ public record PlacementAnswer(List<Group> groups) {
             input,
             settings,
             plan.assignments().values().stream()
-                .filter(one -> one.isOwnedBy(drained))
+                .filter(assignment -> assignment.isOwnedBy(drained))
                 .map(Assignment::address)
                 .toList());
     PoolIndex pools =
@@ -104,9 +104,9 @@ public record PlacementAnswer(List<Group> groups) {
             .toList());
   }
 
-  private static boolean isPinned(Assignment planned, ClusterSnapshot now) {
+  private static boolean isPinned(Assignment planned, ClusterSnapshot snapshot) {
     return planned.services().stream()
-        .flatMap(key -> Stream.ofNullable(now.services().get(key)))
+        .flatMap(key -> Stream.ofNullable(snapshot.services().get(key)))
         .anyMatch(service -> Annotations.preferredNode(service).isPresent());
   }
 

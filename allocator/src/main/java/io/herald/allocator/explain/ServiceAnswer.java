@@ -62,13 +62,15 @@ public record ServiceAnswer(
   public record Pool(String pool, String objection) {}
 
   public Optional<Address> address(IpAddress wanted) {
-    return addresses.stream().filter(one -> one.address().equals(wanted.toString())).findFirst();
+    return addresses.stream()
+        .filter(address -> address.address().equals(wanted.toString()))
+        .findFirst();
   }
 
   public Optional<Refused> refusal(IpAddress address, String node) {
     return address(address).stream()
         .flatMap(one -> one.refusals().stream())
-        .filter(one -> one.node().equals(node))
+        .filter(refused -> refused.node().equals(node))
         .findFirst();
   }
 

@@ -97,11 +97,11 @@ public final class ServiceExplainer {
         pass.gatewayOf(address),
         refusals.get(address).entrySet().stream()
             .map(
-                one ->
+                entry ->
                     new ServiceAnswer.Refused(
-                        one.getKey(),
-                        one.getValue() != Refusal.NOT_SELECTED,
-                        one.getValue().toString()))
+                        entry.getKey(),
+                        entry.getValue() != Refusal.NOT_SELECTED,
+                        entry.getValue().toString()))
             .toList());
   }
 
@@ -111,20 +111,21 @@ public final class ServiceExplainer {
         : Allocation.judgePools(
                 service, pass.snapshot(), pass.allocation().announced(), pass.allocationSettings())
             .stream()
-            .map(one -> new ServiceAnswer.Pool(one.pool(), one.objection().orElse("")))
+            .map(verdict -> new ServiceAnswer.Pool(verdict.pool(), verdict.objection().orElse("")))
             .toList();
   }
 
   /** If no pool can allocate, the error in the configuration is the reason. */
   private Reason unassigned() {
-    ClusterSnapshot now = pass.snapshot();
+    ClusterSnapshot snapshot = pass.snapshot();
     boolean hasPools =
-        now.pending()
+        snapshot
+            .pending()
             .successor()
-            .or(now::configuration)
+            .or(snapshot::configuration)
             .filter(known -> !known.pools().isEmpty())
             .isPresent();
-    return now.problems().stream()
+    return snapshot.problems().stream()
         .filter(error -> error.isInvalidating() && !hasPools)
         .findFirst()
         .map(

@@ -79,7 +79,7 @@ public final class VirtualMacRequests {
         Stream.concat(service.ingress().stream(), service.externalIps().stream())
             .distinct()
             .flatMap(address -> input.plan().assignment(address).stream())
-            .filter(each -> each.services().contains(service.key()))
+            .filter(assignment -> assignment.services().contains(service.key()))
             .toList();
     List<ServiceCondition> refusals = new ArrayList<>();
     for (Assignment each : planned) {
@@ -90,7 +90,9 @@ public final class VirtualMacRequests {
     }
     String macs =
         planned.stream()
-            .map(each -> each.address() + " is at " + VirtualMacUse.macOf(each.address()))
+            .map(
+                assignment ->
+                    assignment.address() + " is at " + VirtualMacUse.macOf(assignment.address()))
             .collect(Collectors.joining(", "));
     return refusals.stream()
         .findFirst()

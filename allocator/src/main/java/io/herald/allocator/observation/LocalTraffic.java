@@ -47,14 +47,14 @@ public final class LocalTraffic {
    * first snapshot are assumed to be known to their kube-proxy.
    */
   public List<ProxyCheck> update(
-      ClusterSnapshot now, Map<String, SpeakerReport> speakers, long nanos) {
+      ClusterSnapshot snapshot, Map<String, SpeakerReport> speakers, long nanos) {
     Set<ServiceKey> local = new HashSet<>();
     List<ProxyCheck> checks = new ArrayList<>();
-    for (Service service : now.services().values()) {
+    for (Service service : snapshot.services().values()) {
       if (service.localTrafficOnly() && service.healthCheckNodePort() != 0) {
 
         local.add(service.key());
-        Endpoints endpoints = now.endpointsOf(service.key());
+        Endpoints endpoints = snapshot.endpointsOf(service.key());
         Set<String> ready = verified(readyNodes, service.key(), endpoints.readyNodes());
         verified(servingNodes, service.key(), endpoints.servingNodes());
         for (String node : endpoints.readyNodes()) {
@@ -64,7 +64,7 @@ public final class LocalTraffic {
                 new ProxyCheck(
                     service.key(),
                     node,
-                    hosts(service, speaker, now),
+                    hosts(service, speaker, snapshot),
                     service.healthCheckNodePort()));
           }
         }
@@ -74,25 +74,29 @@ public final class LocalTraffic {
     readyNodes.keySet().retainAll(local);
     servingNodes.keySet().retainAll(local);
     pendingChecks.keySet().retainAll(Set.copyOf(checks));
-    return checks.stream().filter(each -> pendingChecks.putIfAbsent(each, nanos) == null).toList();
+    return checks.stream()
+        .filter(check -> pendingChecks.putIfAbsent(check, nanos) == null)
+        .toList();
   }
 
   /**
    * kube-proxy syncs each IP family on its own, up to a second apart, and answers for the family in
    * which it is asked.
    */
-  private static List<String> hosts(Service service, SpeakerReport speaker, ClusterSnapshot now) {
+  private static List<String> hosts(
+      Service service, SpeakerReport speaker, ClusterSnapshot snapshot) {
     String primary = speaker.lane().host();
     List<IpAddress> addresses =
         Stream.concat(
                 IpAddress.tryParse(primary).stream(),
-                Stream.ofNullable(now.nodes().get(speaker.node()))
+                Stream.ofNullable(snapshot.nodes().get(speaker.node()))
                     .flatMap(node -> node.addresses().stream())
                     .sorted())
             .toList();
     List<String> hosts =
         service.ipFamilies().stream()
-            .flatMap(family -> addresses.stream().filter(each -> each.family() == family).limit(1))
+            .flatMap(
+                family -> addresses.stream().filter(address -> address.family() == family).limit(1))
             .map(IpAddress::toString)
             .toList();
     return hosts.isEmpty() ? List.of(primary) : hosts;
@@ -135,17 +139,17 @@ public final class LocalTraffic {
   }
 
   /** Removes the endpoints on nodes that are not verified yet, unless no others would remain. */
-  public ClusterSnapshot withoutUnverified(ClusterSnapshot now) {
+  public ClusterSnapshot withoutUnverified(ClusterSnapshot snapshot) {
     if (pendingChecks.isEmpty()) {
-      return now;
+      return snapshot;
     }
-    Map<ServiceKey, Endpoints> endpoints = new HashMap<>(now.endpoints());
+    Map<ServiceKey, Endpoints> endpoints = new HashMap<>(snapshot.endpoints());
     for (ProxyCheck check : pendingChecks.keySet()) {
       endpoints.computeIfPresent(check.service(), (service, all) -> without(check, all));
     }
     endpoints.replaceAll(
-        (service, left) -> left.servingNodes().isEmpty() ? now.endpointsOf(service) : left);
-    return now.withEndpoints(endpoints);
+        (service, left) -> left.servingNodes().isEmpty() ? snapshot.endpointsOf(service) : left);
+    return snapshot.withEndpoints(endpoints);
   }
 
   private Endpoints without(ProxyCheck check, Endpoints all) {

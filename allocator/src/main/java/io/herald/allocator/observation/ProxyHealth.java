@@ -15,7 +15,7 @@ public interface ProxyHealth {
   default CompletionStage<Boolean> servesAll(LocalTraffic.ProxyCheck check) {
     return check.hosts().stream()
         .map(host -> serves(host, check.port()))
-        .reduce((one, other) -> one.thenCombine(other, Boolean::logicalAnd))
+        .reduce((stage, other) -> stage.thenCombine(other, Boolean::logicalAnd))
         .orElseThrow();
   }
 }

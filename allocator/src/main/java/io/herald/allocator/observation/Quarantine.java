@@ -119,13 +119,13 @@ public final class Quarantine {
    * Updates the nodes' addresses that are in a pool. A single-node cluster is exempt, since it
    * often has no other address to allocate (metallb#2700).
    */
-  public void update(ClusterSnapshot now, Collection<SpeakerReport> speakers) {
+  public void update(ClusterSnapshot snapshot, Collection<SpeakerReport> speakers) {
     Map<IpAddress, Occupant> present =
-        new HashMap<>(nodes.update(now.nodes(), speakers, nanoTime.getAsLong()));
-    List<AddressPool> pools = now.configuration().map(Configuration::pools).orElse(List.of());
+        new HashMap<>(nodes.update(snapshot.nodes(), speakers, nanoTime.getAsLong()));
+    List<AddressPool> pools = snapshot.configuration().map(Configuration::pools).orElse(List.of());
     present.keySet().removeIf(address -> pools.stream().noneMatch(pool -> pool.contains(address)));
     Map<IpAddress, Occupant> next =
-        isOneMachine(now.nodes().values()) ? Map.of() : Map.copyOf(present);
+        isOneMachine(snapshot.nodes().values()) ? Map.of() : Map.copyOf(present);
     next.forEach(
         (address, occupant) -> {
           if (!ofNodes.containsKey(address)) {

@@ -11,9 +11,9 @@ import java.util.Comparator;
 public final class Standing {
   /** A leaving node comes last, because it would soon have to give the address up again. */
   public static final Comparator<Standing> BEST_FIRST =
-      Comparator.comparing((Standing one) -> one.availability.isLeaving())
-          .thenComparing(one -> one.notReady)
-          .thenComparing(one -> one.availability);
+      Comparator.comparing((Standing standing) -> standing.availability.isLeaving())
+          .thenComparing(standing -> standing.notReady)
+          .thenComparing(standing -> standing.availability);
 
   private final Availability availability;
   private final boolean notReady;

@@ -47,19 +47,20 @@ public final class ServiceConditions {
    * Adds assumed endpoints for new Services to the snapshot. A Service gets its address before
    * Kubernetes has created its EndpointSlice, so a missing slice does not mean missing pods.
    */
-  public static ClusterSnapshot expectingEndpoints(ClusterSnapshot now, List<StatusUpdate> writes) {
+  public static ClusterSnapshot expectingEndpoints(
+      ClusterSnapshot snapshot, List<StatusUpdate> writes) {
     Map<ServiceKey, Endpoints> expected = new HashMap<>();
     for (StatusUpdate update : writes) {
       ServiceKey key = update.service().key();
-      if (!now.endpoints().containsKey(key)) {
-        expected.put(key, new Endpoints(true, new TreeSet<>(now.nodes().keySet())));
+      if (!snapshot.endpoints().containsKey(key)) {
+        expected.put(key, new Endpoints(true, new TreeSet<>(snapshot.nodes().keySet())));
       }
     }
     if (expected.isEmpty()) {
-      return now;
+      return snapshot;
     }
-    expected.putAll(now.endpoints());
-    return now.withEndpoints(expected);
+    expected.putAll(snapshot.endpoints());
+    return snapshot.withEndpoints(expected);
   }
 
   /** Adds the conditions to the allocation's writes; {@code unannounced} is empty if unknown. */
@@ -199,7 +200,7 @@ public final class ServiceConditions {
       // A true condition does not justify a write of its own, but is added to this one.
       Stream.of(allocated, announced)
           .flatMap(Optional::stream)
-          .forEach(each -> conditions.putIfAbsent(each.type(), each));
+          .forEach(condition -> conditions.putIfAbsent(condition.type(), condition));
     }
     return conditions;
   }

@@ -32,14 +32,14 @@ public final class Unconfigured {
     this.node = node;
   }
 
-  public void update(ClusterSnapshot now, Predicate<Service> isManaged) {
-    if (now.configuration().isPresent()) {
+  public void update(ClusterSnapshot snapshot, Predicate<Service> isManaged) {
+    if (snapshot.configuration().isPresent()) {
       notifiedServices.clear();
       return;
     }
-    notifiedServices.retainAll(now.services().keySet());
-    String why = reason(now);
-    now.services().values().stream()
+    notifiedServices.retainAll(snapshot.services().keySet());
+    String why = reason(snapshot);
+    snapshot.services().values().stream()
         .filter(isManaged)
         .filter(service -> service.ingress().isEmpty() && !service.foreignIngress())
         .filter(service -> notifiedServices.add(service.key()))
@@ -50,11 +50,12 @@ public final class Unconfigured {
    * Returns some of the writes that end {@code Announced=True}, for a cluster in which no speaker
    * has a plan.
    */
-  public static List<StatusUpdate> corrections(ClusterSnapshot now, Predicate<Service> isManaged) {
+  public static List<StatusUpdate> corrections(
+      ClusterSnapshot snapshot, Predicate<Service> isManaged) {
     ServiceCondition silent =
         new ServiceCondition(
-            ServiceCondition.ANNOUNCED, false, "InvalidConfiguration", reason(now));
-    return now.services().values().stream()
+            ServiceCondition.ANNOUNCED, false, "InvalidConfiguration", reason(snapshot));
+    return snapshot.services().values().stream()
         .filter(isManaged)
         .filter(service -> service.conditions().getOrDefault(silent.type(), silent).holds())
         .limit(MAX_WRITES)
@@ -69,8 +70,8 @@ public final class Unconfigured {
         .toList();
   }
 
-  private static String reason(ClusterSnapshot now) {
-    return now.problems().stream()
+  private static String reason(ClusterSnapshot snapshot) {
+    return snapshot.problems().stream()
         .filter(ConfigurationProblem::isInvalidating)
         .findFirst()
         .map(ConfigurationProblem::toString)

@@ -35,8 +35,8 @@ import java.util.stream.Collectors;
 final class AnnouncingNodes {
 
   /** For a node without a pod of the Service, the missing pod is reported instead of these. */
-  private static final Set<Obstacle> CHECKED_AFTER_PODS =
-      EnumSet.of(Obstacle.EXCLUDED, Obstacle.NO_PEER);
+  private static final Set<BgpRefusal> CHECKED_AFTER_PODS =
+      EnumSet.of(BgpRefusal.EXCLUDED, BgpRefusal.NO_PEER);
 
   private final SortedMap<String, Node> nodes = new TreeMap<>();
   private final List<BgpPeer> peers;
@@ -69,7 +69,7 @@ final class AnnouncingNodes {
    */
   private record Candidates(
       SortedMap<String, List<BgpAdvertisement>> eligible,
-      SortedMap<String, Obstacle> refusals,
+      SortedMap<String, BgpRefusal> refusals,
       Optional<String> conflict) {}
 
   /**
@@ -118,16 +118,16 @@ final class AnnouncingNodes {
 
   private Candidates candidates(
       List<BgpAdvertisement> matching, IpFamily family, Set<String> holding) {
-    SortedMap<String, Obstacle> refusals = new TreeMap<>();
+    SortedMap<String, BgpRefusal> refusals = new TreeMap<>();
     SortedMap<String, List<BgpAdvertisement>> eligible = new TreeMap<>();
     String conflict = null;
     for (Node node : nodes.values()) {
       List<BgpAdvertisement> nodeAdvertisements =
           matching.stream().filter(ad -> selects(ad, node)).toList();
       Optional<String> contradiction = Conflicts.among(nodeAdvertisements, family);
-      Optional<Obstacle> obstacle =
+      Optional<BgpRefusal> obstacle =
           contradiction
-              .map(unused -> Obstacle.CONFLICT)
+              .map(unused -> BgpRefusal.CONFLICT)
               .or(() -> obstacle(node, nodeAdvertisements, family, holding));
       if (obstacle.isPresent()) {
         refusals.put(node.name(), obstacle.get());
@@ -175,16 +175,16 @@ final class AnnouncingNodes {
     if (all.conflict().isPresent()) {
       return new Unannounced(Cause.CONFLICTING_ADVERTISEMENTS, all.conflict().get());
     }
-    SortedMap<String, Obstacle> refusals = new TreeMap<>(all.refusals());
+    SortedMap<String, BgpRefusal> refusals = new TreeMap<>(all.refusals());
     // An able node that does not announce must be excluded, or lack a pod (see below).
-    all.eligible().keySet().forEach(node -> refusals.put(node, Obstacle.EXCLUDED));
+    all.eligible().keySet().forEach(node -> refusals.put(node, BgpRefusal.EXCLUDED));
     local.ifPresent(
         pods ->
             refusals.replaceAll(
                 (node, why) ->
                     pods.serving().contains(node) || !CHECKED_AFTER_PODS.contains(why)
                         ? why
-                        : Obstacle.NO_LOCAL_ENDPOINT));
+                        : BgpRefusal.NO_LOCAL_ENDPOINT));
     if (refusals.isEmpty()) {
       return new Unannounced(Cause.NO_PEER, "there is no node");
     }
@@ -192,7 +192,7 @@ final class AnnouncingNodes {
         "BGPAdvertisement "
             + Unannounced.names(matching.stream().map(BgpAdvertisement::name).toList());
     return new Unannounced(
-        Set.of(Obstacle.NO_PEER).containsAll(refusals.values())
+        Set.of(BgpRefusal.NO_PEER).containsAll(refusals.values())
             ? Cause.NO_PEER
             : Cause.NO_ELIGIBLE_NODE,
         Unannounced.listed(refusals),
@@ -203,16 +203,16 @@ final class AnnouncingNodes {
             .collect(Collectors.joining(", or ")));
   }
 
-  private Optional<Obstacle> obstacle(
+  private Optional<BgpRefusal> obstacle(
       Node node, List<BgpAdvertisement> nodeAdvertisements, IpFamily family, Set<String> holding) {
     if (nodeAdvertisements.isEmpty()) {
-      return Optional.of(Obstacle.NOT_SELECTED);
+      return Optional.of(BgpRefusal.NOT_SELECTED);
     } else if (!holding.isEmpty() && !holding.contains(node.name())) {
-      return Optional.of(Obstacle.ON_ANOTHER_NODE);
+      return Optional.of(BgpRefusal.ON_ANOTHER_NODE);
     } else if (node.networkUnavailable()) {
-      return Optional.of(Obstacle.NETWORK_UNAVAILABLE);
+      return Optional.of(BgpRefusal.NETWORK_UNAVAILABLE);
     } else if (!hasPeer(node, nodeAdvertisements, family)) {
-      return Optional.of(Obstacle.NO_PEER);
+      return Optional.of(BgpRefusal.NO_PEER);
     }
     return Optional.empty();
   }

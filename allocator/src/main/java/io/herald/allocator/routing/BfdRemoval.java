@@ -43,7 +43,7 @@ final class BfdRemoval {
               .filter(old -> losesBfd(old.peer(), next.peer()))
               .findFirst()
               .map(old -> waiting(old, next, routers, nanos))
-              .filter(some -> !some.nodes().isEmpty());
+              .filter(nodes -> !nodes.nodes().isEmpty());
       if (waiting.isEmpty()) {
         stepsByPeer.remove(next.peer().name());
         peers.add(next);

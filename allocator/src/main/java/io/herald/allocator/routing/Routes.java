@@ -40,11 +40,11 @@ public final class Routes {
 
   /** Computes the routes and publishes the events. */
   public RoutingResult route(
-      ClusterSnapshot now, Map<ServiceKey, List<IpAddress>> held, Routers routers) {
-    RoutingResult result = RoutingDecision.decide(now, held, routers, settings);
-    result.warnings().stream().filter(each -> !publishedWarnings.contains(each)).forEach(publish);
+      ClusterSnapshot snapshot, Map<ServiceKey, List<IpAddress>> held, Routers routers) {
+    RoutingResult result = RoutingDecision.decide(snapshot, held, routers, settings);
+    result.warnings().stream().filter(event -> !publishedWarnings.contains(event)).forEach(publish);
     publishedWarnings = Set.copyOf(result.warnings());
-    reportNew(result, now);
+    reportNew(result, snapshot);
     return result;
   }
 
@@ -55,10 +55,10 @@ public final class Routes {
   }
 
   /** Publishes one event for all nodes, since a hundred may announce a new Service at once. */
-  private void reportNew(RoutingResult result, ClusterSnapshot now) {
+  private void reportNew(RoutingResult result, ClusterSnapshot snapshot) {
     Set<Announced> next = new HashSet<>();
     for (RoutedAddress routed : result.addresses()) {
-      Service service = now.services().get(routed.service());
+      Service service = snapshot.services().get(routed.service());
       if (service != null && !result.unannounced().containsKey(service.key())) {
         Announced one = new Announced(service.key(), service.uid());
         if (next.add(one) && initialized && !announced.contains(one)) {

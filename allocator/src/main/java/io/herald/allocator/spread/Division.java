@@ -39,7 +39,7 @@ final class Division {
   Division(
       SpreadRequest request,
       Set<String> announcers,
-      Proofs proofs,
+      VerifiedPaths proofs,
       SpreadNodes nodes,
       ClusterSnapshot snapshot,
       Optional<SpreadAddress> previous,
@@ -116,7 +116,9 @@ final class Division {
     Map<String, Integer> weights = active ? weights() : announcerWeights();
     List<Backend> all =
         backends.values().stream()
-            .map(each -> weights.containsKey(each.node()) ? each.with(Share.ACTIVE) : each)
+            .map(
+                backend ->
+                    weights.containsKey(backend.node()) ? backend.with(Share.ACTIVE) : backend)
             .toList();
     Set<String> holders =
         all.stream()

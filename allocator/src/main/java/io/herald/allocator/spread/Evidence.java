@@ -35,13 +35,13 @@ record Evidence(String node, String link, Map<ServicePort, PathResult> results, 
   /** Whether the probes of a port do not arrive or do not survive the search. */
   Optional<Objection> failure() {
     return results.entrySet().stream()
-        .filter(each -> !each.getValue().works())
+        .filter(entry -> !entry.getValue().works())
         .findFirst()
         .map(
-            each ->
-                each.getValue().delivery() == PathResult.Delivery.LOST
-                    ? Fallback.lost(node, link, each.getKey())
-                    : Fallback.searchBlocked(node, each.getKey()))
+            entry ->
+                entry.getValue().delivery() == PathResult.Delivery.LOST
+                    ? Fallback.lost(node, link, entry.getKey())
+                    : Fallback.searchBlocked(node, entry.getKey()))
         .map(cause -> new Objection(Proof.FAILED, cause));
   }
 

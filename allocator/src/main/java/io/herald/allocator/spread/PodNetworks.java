@@ -44,9 +44,9 @@ final class PodNetworks {
           new HashMap<>(speaker.dataPath().map(DataPathStatus::pods).orElse(Map.of()));
       pods.entrySet()
           .removeIf(
-              each ->
-                  !counts.test(each.getKey(), each.getValue())
-                      || !nodes.isUp(speaker.node(), each.getKey().family()));
+              entry ->
+                  !counts.test(entry.getKey(), entry.getValue())
+                      || !nodes.isUp(speaker.node(), entry.getKey().family()));
       byNode.put(speaker.node(), pods);
     }
     return new ReachComparison(byNode);

@@ -62,10 +62,10 @@ final class Segments {
                 .merge(
                     speaker.node(),
                     new Port(link, own),
-                    (one, other) ->
-                        registered.contains(own) && !registered.contains(one.address())
+                    (port, other) ->
+                        registered.contains(own) && !registered.contains(port.address())
                             ? other
-                            : one);
+                            : port);
           }
         }
       }

@@ -162,8 +162,8 @@ public final class SpreadPlanner {
         return;
       }
       Set<String> announcing = announcers.keySet();
-      Proofs proofs =
-          new Proofs(request, announcing, ports, nodes, pods, previous, obstacle.isEmpty());
+      VerifiedPaths proofs =
+          new VerifiedPaths(request, announcing, ports, nodes, pods, previous, obstacle.isEmpty());
       Division division =
           new Division(
               request,
@@ -211,7 +211,7 @@ public final class SpreadPlanner {
 
     /** An active address counts as spread, unless every node but one is left out. */
     private ServiceCondition condition(
-        SpreadRequest request, SpreadAddress entry, Division division, Proofs proofs) {
+        SpreadRequest request, SpreadAddress entry, Division division, VerifiedPaths proofs) {
       List<Fallback> causes =
           division.eligible().stream().flatMap(node -> proofs.objection(node).stream()).toList();
       if (entry.backends().stream().filter(Backend::isActive).count() < 2) {
@@ -313,7 +313,10 @@ public final class SpreadPlanner {
                       conditions.merge(
                           service.key(),
                           shown,
-                          (one, other) -> severity(other) > severity(one) ? other : one));
+                          (serviceCondition, other) ->
+                              severity(other) > severity(serviceCondition)
+                                  ? other
+                                  : serviceCondition));
         }
       }
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.allocator.Pools;
 import io.herald.allocator.ServiceBuilder;
-import io.herald.dynamicpools.prefix.PrefixSighting;
+import io.herald.dynamicpools.prefix.ObservedPrefix;
 import io.herald.dynamicpools.tracking.PoolDemand;
 import io.herald.dynamicpools.tracking.PoolFacts;
 import io.herald.dynamicpools.tracking.PoolReport;
@@ -59,7 +59,7 @@ class NetworkPoolsTest {
   private final Apiserver api = Apiserver.with(LAN);
   private final List<DhcpLease> granted = new ArrayList<>();
   private PoolTracker tracker = new PoolTracker();
-  private List<PrefixSighting> seen = List.of();
+  private List<ObservedPrefix> seen = List.of();
   private Set<IpAddress> occupied = Set.of();
   private Cidr nodeAddress = Cidr.parse("10.0.0.11/24");
   private Instant time = Instant.EPOCH;
@@ -352,7 +352,7 @@ class NetworkPoolsTest {
   }
 
   private void advertise(String prefix) {
-    seen = List.of(new PrefixSighting(Cidr.parse(prefix), MacAddress.ZERO, 0, true, true));
+    seen = List.of(new ObservedPrefix(Cidr.parse(prefix), MacAddress.ZERO, 0, true, true));
     apply();
   }
 
@@ -368,18 +368,18 @@ class NetworkPoolsTest {
     var link = new Link("eth0", 1, MacAddress.ZERO, true, true, List.of(nodeAddress));
     var speaker = new SpeakerReport("n1", LANE, List.of(link), false);
     for (int pass = 0; pass < 3; pass++) {
-      ClusterSnapshot now = api.snapshot().withNodes(Map.of("n1", NODE));
+      ClusterSnapshot snapshot = api.snapshot().withNodes(Map.of("n1", NODE));
       var report = new PoolReport(LANE, List.of(), granted, Map.of("", seen));
       tracker.update(
-          now,
+          snapshot,
           new PoolFacts(
               List.of(speaker),
               List.of(report),
               occupied,
-              pool -> Allocation.holders(now, pool, Optional.empty()),
+              pool -> Allocation.holders(snapshot, pool, Optional.empty()),
               time),
           true);
-      api.decide(tracker.resolve(now)).forEach(api::write);
+      api.decide(tracker.resolve(snapshot)).forEach(api::write);
       tracker.settle(
           api.waitingForLeases,
           () -> api.announced.values().stream().flatMap(List::stream).collect(Collectors.toSet()),

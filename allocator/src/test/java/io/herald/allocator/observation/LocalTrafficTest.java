@@ -48,19 +48,19 @@ class LocalTrafficTest {
         PendingConfiguration.NONE);
   }
 
-  private List<LocalTraffic.ProxyCheck> see(ClusterSnapshot now) {
-    return traffic.update(now, SPEAKERS, 0);
+  private List<LocalTraffic.ProxyCheck> see(ClusterSnapshot snapshot) {
+    return traffic.update(snapshot, SPEAKERS, 0);
   }
 
-  private Endpoints withoutUnverified(ClusterSnapshot now) {
-    return traffic.withoutUnverified(now).endpointsOf(LOCAL.key());
+  private Endpoints withoutUnverified(ClusterSnapshot snapshot) {
+    return traffic.withoutUnverified(snapshot).endpointsOf(LOCAL.key());
   }
 
   @Test
   void initially_allNodesCountAsServing() {
-    var now = cluster(List.of("a", "b"), List.of("a", "b"));
-    assertThat(see(now)).isEmpty();
-    assertThat(traffic.withoutUnverified(now)).isEqualTo(now);
+    var snapshot = cluster(List.of("a", "b"), List.of("a", "b"));
+    assertThat(see(snapshot)).isEmpty();
+    assertThat(traffic.withoutUnverified(snapshot)).isEqualTo(snapshot);
   }
 
   @Test

@@ -13,7 +13,7 @@ import com.typesafe.config.ConfigFactory;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.replication.LiveMembers;
 import io.herald.allocator.TestSpeaker;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import java.time.Duration;
@@ -93,7 +93,7 @@ class SpeakerWatchTest {
                     : FishingOutcomes.continueAndIgnore());
     var lost = told.get(told.size() - 1);
     assertThat(lost.missingOnLiveNodes(NodeView.EMPTY)).as("it may be dead").isEmpty();
-    assertThat(lost.missingOnLiveNodes(view(HelloStatus.NO_PROCESS, true)))
+    assertThat(lost.missingOnLiveNodes(view(HeartbeatStatus.NO_PROCESS, true)))
         .as("its node answers")
         .hasSize(1);
 
@@ -103,34 +103,34 @@ class SpeakerWatchTest {
     watch.tell(new SpeakerWatch.Nodes(Set.of("n1")));
     await().until(() -> members() == 1);
     var removed = owner.receiveMessage();
-    assertThat(removed.missingOnLiveNodes(view(HelloStatus.SILENT, false)))
+    assertThat(removed.missingOnLiveNodes(view(HeartbeatStatus.SILENT, false)))
         .as("it is missed")
         .isEmpty();
     assertThat(removed.missingOnLiveNodes(NodeView.EMPTY)).as("it is not watched").hasSize(1);
   }
 
   @Test
-  void deadMember_isNotWaitedFor_onceItsHellosStop() {
+  void deadMember_isNotWaitedFor_onceItsHeartbeatsStop() {
     start(PATIENT);
     Duration second = Duration.ofSeconds(1);
     LiveMembers liveMembers = LiveMembers.of(survivor.kit.system());
     assertThat(liveMembers.read(second)).isEqualTo(new Replicator.ReadAll(second));
     assertThat(liveMembers.write(second)).isEqualTo(new Replicator.WriteAll(second));
 
-    NodeFeed.of(survivor.kit.system()).publish(view(HelloStatus.RESTARTED, false));
+    NodeFeed.of(survivor.kit.system()).publish(view(HeartbeatStatus.RESTARTED, false));
     assertThat(liveMembers.read(second))
         .as("a new process")
         .isEqualTo(new Replicator.ReadAll(second));
 
-    NodeFeed.of(survivor.kit.system()).publish(view(HelloStatus.SILENT, false));
+    NodeFeed.of(survivor.kit.system()).publish(view(HeartbeatStatus.SILENT, false));
 
     assertThat(liveMembers.read(second)).isEqualTo(Replicator.readLocal());
     assertThat(liveMembers.readMajority(second)).isEqualTo(Replicator.readLocal());
     assertThat(liveMembers.write(second)).isEqualTo(Replicator.writeLocal());
   }
 
-  private static NodeView view(HelloStatus hello, boolean standIn) {
-    var entry = new NodeView.Entry(NodeStatus.UNKNOWN, 0, hello, standIn, standIn, "127.0.0.2");
+  private static NodeView view(HeartbeatStatus heartbeat, boolean standIn) {
+    var entry = new NodeView.Entry(NodeStatus.UNKNOWN, 0, heartbeat, standIn, standIn, "127.0.0.2");
     return new NodeView(Map.of("n2", entry), Set.of("n2"), Map.of());
   }
 

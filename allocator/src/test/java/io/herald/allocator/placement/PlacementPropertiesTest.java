@@ -170,7 +170,9 @@ class PlacementPropertiesTest {
             Site.onInterfaces("eth1", "eth2"),
             Site.preferring("edge", 10, "edge"),
             Site.preferring("excluded", 5, Node.EXCLUDE_LABEL));
-    return all.stream().filter(one -> random.nextInt(3) == 0).toArray(L2Advertisement[]::new);
+    return all.stream()
+        .filter(advertisement -> random.nextInt(3) == 0)
+        .toArray(L2Advertisement[]::new);
   }
 
   /** Returns up to three interfaces, with or without a carrier, ARP, and the addresses' subnet. */

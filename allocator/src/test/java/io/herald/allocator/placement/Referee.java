@@ -98,18 +98,20 @@ final class Referee {
             .flatMap(this::matching)
             .filter(advertisement -> selects(advertisement, node))
             .toList();
-    return advertisements.stream().anyMatch(one -> one.interfaces().isEmpty())
+    return advertisements.stream()
+            .anyMatch(l2Advertisement -> l2Advertisement.interfaces().isEmpty())
         ? Optional.empty()
         : Optional.of(
             advertisements.stream()
-                .flatMap(one -> one.interfaces().stream())
+                .flatMap(l2Advertisement -> l2Advertisement.interfaces().stream())
                 .collect(Collectors.toSet()));
   }
 
   /** The Services that {@code node} can serve at {@code address}. */
   Set<ServiceKey> served(String node, IpAddress address) {
     return announced(address)
-        .filter(service -> matching(service).anyMatch(each -> selects(each, node)))
+        .filter(
+            service -> matching(service).anyMatch(advertisement -> selects(advertisement, node)))
         .filter(
             service ->
                 !service.localTrafficOnly()

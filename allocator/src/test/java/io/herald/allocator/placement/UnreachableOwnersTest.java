@@ -88,7 +88,8 @@ class UnreachableOwnersTest {
       String what, String serving, String after, long epoch, String reported) {
     Site site = Site.with("a", "b", "c");
     site.servingOn("s", names(serving)).service(service("s").local(), VIP);
-    var away = site.input().speakers().stream().filter(one -> one.node().equals("a")).toList();
+    var away =
+        site.input().speakers().stream().filter(report -> report.node().equals("a")).toList();
     site.dies("a").plan = planned("s", "a", "b", "c");
     var planner =
         new Planner(
@@ -135,7 +136,7 @@ class UnreachableOwnersTest {
     site.label("a", Node.RETIRING_LABEL);
     var reports =
         site.input().speakers().stream()
-            .filter(one -> List.of(names(away)).contains(one.node()))
+            .filter(report -> List.of(names(away)).contains(report.node()))
             .toList();
     Stream.of(names(missing)).forEach(site::dies);
     Plan before = planned("s", names(nodes));
@@ -245,7 +246,8 @@ class UnreachableOwnersTest {
       Assignment then = before.assignment(now.address()).orElseThrow();
       assertThat(now.owner()).isEqualTo(then.owner());
       assertThat(now.epoch()).isEqualTo(then.epoch());
-      assertThat(now.candidates()).anyMatch(one -> !missingSpeakers.contains(one.node()));
+      assertThat(now.candidates())
+          .anyMatch(candidate -> !missingSpeakers.contains(candidate.node()));
       assertThat(now.candidates()).hasSizeLessThanOrEqualTo(site.settings.maxCandidates());
     }
     Plan once = site.plan;

@@ -88,11 +88,12 @@ class LargestMessagesTest {
               .toList();
       assignments.add(new Assignment(address, services, candidates, random.nextInt(1000)));
     }
-    var pools = ADDRESSES.stream().limit(512).map(one -> new IpRange(one, one)).toList();
+    var pools =
+        ADDRESSES.stream().limit(512).map(ipAddress -> new IpRange(ipAddress, ipAddress)).toList();
     var targets =
         ADDRESSES.stream()
             .limit(ProbeTargets.MAX_TARGETS)
-            .map(one -> new ProbeTarget(one, 443, Set.copyOf(someSpeakers(12))))
+            .map(ipAddress -> new ProbeTarget(ipAddress, 443, Set.copyOf(someSpeakers(12))))
             .toList();
 
     PartedPlan plan =
@@ -209,7 +210,7 @@ class LargestMessagesTest {
     Map<String, NodeList.Entry> nodes = new HashMap<>();
     ADDRESSES
         .subList(0, count)
-        .forEach(one -> nodes.put(name(), new NodeList.Entry(List.of(one), false)));
+        .forEach(address -> nodes.put(name(), new NodeList.Entry(List.of(address), false)));
 
     assertFits(
         "node list, nodes " + count, ReplicatedBytes.NODE_LIST.write(new NodeList(1, nodes)));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.api.Event;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Lane;
@@ -72,7 +72,7 @@ class NodeReportsTest {
       NodeStatus status = fails ? NodeStatus.UP : NodeStatus.valueOf(step);
       NodeView view =
           new NodeView(
-              Map.of("a", new NodeView.Entry(status, 0, HelloStatus.UNKNOWN, false, false, "")),
+              Map.of("a", new NodeView.Entry(status, 0, HeartbeatStatus.UNKNOWN, false, false, "")),
               Set.of(),
               fails ? Map.of("a", NodeFailure.of(NodeFailure.Check.valueOf(step))) : Map.of());
       reports.reportChecks(view, Set.of("a"), Set.of());

@@ -231,7 +231,7 @@ class ServiceConditionsTest {
     snapshot = snapshot(many);
     List<StatusUpdate> written =
         snapshot.services().values().stream()
-            .map(each -> new StatusUpdate(each, each.ingress(), Optional.of("default")))
+            .map(service -> new StatusUpdate(service, service.ingress(), Optional.of("default")))
             .toList();
     allocation =
         new AllocationResult(

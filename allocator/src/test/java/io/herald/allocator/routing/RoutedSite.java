@@ -127,7 +127,7 @@ final class RoutedSite {
         + route.peers().stream().sorted().collect(Collectors.joining(","))
         + (route.localPref() == 0 ? "" : " " + route.localPref())
         + route.communities().stream()
-            .map(each -> " " + each)
+            .map(community -> " " + community)
             .sorted()
             .collect(Collectors.joining());
   }

@@ -128,7 +128,7 @@ class RoutingPublisherTest {
     RoutedAddress first = many.addresses().get(0);
     List<RoutedAddress> sharing =
         many.addresses().stream()
-            .map(each -> new RoutedAddress(first.address(), each.service(), each.offers()))
+            .map(address -> new RoutedAddress(first.address(), address.service(), address.offers()))
             .toList();
     TestSpeaker one = TestSpeaker.start("n1", null, LATER);
     TestSpeaker two = TestSpeaker.start("n2", one, LATER);

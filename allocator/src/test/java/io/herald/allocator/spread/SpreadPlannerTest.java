@@ -452,7 +452,7 @@ class SpreadPlannerTest {
     pass(60);
     assertThat(NODES.stream().filter(node -> entry().share(node) > 0))
         .containsExactly(expected.split(" ", -1));
-    assertThat(entry().backends()).allMatch(each -> each.mayHaveConnections());
+    assertThat(entry().backends()).allMatch(backend -> backend.mayHaveConnections());
 
     NODES.forEach(node -> report(node, Optional.of(probed(WORKS)), "10.0.0."));
     pass(1);

@@ -43,10 +43,10 @@ public record ForeignClaims(
     }
     entry.conflictsSeen.increment();
     if (fromSpeaker && entry.announces() && entry.provesLifeAt(now)) {
-      Responder.sendProofOfLife(port, entry, mac);
+      ArpNdpResponder.sendProofOfLife(port, entry, mac);
     }
     if (isConflict(entry, fromSpeaker, evidence) && entry.reportsConflictAt(now)) {
-      boolean lasting = !fromSpeaker || entry.recordRivalAt(now);
+      boolean lasting = !fromSpeaker || entry.recordCompetitorAt(now);
       events.conflict(port, entry, new Conflict(address, mac, port.name(), fromSpeaker, lasting));
     }
   }

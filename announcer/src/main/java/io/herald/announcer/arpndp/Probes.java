@@ -221,7 +221,7 @@ public final class Probes {
     return taken;
   }
 
-  /** Builds the probe frames. {@link Responder} describes the last-resort variant. */
+  /** Builds the probe frames. {@link ArpNdpResponder} describes the last-resort variant. */
   private static List<EthernetFrame> frames(Running probe, FramePort port) {
     IpAddress address = probe.address;
     MacAddress mac = port.mac();

@@ -21,7 +21,7 @@ public final class WireEntry {
   private static final long OVERLAP_NANOS = 10_000_000_000L;
 
   /** A rival that is silent for two default refresh intervals has given the address up. */
-  private static final long RIVAL_SILENCE_NANOS = 150_000_000_000L;
+  private static final long COMPETITOR_SILENCE_NANOS = 150_000_000_000L;
 
   public final IpAddress address;
   public final long announcedAt = System.nanoTime();
@@ -33,8 +33,8 @@ public final class WireEntry {
 
   private final AtomicLong nextReport = new AtomicLong(announcedAt);
   private final AtomicLong nextProofOfLife = new AtomicLong(announcedAt);
-  private long rivalSince;
-  private long rivalSeenAt = announcedAt - RIVAL_SILENCE_NANOS;
+  private long competitorSince;
+  private long competitorSeenAt = announcedAt - COMPETITOR_SILENCE_NANOS;
   private volatile AnnouncedAddress announced;
   private volatile LinkSelection links;
 
@@ -103,15 +103,15 @@ public final class WireEntry {
    * Records another speaker's claim, and returns whether such claims have outlasted a move. Those
    * at the address's arrival do not count, because it may soon leave again.
    */
-  synchronized boolean recordRivalAt(long now) {
+  synchronized boolean recordCompetitorAt(long now) {
     if (now - announcedAt < OVERLAP_NANOS) {
       return false;
     }
-    if (now - rivalSeenAt >= RIVAL_SILENCE_NANOS) {
-      rivalSince = now;
+    if (now - competitorSeenAt >= COMPETITOR_SILENCE_NANOS) {
+      competitorSince = now;
     }
-    rivalSeenAt = now;
-    return now - rivalSince >= OVERLAP_NANOS;
+    competitorSeenAt = now;
+    return now - competitorSince >= OVERLAP_NANOS;
   }
 
   /** Returns whether a proof of life may be sent to a rival speaker now. */

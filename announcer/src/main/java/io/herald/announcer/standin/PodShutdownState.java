@@ -1,7 +1,7 @@
 package io.herald.announcer.standin;
 
 import io.herald.health.liveness.NodeState;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import java.time.Duration;
 import java.util.Map;
@@ -71,7 +71,7 @@ public record PodShutdownState(Step step, long since) {
 
   private static boolean isFirstToLeave(String node, Map<String, NodeState> others) {
     return others.entrySet().stream()
-        .filter(other -> other.getValue().hello() == HelloStatus.LEAVING)
+        .filter(other -> other.getValue().heartbeat() == HeartbeatStatus.LEAVING)
         .allMatch(other -> node.compareTo(other.getKey()) < 0);
   }
 }

@@ -109,7 +109,9 @@ final class StandInResponder {
                     port,
                     frame,
                     ip ->
-                        answerer(ip, frame).filter(node::equals).flatMap(any -> node.mac(port, ip)))
+                        answerer(ip, frame)
+                            .filter(node::equals)
+                            .flatMap(probedNode -> node.mac(port, ip)))
                 .ifPresent(reply -> replies.add(() -> port.send(reply))));
     replies.stream().skip(Math.max(0, replies.size() - MAX_RECENT_REPLIES)).forEach(Runnable::run);
   }

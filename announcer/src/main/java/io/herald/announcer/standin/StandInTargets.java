@@ -4,7 +4,7 @@ import io.herald.health.liveness.NodeState;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
@@ -112,9 +112,10 @@ public final class StandInTargets {
             other.equals(node) || (states.containsKey(other) && states.get(other).isSpeakerDown()));
     running.add(self);
     List<String> standbys = ProbeTurn.standbys(running, candidates);
-    HelloStatus hello = states.get(node).hello();
+    HeartbeatStatus heartbeat = states.get(node).heartbeat();
     ProbeTurn turn =
-        ProbeTurn.of(self, running, standbys, !hello.isMissed() && hello != HelloStatus.UNKNOWN);
+        ProbeTurn.of(
+            self, running, standbys, !heartbeat.isMissed() && heartbeat != HeartbeatStatus.UNKNOWN);
     // Every stand-in replies to a self-test, so only two speakers run one.
     boolean tests = othersStandIn && turn.standby() && turn.rank() < ProbeTurn.MIN_STANDBYS;
     long now = nanoTime.getAsLong();
@@ -147,7 +148,7 @@ public final class StandInTargets {
             .filter(target -> target.node().equals(node))
             .findAny();
     return address ->
-        state.hello() == HelloStatus.HEARD
+        state.heartbeat() == HeartbeatStatus.HEARD
             && before.isPresent()
             && !before.get().addresses().containsKey(address);
   }

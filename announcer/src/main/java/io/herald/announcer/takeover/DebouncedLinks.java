@@ -75,7 +75,7 @@ public final class DebouncedLinks {
     List<Cidr> subnets =
         Stream.concat(seen.subnets().stream(), had.stream())
             .distinct()
-            .filter(one -> has(name, one, seen.subnets().contains(one), had.contains(one), now))
+            .filter(cidr -> has(name, cidr, seen.subnets().contains(cidr), had.contains(cidr), now))
             .sorted(ORDER)
             .toList();
     List<Cidr> unrouted = new ArrayList<>();

@@ -18,13 +18,13 @@ public final class Retirement {
    * Returns the assignment that the owner should follow. When its successor has died, the owner
    * announces the address again and answers everybody, as some clients know only the successor.
    */
-  public static Assignment ownersView(Situation now, Assignment planned) {
+  public static Assignment ownersView(Situation situation, Assignment planned) {
     return planned.retiring(
         planned
             .successor()
-            .filter(next -> planned.isOwnedBy(now.node()))
-            .filter(next -> !now.unableCandidates().contains(next.node()))
-            .filter(next -> now.status(next.node()) != NodeStatus.NODE_DOWN)
+            .filter(next -> planned.isOwnedBy(situation.node()))
+            .filter(next -> !situation.unableCandidates().contains(next.node()))
+            .filter(next -> situation.status(next.node()) != NodeStatus.NODE_DOWN)
             .isPresent());
   }
 
@@ -32,21 +32,25 @@ public final class Retirement {
    * Whether this node is the successor and answers new clients. While the owner's speaker is down
    * it does not, because stand-ins answer all clients.
    */
-  public static boolean answersNewClients(Situation now) {
-    return now.assignment()
+  public static boolean answersNewClients(Situation situation) {
+    return situation
+        .assignment()
         .filter(
             planned ->
-                planned.successor().map(Candidate::node).stream().anyMatch(now.node()::equals))
+                planned.successor().map(Candidate::node).stream()
+                    .anyMatch(situation.node()::equals))
         .flatMap(Assignment::owner)
-        .filter(owner -> now.rival().stream().map(Claim::node).allMatch(owner.node()::equals))
-        .map(owner -> now.status(owner.node()))
+        .filter(
+            owner ->
+                situation.competitor().stream().map(Claim::node).allMatch(owner.node()::equals))
+        .map(owner -> situation.status(owner.node()))
         .filter(
             owner ->
                 owner != NodeStatus.SPEAKER_DOWN
                     && owner != NodeStatus.NODE_DOWN
                     && owner != NodeStatus.RESTARTED)
-        .filter(owner -> now.ownClaim().isEmpty())
-        .filter(owner -> now.eligible() && now.carrier())
+        .filter(owner -> situation.ownClaim().isEmpty())
+        .filter(owner -> situation.eligible() && situation.carrier())
         .isPresent();
   }
 }

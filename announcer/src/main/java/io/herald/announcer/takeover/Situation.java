@@ -21,8 +21,8 @@ import java.util.Set;
  * @param ownClaim this node's claim while it answers, marked if it is in doubt
  * @param resuming whether this node may have answered under the current assignment before it lost
  *     its carrier, was paused or restarted. Another node may have taken over meanwhile
- * @param rival the highest claim of another node, by {@link ClaimOrder}. It is dropped when it is
- *     no longer repeated or its process has died, or else nobody would answer for the address
+ * @param competitor the highest claim of another node, by {@link ClaimOrder}. It is dropped when it
+ *     is no longer repeated or its process has died, or else nobody would answer for the address
  * @param epochSeen the highest known epoch of the address, including this node's; 0 for none
  * @param probe the result of probing the LAN
  * @param carrier whether an interface that the address would be announced on has a carrier
@@ -40,7 +40,7 @@ public record Situation(
     boolean ownerSettled,
     Optional<Claim> ownClaim,
     boolean resuming,
-    Optional<Claim> rival,
+    Optional<Claim> competitor,
     long epochSeen,
     WireProbe probe,
     boolean carrier,
@@ -74,7 +74,7 @@ public record Situation(
   public boolean isUnheard() {
     return assignment.filter(plan -> plan.isOwnedBy(node)).isPresent()
         && ownClaim.isEmpty()
-        && rivalEpoch() == 0;
+        && competitorEpoch() == 0;
   }
 
   /**
@@ -90,7 +90,7 @@ public record Situation(
   }
 
   /** The highest epoch of any claim but this node's present one, valid or not; 0 for none. */
-  long rivalEpoch() {
-    return Math.max(epochSeen, rival.map(Claim::epoch).orElse(0L));
+  long competitorEpoch() {
+    return Math.max(epochSeen, competitor.map(Claim::epoch).orElse(0L));
   }
 }

@@ -29,10 +29,10 @@ public final class SituationTracker {
   private final LongSupplier nanoTime;
   private final OwnClaims own;
   private final PeerFacts peers;
-  private final HeardClaims rivals;
+  private final HeardClaims competitors;
   private final EpochHistory epochs = new EpochHistory();
   private final ProbeResultCache lan = new ProbeResultCache();
-  private final UnreachableRivals unreachableRivals = new UnreachableRivals();
+  private final UnreachableCompetitors unreachableCompetitors = new UnreachableCompetitors();
   private Plan plan = Plan.EMPTY;
   private OwnLinks links = OwnLinks.UNKNOWN;
 
@@ -43,7 +43,7 @@ public final class SituationTracker {
     this.nanoTime = nanoTime;
     own = new OwnClaims(announced, nanoTime);
     peers = new PeerFacts(node, nanoTime);
-    rivals = new HeardClaims(nanoTime);
+    competitors = new HeardClaims(nanoTime);
   }
 
   // ---- updates
@@ -62,7 +62,7 @@ public final class SituationTracker {
         .forEach(assignment -> epochs.requireProbe(assignment.address(), assignment.epoch()));
     Plan before = plan;
     plan = next.sharing(before);
-    rivals.forgetSettled(plan);
+    competitors.forgetSettled(plan);
     epochs.retain(plan.assignments().keySet());
     lan.retain(plan.assignments().keySet());
     return Optional.of(changes(before));
@@ -112,7 +112,7 @@ public final class SituationTracker {
     Set<String> changed = peers.updateNodes(next);
     for (String other : changed) {
       if (peers.isDown(other)) {
-        rivals.forgetNode(other);
+        competitors.forgetNode(other);
       }
       if (peers.isDown(other) || next.failures().containsKey(other)) {
         lan.invalidateSpeakers();
@@ -134,7 +134,7 @@ public final class SituationTracker {
     }
     lan.remove(address);
     if (own.announcedAddress(address).isEmpty()) {
-      unreachableRivals.remove(address);
+      unreachableCompetitors.remove(address);
     }
   }
 
@@ -142,7 +142,7 @@ public final class SituationTracker {
   public void recordClaim(Claim claim) {
     IpAddress address = claim.address();
     epochs.recordSeen(address, claim.epoch());
-    rivals.record(claim, own.claim(address));
+    competitors.record(claim, own.claim(address));
   }
 
   /**
@@ -150,7 +150,7 @@ public final class SituationTracker {
    *
    * @return the claim to assume for that speaker if it is unreachable or has not sent one yet
    */
-  public Optional<Claim> recordRival(IpAddress address, String other) {
+  public Optional<Claim> recordCompetitor(IpAddress address, String other) {
     if (own.announcedAddress(address).isEmpty()) {
       return plan.assignment(address)
           .filter(planned -> !planned.isOwnedBy(other))
@@ -170,7 +170,7 @@ public final class SituationTracker {
         plan.assignment(address).filter(assignment -> assignment.isOwnedBy(other)).isPresent();
     return own.claim(address)
         .filter(mine -> peers.isOutOfReach(other))
-        .map(mine -> unreachableRivals.claimOf(other, mine, planned, nanoTime.getAsLong()));
+        .map(mine -> unreachableCompetitors.claimOf(other, mine, planned, nanoTime.getAsLong()));
   }
 
   /** Whether this node is cut off from the others, and one of them has taken its address. */
@@ -210,14 +210,14 @@ public final class SituationTracker {
 
   /** Whether the claim only repeats the last one that was recorded for its address. */
   public boolean isRepeated(Claim claim) {
-    return rivals.current(claim.address()).filter(claim::equals).isPresent();
+    return competitors.current(claim.address()).filter(claim::equals).isPresent();
   }
 
   /** Whether no node but the planned owner is known to answer for an address. */
   public boolean isWithItsOwner(Assignment planned) {
     IpAddress address = planned.address();
     return own.announcedAddress(address).isEmpty()
-        && rivals.recent(address).filter(claim -> !planned.isOwnedBy(claim.node())).isEmpty();
+        && competitors.recent(address).filter(claim -> !planned.isOwnedBy(claim.node())).isEmpty();
   }
 
   /** Whether another node has to give up an address because it fails a check. */
@@ -321,7 +321,7 @@ public final class SituationTracker {
             && announced.filter(this::isFresh).isEmpty(),
         announced.map(own::markedClaim),
         assignment.filter(epochs::needsProbe).isPresent(),
-        rivals.current(address),
+        competitors.current(address),
         epochs.highestSeen(address),
         lan.of(address, plannedEpoch(address), nanoTime.getAsLong()),
         links.hasCarrier(address, selection),

@@ -25,15 +25,16 @@ public final class Takeover {
   private final Situation now;
   private final Assignment plan;
 
-  private Takeover(Situation now, Assignment plan) {
-    this.now = now;
+  private Takeover(Situation situation, Assignment plan) {
+    this.now = situation;
     this.plan = plan;
   }
 
   /** Decides what this node does about an address. */
-  public static Decision decide(Situation now) {
-    return now.assignment()
-        .map(assignment -> new Takeover(now, assignment).decide())
+  public static Decision decide(Situation situation) {
+    return situation
+        .assignment()
+        .map(assignment -> new Takeover(situation, assignment).decide())
         .orElseGet(() -> new StopAnswering("no Service holds it"));
   }
 
@@ -42,13 +43,14 @@ public final class Takeover {
    * now. That happens when the message waited for the cluster to reconnect, and its sender has
    * yielded.
    */
-  static boolean isOutdatedHandOver(Situation now, String sender) {
-    return now.ownClaim().isEmpty()
-        && now.rival()
+  static boolean isOutdatedHandOver(Situation situation, String sender) {
+    return situation.ownClaim().isEmpty()
+        && situation
+            .competitor()
             .map(Claim::node)
-            .or(() -> now.assignment().flatMap(Assignment::owner).map(Candidate::node))
-            .filter(answerer -> !answerer.equals(sender) && !answerer.equals(now.node()))
-            .filter(answerer -> now.status(answerer) == NodeStatus.UP)
+            .or(() -> situation.assignment().flatMap(Assignment::owner).map(Candidate::node))
+            .filter(answerer -> !answerer.equals(sender) && !answerer.equals(situation.node()))
+            .filter(answerer -> situation.status(answerer) == NodeStatus.UP)
             .isPresent();
   }
 
@@ -59,10 +61,10 @@ public final class Takeover {
     if (!now.carrier()) {
       return new StopAnswering("no carrier");
     }
-    Optional<Claim> rival = winningRival();
-    if (rival.isPresent()) {
+    Optional<Claim> competitor = winningCompetitor();
+    if (competitor.isPresent()) {
       return new StopAnswering(
-          "node " + rival.get().node() + " answers with epoch " + rival.get().epoch());
+          "node " + competitor.get().node() + " answers with epoch " + competitor.get().epoch());
     }
     if (!now.eligible()) {
       return isAnswering()
@@ -82,9 +84,10 @@ public final class Takeover {
    * Returns the claim that this node has to yield to. A node that answers also yields to a node
    * that seems down, since its claim did arrive, and the LAN must be probed before overriding it.
    */
-  private Optional<Claim> winningRival() {
+  private Optional<Claim> winningCompetitor() {
     return outrankingClaim()
-        .filter(rival -> isAnswering() || now.status(rival.node()) != NodeStatus.NODE_DOWN);
+        .filter(
+            competitor -> isAnswering() || now.status(competitor.node()) != NodeStatus.NODE_DOWN);
   }
 
   /** The claim of another node that outranks ours or, while we are silent, the plan's. */
@@ -92,7 +95,7 @@ public final class Takeover {
     Claim planned = new Claim(plan.address(), owner(), plan.epoch(), false);
     boolean confirmed = plan.isOwnedBy(now.node()) && plan.epoch() >= now.ownEpoch();
     Claim effectiveClaim = now.ownClaim().filter(own -> !confirmed).orElse(planned);
-    return now.rival().filter(rival -> ClaimOrder.outranks(rival, effectiveClaim));
+    return now.competitor().filter(competitor -> ClaimOrder.outranks(competitor, effectiveClaim));
   }
 
   // ---- this node cannot carry the traffic, and another can
@@ -118,10 +121,11 @@ public final class Takeover {
 
   private Decision planned() {
     long epoch = Math.max(plan.epoch(), now.ownEpoch());
-    if (now.rivalEpoch() > epoch || outrankingClaim().isPresent()) {
+    if (now.competitorEpoch() > epoch || outrankingClaim().isPresent()) {
       // The node that had that epoch is gone or in doubt, and must not win with it later.
       Decision above =
-          new Provisional(nextEpoch(), "planned, above the epoch " + now.rivalEpoch() + " seen");
+          new Provisional(
+              nextEpoch(), "planned, above the epoch " + now.competitorEpoch() + " seen");
       return isAnswering() ? above : ifFree(above);
     }
     if (epoch > plan.epoch()) {
@@ -237,7 +241,8 @@ public final class Takeover {
   }
 
   private long nextEpoch() {
-    return Claim.epochAfter(Math.max(plan.epoch(), Math.max(now.ownEpoch(), now.rivalEpoch())));
+    return Claim.epochAfter(
+        Math.max(plan.epoch(), Math.max(now.ownEpoch(), now.competitorEpoch())));
   }
 
   private boolean isAnswering() {

@@ -5,7 +5,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
@@ -49,11 +49,11 @@ public final class TakeoverWarmUp {
     tracker.applyPlan(Plan.of(new PlanVersion(1, 1), List.of(assignment), List.of()));
     NodeStates nodes = new NodeStates(STANDBY, false, System::nanoTime);
     nodes.watch(Set.of(DEAD));
-    nodes.hello(DEAD, HelloStatus.HEARD, 0);
+    nodes.heartbeat(DEAD, HeartbeatStatus.HEARD, 0);
     tracker.updateNodes(nodes.view());
     Takeover.decide(tracker.situation(ADDRESS));
 
-    nodes.hello(DEAD, HelloStatus.SILENT, 0);
+    nodes.heartbeat(DEAD, HeartbeatStatus.SILENT, 0);
     tracker.updateNodes(nodes.view());
     tracker.sharedWith(DEAD);
     Takeover.decide(tracker.situation(ADDRESS));

@@ -16,14 +16,14 @@ import java.util.function.Supplier;
  */
 final class Announcements {
   private final Map<IpAddress, WireEntry> entries;
-  private final Supplier<Collection<LinkResponder>> ports;
+  private final Supplier<Collection<LinkCapture>> ports;
   private final GratuitousSender sender;
   private final Predicate<IpAddress> hasVirtualMac;
   private volatile Runnable reclaim = () -> {};
 
   Announcements(
       Map<IpAddress, WireEntry> entries,
-      Supplier<Collection<LinkResponder>> ports,
+      Supplier<Collection<LinkCapture>> ports,
       GratuitousSender sender,
       Predicate<IpAddress> hasVirtualMac) {
     this.entries = entries;
@@ -55,7 +55,7 @@ final class Announcements {
   }
 
   /** Forgets what was sent on these interfaces, and starts again on those that are open. */
-  void restartOn(List<LinkResponder> changed) {
+  void restartOn(List<LinkCapture> changed) {
     changed.forEach(sender::forget);
     entries.keySet().forEach(this::sync);
   }

@@ -1,12 +1,12 @@
 package io.herald.announcer.wire;
 
+import io.herald.announcer.arpndp.ArpNdpResponder;
 import io.herald.announcer.arpndp.Conflict;
 import io.herald.announcer.arpndp.ForeignClaims;
 import io.herald.announcer.arpndp.FramePort;
 import io.herald.announcer.arpndp.HolderEvidence;
 import io.herald.announcer.arpndp.ProbeResult;
 import io.herald.announcer.arpndp.Probes;
-import io.herald.announcer.arpndp.Responder;
 import io.herald.announcer.arpndp.SpeakerMacs;
 import io.herald.announcer.arpndp.WireEntry;
 import io.herald.model.net.IpAddress;
@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reacts to what the capture threads see: other hosts' claims, and clients that were answered. */
-final class CaptureHandler implements Responder.Events, ForeignClaims.Events {
+final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Events {
   private static final Logger log = LoggerFactory.getLogger(CaptureHandler.class);
 
-  private final Supplier<Collection<LinkResponder>> ports;
+  private final Supplier<Collection<LinkCapture>> ports;
   private final SpeakerMacs speakers;
   private final Probes probes;
   private final Announcements announcements;
@@ -36,7 +36,7 @@ final class CaptureHandler implements Responder.Events, ForeignClaims.Events {
   /** {@code thread} owns the probes and the announcements; {@code news} calls the listener. */
   CaptureHandler(
       Map<IpAddress, WireEntry> entries,
-      Supplier<Collection<LinkResponder>> ports,
+      Supplier<Collection<LinkCapture>> ports,
       SpeakerMacs speakers,
       Probes probes,
       Announcements announcements,
@@ -57,7 +57,7 @@ final class CaptureHandler implements Responder.Events, ForeignClaims.Events {
       // This is a stand-in's reply in our name, not a frame from another local interface.
       return;
     }
-    for (LinkResponder own : ports.get()) {
+    for (LinkCapture own : ports.get()) {
       if (own.link().macs().anyMatch(mac::equals)) {
         oneSegment(port, own);
         return;
@@ -81,8 +81,8 @@ final class CaptureHandler implements Responder.Events, ForeignClaims.Events {
   }
 
   /** Two local interfaces share a segment, so the one with the lower index answers for both. */
-  private void oneSegment(FramePort receiver, LinkResponder sender) {
-    if (receiver instanceof LinkResponder port
+  private void oneSegment(FramePort receiver, LinkCapture sender) {
+    if (receiver instanceof LinkCapture port
         && port.link().index() > sender.link().index()
         && port.deferTo(sender)) {
       log.atInfo()

@@ -78,7 +78,7 @@ final class KernelChecks {
             link ->
                 announced.entrySet().stream()
                     .anyMatch(
-                        each -> each.getKey().isIpv4() && each.getValue().includes(link.name())))
+                        entry -> entry.getKey().isIpv4() && entry.getValue().includes(link.name())))
         .filter(link -> !hasRoute(link))
         .forEach(link -> problems.add(dropsWithoutAddress(link)));
     return problems;

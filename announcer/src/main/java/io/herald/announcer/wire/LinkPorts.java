@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link LinkResponder} open for each usable interface that {@code LinkMonitor} finds, and
+ * Keeps a {@link LinkCapture} open for each usable interface that {@code LinkMonitor} finds, and
  * manages its multicast groups and capture filter.
  *
  * <p>Only {@link #openPorts} and {@link #groups} may be called outside the monitor's thread.
@@ -43,10 +43,10 @@ final class LinkPorts implements AutoCloseable {
      *     hardware or link-local address
      * @param removed those that were closed
      */
-    void changed(List<Link> links, List<LinkResponder> ready, List<LinkResponder> removed);
+    void changed(List<Link> links, List<LinkCapture> ready, List<LinkCapture> removed);
 
     /** An interface stopped capturing without being closed. Called on its capture thread. */
-    void died(LinkResponder port);
+    void died(LinkCapture port);
   }
 
   private static final Logger log = LoggerFactory.getLogger(LinkPorts.class);
@@ -55,14 +55,14 @@ final class LinkPorts implements AutoCloseable {
   private final BiConsumer<FramePort, byte[]> onFrame;
   private final Events events;
   private final WireProblems problems;
-  private final Map<LinkResponder, GroupMembership> memberships = new HashMap<>();
+  private final Map<LinkCapture, GroupMembership> memberships = new HashMap<>();
   private final Map<IpAddress, Integer> groups = new ConcurrentHashMap<>();
   private final Map<IpAddress, Integer> captureCounts = new HashMap<>();
   private final Set<IpAddress> uncoveredAddresses = new HashSet<>();
   private Map<String, List<String>> activeMembers = Map.of();
   private CaptureFilter preferredFilter = CaptureFilter.BROAD;
   private CaptureFilter filter = CaptureFilter.BROAD;
-  private volatile Map<String, LinkResponder> openPorts = Map.of();
+  private volatile Map<String, LinkCapture> openPorts = Map.of();
 
   LinkPorts(
       boolean promiscuous,
@@ -76,7 +76,7 @@ final class LinkPorts implements AutoCloseable {
   }
 
   /** Returns the open interfaces. */
-  Collection<LinkResponder> open() {
+  Collection<LinkCapture> open() {
     return openPorts.values();
   }
 
@@ -87,11 +87,11 @@ final class LinkPorts implements AutoCloseable {
 
   /** Opens and closes interfaces to match the scan. Returns whether all usable ones are open. */
   boolean reconcile(LinkScanner.Scan scan) {
-    Map<String, LinkResponder> next = new TreeMap<>();
-    List<LinkResponder> ready = new ArrayList<>();
+    Map<String, LinkCapture> next = new TreeMap<>();
+    List<LinkCapture> ready = new ArrayList<>();
     boolean complete = true;
     for (Link link : scan.links()) {
-      LinkResponder port = openPorts.get(link.name());
+      LinkCapture port = openPorts.get(link.name());
       if (port != null && port.link().index() == link.index()) {
         // After a bond's failover, switches still send its frames to the former member.
         boolean failedOver =
@@ -105,7 +105,7 @@ final class LinkPorts implements AutoCloseable {
       }
     }
     activeMembers = scan.activeMembers();
-    List<LinkResponder> removed =
+    List<LinkCapture> removed =
         openPorts.values().stream().filter(p -> !next.containsValue(p)).toList();
     openPorts = Map.copyOf(next);
     removed.forEach(this::closePort);
@@ -113,12 +113,12 @@ final class LinkPorts implements AutoCloseable {
     problems.retainInterfaces(scan.links().stream().map(Link::name).collect(Collectors.toSet()));
     problems.noUsableInterface(next.isEmpty(), scan.unusable());
     problems.unreadable(scan.unreadable());
-    events.changed(next.values().stream().map(LinkResponder::link).toList(), ready, removed);
+    events.changed(next.values().stream().map(LinkCapture::link).toList(), ready, removed);
     return complete;
   }
 
   /** Applies an interface's new state. Returns whether it has to announce again. */
-  private boolean update(LinkResponder port, Link link) {
+  private boolean update(LinkCapture port, Link link) {
     Link old = port.link();
     port.update(link);
     boolean carrierBack = link.carrier() && !old.carrier();
@@ -137,11 +137,11 @@ final class LinkPorts implements AutoCloseable {
         .toList();
   }
 
-  private boolean openPort(Link link, Map<String, LinkResponder> next, List<LinkResponder> ready) {
+  private boolean openPort(Link link, Map<String, LinkCapture> next, List<LinkCapture> ready) {
     try {
-      LinkResponder port =
-          new LinkResponder(
-              link, promiscuous, LinkResponder.BUFFER_BYTES, filter, onFrame, events::died);
+      LinkCapture port =
+          new LinkCapture(
+              link, promiscuous, LinkCapture.BUFFER_BYTES, filter, onFrame, events::died);
       next.put(link.name(), port);
       ready.add(port);
       memberships.put(port, new GroupMembership(link.index()));
@@ -155,7 +155,7 @@ final class LinkPorts implements AutoCloseable {
     }
   }
 
-  private void closePort(LinkResponder port) {
+  private void closePort(LinkCapture port) {
     port.close();
     GroupMembership membership = memberships.remove(port);
     if (membership != null) {
@@ -165,14 +165,14 @@ final class LinkPorts implements AutoCloseable {
   }
 
   /** Closes an interface that stopped capturing; the next scan opens it again. */
-  void closeFailed(LinkResponder port) {
+  void closeFailed(LinkCapture port) {
     if (openPorts.get(port.name()) == port) {
-      Map<String, LinkResponder> next = new TreeMap<>(openPorts);
+      Map<String, LinkCapture> next = new TreeMap<>(openPorts);
       next.remove(port.name());
       openPorts = Map.copyOf(next);
       closePort(port);
       events.changed(
-          next.values().stream().map(LinkResponder::link).toList(), List.of(), List.of(port));
+          next.values().stream().map(LinkCapture::link).toList(), List.of(), List.of(port));
     }
   }
 
@@ -234,7 +234,7 @@ final class LinkPorts implements AutoCloseable {
     return counts.computeIfPresent(key, (k, count) -> count > 1 ? count - 1 : null) != null;
   }
 
-  private void join(LinkResponder port, IpAddress group) {
+  private void join(LinkCapture port, IpAddress group) {
     GroupMembership membership = memberships.get(port);
     if (membership != null) {
       try {
@@ -250,7 +250,7 @@ final class LinkPorts implements AutoCloseable {
    * Joins every group again and drops the old memberships, which the kernel may have discarded
    * silently with the interface's IPv6 state.
    */
-  private void renewGroups(LinkResponder port) {
+  private void renewGroups(LinkCapture port) {
     GroupMembership old = memberships.put(port, new GroupMembership(port.link().index()));
     groups.keySet().forEach(group -> join(port, group));
     if (old != null) {
@@ -260,7 +260,7 @@ final class LinkPorts implements AutoCloseable {
 
   @Override
   public void close() {
-    Collection<LinkResponder> last = openPorts.values();
+    Collection<LinkCapture> last = openPorts.values();
     openPorts = Map.of();
     last.forEach(this::closePort);
   }

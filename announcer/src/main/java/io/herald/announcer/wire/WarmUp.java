@@ -1,5 +1,6 @@
 package io.herald.announcer.wire;
 
+import io.herald.announcer.arpndp.ArpNdpResponder;
 import io.herald.announcer.arpndp.FramePort;
 import io.herald.announcer.arpndp.GratuitousSender;
 import io.herald.announcer.arpndp.HolderEvidence;
@@ -7,7 +8,6 @@ import io.herald.announcer.arpndp.PacketCeiling;
 import io.herald.announcer.arpndp.ProbePlan;
 import io.herald.announcer.arpndp.ProbeResult;
 import io.herald.announcer.arpndp.Probes;
-import io.herald.announcer.arpndp.Responder;
 import io.herald.announcer.arpndp.WireEntry;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
@@ -49,8 +49,8 @@ final class WarmUp {
   private static final Link LOOPBACK =
       new Link("lo", 1, OURS, true, true, List.of(Cidr.parse("fe80::1/64")));
 
-  private static final Responder.Events NO_EVENTS =
-      new Responder.Events() {
+  private static final ArpNdpResponder.Events NO_EVENTS =
+      new ArpNdpResponder.Events() {
         @Override
         public void claimed(
             FramePort port, IpAddress address, MacAddress mac, HolderEvidence evidence) {}
@@ -72,10 +72,10 @@ final class WarmUp {
     WireEntry v6 = new WireEntry(V6, LinkSelection.ALL);
     answers.put(V4, v4);
     answers.put(V6, v6);
-    Responder responder =
-        new Responder(answers, address -> false, mac -> false, NO_EVENTS, System::nanoTime);
-    try (LinkResponder port =
-        new LinkResponder(
+    ArpNdpResponder responder =
+        new ArpNdpResponder(answers, address -> false, mac -> false, NO_EVENTS, System::nanoTime);
+    try (LinkCapture port =
+        new LinkCapture(
             LOOPBACK, false, BUFFER_BYTES, CaptureFilter.BROAD, responder::onFrame, dead -> {})) {
       ask(port, v4, v6, start);
       announce(port, v4, v6, start);
@@ -92,7 +92,7 @@ final class WarmUp {
   }
 
   /** Asks for both addresses in turn, each time after the last answer or a short wait. */
-  private static void ask(LinkResponder port, WireEntry v4, WireEntry v6, long start) {
+  private static void ask(LinkCapture port, WireEntry v4, WireEntry v6, long start) {
     byte[] arp = ArpPacket.unicastRequest(CLIENT, IpAddress.parse("192.0.2.2"), OURS, V4).encode();
     EthernetFrame solicitation =
         NeighborSolicitation.unicastRequest(CLIENT, IpAddress.parse("fe80::2"), OURS, V6);
@@ -102,7 +102,7 @@ final class WarmUp {
     }
   }
 
-  private static void send(LinkResponder port, byte[] frame, WireEntry answer) {
+  private static void send(LinkCapture port, byte[] frame, WireEntry answer) {
     long before = answer.responsesSent.get();
     long deadline = System.nanoTime() + ANSWER_NANOS;
     port.send(frame);

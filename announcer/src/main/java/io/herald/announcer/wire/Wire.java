@@ -1,13 +1,13 @@
 package io.herald.announcer.wire;
 
 import io.herald.announcer.arpndp.AddressStats;
+import io.herald.announcer.arpndp.ArpNdpResponder;
 import io.herald.announcer.arpndp.Conflict;
 import io.herald.announcer.arpndp.FramePort;
 import io.herald.announcer.arpndp.GratuitousSender;
 import io.herald.announcer.arpndp.GroupReports;
 import io.herald.announcer.arpndp.PacketCeiling;
 import io.herald.announcer.arpndp.Probes;
-import io.herald.announcer.arpndp.Responder;
 import io.herald.announcer.arpndp.SpeakerMacs;
 import io.herald.announcer.arpndp.VirtualMacFrames;
 import io.herald.announcer.arpndp.WireEntry;
@@ -105,8 +105,8 @@ public final class Wire implements LanProbes, AutoCloseable {
             this::openPorts,
             new GratuitousSender(settings.refreshInterval(), ceiling, System.nanoTime()),
             virtualMacs::isWanted);
-    Responder responder =
-        new Responder(
+    ArpNdpResponder responder =
+        new ArpNdpResponder(
             entries,
             this::isWatched,
             mac -> speakers.contains(mac, System.nanoTime()),
@@ -169,7 +169,7 @@ public final class Wire implements LanProbes, AutoCloseable {
     return wire;
   }
 
-  private BiConsumer<FramePort, byte[]> guarded(Responder responder) {
+  private BiConsumer<FramePort, byte[]> guarded(ArpNdpResponder responder) {
     return (port, captured) -> {
       guard.check(System.nanoTime());
       byte[] frame = virtualMacs.incoming(port, captured).orElse(null);
@@ -318,7 +318,7 @@ public final class Wire implements LanProbes, AutoCloseable {
     probePorts.close();
   }
 
-  private Collection<LinkResponder> openPorts() {
+  private Collection<LinkCapture> openPorts() {
     return ports.open();
   }
 
@@ -337,7 +337,7 @@ public final class Wire implements LanProbes, AutoCloseable {
   private final class FromPorts implements LinkPorts.Events {
 
     @Override
-    public void changed(List<Link> now, List<LinkResponder> ready, List<LinkResponder> gone) {
+    public void changed(List<Link> now, List<LinkCapture> ready, List<LinkCapture> gone) {
       ready.forEach(port -> port.translateWith(frame -> virtualMacs.outgoing(port, frame)));
       boolean news = !now.equals(links);
       links = now;
@@ -354,7 +354,7 @@ public final class Wire implements LanProbes, AutoCloseable {
     }
 
     @Override
-    public void died(LinkResponder port) {
+    public void died(LinkCapture port) {
       monitor.execute(
           () -> {
             ports.closeFailed(port);

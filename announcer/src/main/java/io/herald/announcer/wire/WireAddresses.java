@@ -120,7 +120,7 @@ record WireAddresses(
       LinkSelection selection,
       ProbePlan plan,
       CompletableFuture<ProbeResult> result) {
-    List<LinkResponder> selected =
+    List<LinkCapture> selected =
         ports.open().stream()
             .filter(port -> selection.includes(port.name()) && port.isReadyFor(address))
             .toList();

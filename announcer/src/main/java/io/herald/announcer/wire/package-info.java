@@ -7,8 +7,8 @@
  * one exception: it withdraws them all when the hello's heartbeat is overdue. It has these threads:
  *
  * <ul>
- *   <li>{@code wire-ETH} ({@code LinkResponder}), one per open interface, owns the libpcap handle.
- *       It wakes for frames that pass the kernel's filter.
+ *   <li>{@code wire-ETH} ({@code LinkCapture}), one per open interface, owns the libpcap handle. It
+ *       wakes for frames that pass the kernel's filter.
  *   <li>{@code wire-announcer} ({@code WireThread}) owns {@code GratuitousSender}, {@code Probes}
  *       and {@code GroupReports}, and calls the listener. It wakes for commands and timed work.
  *   <li>{@code wire-links} ({@code LinkMonitor}) owns the open interfaces, their groups and the

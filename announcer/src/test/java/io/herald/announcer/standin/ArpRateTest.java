@@ -14,7 +14,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Lane;
@@ -150,7 +150,7 @@ class ArpRateTest {
 
   private void start(int count) {
     IntStream.range(0, count).forEach(number -> nodes.add(new Node(number)));
-    hello(nodes, HelloStatus.HEARD);
+    heartbeat(nodes, HeartbeatStatus.HEARD);
     now += Duration.ofMinutes(1).toNanos();
   }
 
@@ -165,16 +165,16 @@ class ArpRateTest {
     assignments.add(new Assignment(address, new TreeSet<>(List.of(service)), candidates, 1));
   }
 
-  private void hello(List<Node> changed, HelloStatus status) {
+  private void heartbeat(List<Node> changed, HeartbeatStatus status) {
     changed.forEach(
-        node -> node.runs = status == HelloStatus.HEARD || status == HelloStatus.LEAVING);
+        node -> node.runs = status == HeartbeatStatus.HEARD || status == HeartbeatStatus.LEAVING);
     Plan plan = Plan.of(new PlanVersion(1, 1), assignments, List.of());
     for (Node node : nodes) {
       changed.stream()
           .filter(other -> other != node)
-          .forEach(other -> node.states.hello(other.name, status, 0));
+          .forEach(other -> node.states.heartbeat(other.name, status, 0));
       if (node.runs) {
-        node.targets.update(plan, reports, any -> true);
+        node.targets.update(plan, reports, assignment -> true);
       }
     }
   }
@@ -203,16 +203,16 @@ class ArpRateTest {
     start(count);
     IntStream.rangeClosed(1, standbys).forEach(standby -> assign(0, count - standby));
     List<Node> updated = nodes.subList(0, 1);
-    hello(updated, HelloStatus.LEAVING);
+    heartbeat(updated, HeartbeatStatus.LEAVING);
     pass(1_000);
-    hello(updated, HelloStatus.NO_PROCESS);
+    heartbeat(updated, HeartbeatStatus.NO_PROCESS);
     pass(8_000);
     assertEveryPortSendsAtMost(9);
     assertThat(nodes.get(0).sentAt).hasSizeGreaterThan(20);
 
     // The returning speaker needs nine packets to announce its addresses.
     nodes.get(0).sentAt.clear();
-    hello(updated, HelloStatus.RESTARTED);
+    heartbeat(updated, HeartbeatStatus.RESTARTED);
     pass(3_000);
     assertThat(Rates.peak(nodes.get(0).sentAt)).isLessThanOrEqualTo(Rates.SWITCH_LIMIT - 10);
     assertThat(nodes).allMatch(node -> node.foundSilentAt.isEmpty());
@@ -223,7 +223,7 @@ class ArpRateTest {
   void nodeDiesWhileItsSpeakerIsDown_firstStandbyNoticesWithinHalfASecond(int count) {
     start(count);
     assign(0, count - 1, 1);
-    hello(nodes.subList(0, 1), HelloStatus.NO_PROCESS);
+    heartbeat(nodes.subList(0, 1), HeartbeatStatus.NO_PROCESS);
     pass(1_025);
     nodes.get(0).powered = false;
     long diedAt = now;
@@ -242,7 +242,7 @@ class ArpRateTest {
   void allSpeakersButOneAreDown_itAnswersForAllAtOnceWithinTheLimit() {
     start(100);
     IntStream.range(1, 100).forEach(owner -> assign(owner, owner % 99 + 1));
-    hello(nodes.subList(1, 100), HelloStatus.NO_PROCESS);
+    heartbeat(nodes.subList(1, 100), HeartbeatStatus.NO_PROCESS);
     pass(5);
     deliver(
         ArpPacket.request(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.announcer.standin.PodShutdownState.Step;
 import io.herald.health.liveness.NodeState;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import java.util.Map;
 import java.util.TreeMap;
@@ -68,17 +68,17 @@ class PodShutdownStateTest {
 
   private static NodeState state(NodeStatus status, long at) {
     boolean dead = status == NodeStatus.NODE_DOWN;
-    HelloStatus hello =
+    HeartbeatStatus heartbeat =
         switch (status) {
-          case UP -> HelloStatus.HEARD;
-          case SPEAKER_DOWN -> HelloStatus.NO_PROCESS;
-          case NODE_DOWN -> HelloStatus.SILENT;
-          case RESTARTED -> HelloStatus.RESTARTED;
-          case LEAVING -> HelloStatus.LEAVING;
-          case UNKNOWN -> HelloStatus.UNKNOWN;
+          case UP -> HeartbeatStatus.HEARD;
+          case SPEAKER_DOWN -> HeartbeatStatus.NO_PROCESS;
+          case NODE_DOWN -> HeartbeatStatus.SILENT;
+          case RESTARTED -> HeartbeatStatus.RESTARTED;
+          case LEAVING -> HeartbeatStatus.LEAVING;
+          case UNKNOWN -> HeartbeatStatus.UNKNOWN;
         };
     return new NodeState(
-        hello,
+        heartbeat,
         dead ? NodeState.Uptime.BROKEN : NodeState.Uptime.CONTINUOUS,
         !dead,
         (100_000 + at) * MS);

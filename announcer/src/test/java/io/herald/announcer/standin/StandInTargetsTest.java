@@ -8,7 +8,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Lane;
@@ -66,10 +66,10 @@ class StandInTargetsTest {
 
   @BeforeEach
   void ownerIsAway() {
-    nodes.hello("a", HelloStatus.HEARD, 0);
-    nodes.hello("c", HelloStatus.HEARD, 0);
+    nodes.heartbeat("a", HeartbeatStatus.HEARD, 0);
+    nodes.heartbeat("c", HeartbeatStatus.HEARD, 0);
     now += Duration.ofMinutes(1).toNanos();
-    nodes.hello("a", HelloStatus.NO_PROCESS, 0);
+    nodes.heartbeat("a", HeartbeatStatus.NO_PROCESS, 0);
   }
 
   private StandInTarget follow(Set<IpAddress> elsewhere) {
@@ -108,13 +108,16 @@ class StandInTargetsTest {
   /** The owner probes the LAN first, because another host may hold the new address. */
   @ParameterizedTest
   @CsvSource({"NO_PROCESS, true", "HEARD, false"})
-  void newAddress_isAnsweredForOnlyUntilItsSpeakerIsBack(HelloStatus hello, boolean answered) {
+  void newAddress_isAnsweredForOnlyUntilItsSpeakerIsBack(
+      HeartbeatStatus heartbeat, boolean answered) {
     targets.update(
-        Plan.of(PLAN.version(), List.of(assignment(FIRST)), List.of()), REPORTS, any -> true);
-    nodes.hello("a", hello, 0);
+        Plan.of(PLAN.version(), List.of(assignment(FIRST)), List.of()),
+        REPORTS,
+        assignment -> true);
+    nodes.heartbeat("a", heartbeat, 0);
     told.clear();
 
-    targets.update(PLAN, REPORTS, any -> true);
+    targets.update(PLAN, REPORTS, assignment -> true);
 
     assertThat(told.stream().anyMatch(target -> target.addresses().containsKey(SECOND)))
         .isEqualTo(answered);
@@ -134,7 +137,7 @@ class StandInTargetsTest {
       String candidates,
       boolean retiring,
       boolean withOwner,
-      HelloStatus helloOfC,
+      HeartbeatStatus heartbeatOfC,
       boolean answered) {
     Assignment planned =
         new Assignment(
@@ -145,9 +148,10 @@ class StandInTargetsTest {
                 .toList(),
             1,
             retiring);
-    nodes.hello("c", helloOfC, 0);
+    nodes.heartbeat("c", heartbeatOfC, 0);
 
-    targets.update(Plan.of(PLAN.version(), List.of(planned), List.of()), REPORTS, any -> withOwner);
+    targets.update(
+        Plan.of(PLAN.version(), List.of(planned), List.of()), REPORTS, assignment -> withOwner);
 
     assertThat(told)
         .filteredOn(target -> target.node().equals("a"))
@@ -161,7 +165,7 @@ class StandInTargetsTest {
 
   @Test
   void ownerIsBack_isAnsweredForALittleLonger_andNoOtherStandInIsKnown() {
-    nodes.hello("a", HelloStatus.HEARD, 0);
+    nodes.heartbeat("a", HeartbeatStatus.HEARD, 0);
     StandInTarget target = follow(Set.of());
     assertThat(target.addresses()).containsOnlyKeys(FIRST, SECOND);
     assertThat(target.otherStandIns()).isEmpty();

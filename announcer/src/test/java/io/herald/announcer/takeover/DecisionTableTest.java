@@ -34,7 +34,7 @@ class DecisionTableTest {
       List.of(
           new Dimension("carrier", List.of(is("no", Row::noCarrier), is("yes", row -> {}))),
           new Dimension(
-              "outranked", List.of(is("yes", row -> row.rival("z", 9)), is("no", row -> {}))),
+              "outranked", List.of(is("yes", row -> row.competitor("z", 9)), is("no", row -> {}))),
           new Dimension("eligible", List.of(is("no", Row::notEligible), is("yes", row -> {}))),
           new Dimension(
               "plan says",

@@ -89,13 +89,13 @@ class FailedCandidateTest {
   void ownerIsCutOff_yieldsToTheNodeThatAnnouncesItsAddress() {
     SituationTracker owner = tracker("a", "-", "bc");
     Claim own = owner.own().claim(VIP).orElseThrow();
-    assertThat(ClaimOrder.outranks(own, owner.recordRival(VIP, "b").orElseThrow()))
+    assertThat(ClaimOrder.outranks(own, owner.recordCompetitor(VIP, "b").orElseThrow()))
         .as("a takeover this early is a mistake")
         .isTrue();
 
     now += Duration.ofSeconds(2).toNanos();
 
-    assertThat(ClaimOrder.outranks(owner.recordRival(VIP, "b").orElseThrow(), own)).isTrue();
+    assertThat(ClaimOrder.outranks(owner.recordCompetitor(VIP, "b").orElseThrow(), own)).isTrue();
   }
 
   @Test
@@ -117,7 +117,8 @@ class FailedCandidateTest {
     wire.put(VIP, new AnnouncedAddress(own, PLANNED, now));
 
     for (int second = 0; second < 5; second++) {
-      assertThat(ClaimOrder.outranks(own, standby.recordRival(VIP, "a").orElseThrow())).isTrue();
+      assertThat(ClaimOrder.outranks(own, standby.recordCompetitor(VIP, "a").orElseThrow()))
+          .isTrue();
       now += Duration.ofSeconds(1).toNanos();
     }
   }

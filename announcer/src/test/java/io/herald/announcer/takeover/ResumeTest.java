@@ -58,7 +58,7 @@ class ResumeTest {
   }
 
   @Test
-  void rivalHasAHigherClaim_yieldsBeforeThereIsAPlan() {
+  void competitorHasAHigherClaim_yieldsBeforeThereIsAPlan() {
     tracker.recordClaim(new Claim(MINE, "a", 6, false));
 
     assertThat(decision(MINE)).isInstanceOf(StopAnswering.class);

@@ -42,7 +42,7 @@ class RetirementTest {
       Assignment planned,
       Map<String, NodeStatus> peers,
       Optional<Claim> own,
-      Optional<Claim> rival) {
+      Optional<Claim> competitor) {
     return new Situation(
         node,
         Optional.of(planned),
@@ -51,7 +51,7 @@ class RetirementTest {
         false,
         own,
         false,
-        rival,
+        competitor,
         5,
         WireProbe.NOT_ASKED,
         true,
@@ -72,8 +72,8 @@ class RetirementTest {
   void owner_leavesNewClientsToItsSuccessor_unlessTheSuccessorHasDied(
       NodeStatus successor, boolean left) {
     Assignment planned = planned(true, "o", "s", "t");
-    Situation now = of("o", planned, Map.of("s", successor), Optional.empty());
-    assertThat(Retirement.ownersView(now, planned)).isEqualTo(planned.retiring(left));
+    Situation situation = of("o", planned, Map.of("s", successor), Optional.empty());
+    assertThat(Retirement.ownersView(situation, planned)).isEqualTo(planned.retiring(left));
   }
 
   @ParameterizedTest
@@ -87,8 +87,9 @@ class RetirementTest {
   })
   void successor_answersNewClients_whileTheOwnerAnswersItself(
       NodeStatus owner, boolean answersNewClients) {
-    Situation now = of("s", planned(true, "o", "s", "t"), Map.of("o", owner), Optional.empty());
-    assertThat(Retirement.answersNewClients(now)).isEqualTo(answersNewClients);
+    Situation situation =
+        of("s", planned(true, "o", "s", "t"), Map.of("o", owner), Optional.empty());
+    assertThat(Retirement.answersNewClients(situation)).isEqualTo(answersNewClients);
   }
 
   @Test
@@ -110,16 +111,16 @@ class RetirementTest {
   @CsvSource({"o, true", "t, false"})
   void anotherNodeAnswers_successorAnswersNewClients_ifThatNodeIsTheOwner(
       String other, boolean answersNewClients) {
-    Optional<Claim> rival = Optional.of(new Claim(ADDRESS, other, 5, false));
+    Optional<Claim> competitor = Optional.of(new Claim(ADDRESS, other, 5, false));
     Map<String, NodeStatus> all = Map.of("o", NodeStatus.UP, "t", NodeStatus.UP);
-    Situation now = of("s", planned(true, "o", "s", "t"), all, Optional.empty(), rival);
-    assertThat(Retirement.answersNewClients(now)).isEqualTo(answersNewClients);
+    Situation situation = of("s", planned(true, "o", "s", "t"), all, Optional.empty(), competitor);
+    assertThat(Retirement.answersNewClients(situation)).isEqualTo(answersNewClients);
   }
 
   @Test
   void standbyThatTookOver_answersAllClients() {
     Assignment planned = planned(true, "o", "s", "t");
-    Situation now = of("s", planned, Map.of("t", NodeStatus.UP), Optional.empty());
-    assertThat(Retirement.ownersView(now, planned).retiring()).isFalse();
+    Situation situation = of("s", planned, Map.of("t", NodeStatus.UP), Optional.empty());
+    assertThat(Retirement.ownersView(situation, planned).retiring()).isFalse();
   }
 }

@@ -29,7 +29,7 @@ final class Row {
   private boolean settled;
   private Optional<Claim> own = Optional.empty();
   private boolean resuming;
-  private Optional<Claim> rival = Optional.empty();
+  private Optional<Claim> competitor = Optional.empty();
   private long seen;
   private WireProbe probe = WireProbe.NOT_ASKED;
   private boolean carrier = true;
@@ -92,8 +92,8 @@ final class Row {
     return this;
   }
 
-  Row rival(String node, long epoch) {
-    rival = claim(node, epoch);
+  Row competitor(String node, long epoch) {
+    competitor = claim(node, epoch);
     return seen(epoch);
   }
 
@@ -102,8 +102,8 @@ final class Row {
     return this;
   }
 
-  Row rivalInDoubt() {
-    rival = rival.map(claim -> claim.markedInDoubt(true));
+  Row competitorInDoubt() {
+    competitor = competitor.map(claim -> claim.markedInDoubt(true));
     return this;
   }
 
@@ -161,8 +161,20 @@ final class Row {
 
   Situation situation() {
     return new Situation(
-        ME, plan, peers, unable, settled, own, resuming, rival, seen, probe, carrier, eligible,
-        better, outdone);
+        ME,
+        plan,
+        peers,
+        unable,
+        settled,
+        own,
+        resuming,
+        competitor,
+        seen,
+        probe,
+        carrier,
+        eligible,
+        better,
+        outdone);
   }
 
   static Assignment assignment(long epoch, List<String> nodes) {

@@ -275,7 +275,7 @@ class SituationTrackerTest {
   }
 
   @Test
-  void rivalsClaim_notRepeated_expires() {
+  void competitorsClaim_notRepeated_expires() {
     tracker.recordClaim(new Claim(VIP, "c", 9, true));
     started(OWN);
     assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
@@ -301,8 +301,8 @@ class SituationTrackerTest {
 
   @Test
   void anotherNodeIsSeenAnnouncing_beforeItsClaimArrives_aClaimIsAssumed() {
-    assertThat(tracker.recordRival(VIP, "c")).contains(new Claim(VIP, "c", 5, true));
-    assertThat(tracker.recordRival(VIP, "a")).as("the owner").isEmpty();
+    assertThat(tracker.recordCompetitor(VIP, "c")).contains(new Claim(VIP, "c", 5, true));
+    assertThat(tracker.recordCompetitor(VIP, "a")).as("the owner").isEmpty();
   }
 
   @Test

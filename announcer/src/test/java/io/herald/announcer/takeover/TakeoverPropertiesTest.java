@@ -45,7 +45,7 @@ class TakeoverPropertiesTest {
           Row.claim(ME, 6),
           inDoubt(Row.claim(ME, 6)));
 
-  private static final List<Optional<Claim>> RIVALS =
+  private static final List<Optional<Claim>> COMPETITORS =
       List.of(
           Optional.empty(),
           Row.claim("o", 5),
@@ -74,54 +74,72 @@ class TakeoverPropertiesTest {
     assertThat(count[0]).isGreaterThan(500_000);
   }
 
-  private static void check(Situation now, Decision decision) {
-    boolean answering = now.ownClaim().isPresent();
-    long seen = Math.max(now.rivalEpoch(), now.ownEpoch());
-    long plan = now.assignment().map(Assignment::epoch).orElse(0L);
+  private static void check(Situation situation, Decision decision) {
+    boolean answering = situation.ownClaim().isPresent();
+    long seen = Math.max(situation.competitorEpoch(), situation.ownEpoch());
+    long plan = situation.assignment().map(Assignment::epoch).orElse(0L);
     if (decision instanceof Decision.Announce announce) {
-      must(isOurs(now), "only the owner announces by the plan's word", now);
-      must(announce.epoch() == plan, "with the plan's epoch", now);
-      must(announce.epoch() >= now.ownEpoch(), "epochs do not fall", now);
+      must(isOurs(situation), "only the owner announces by the plan's word", situation);
+      must(announce.epoch() == plan, "with the plan's epoch", situation);
+      must(announce.epoch() >= situation.ownEpoch(), "epochs do not fall", situation);
     } else if (decision instanceof Decision.Provisional claim) {
-      must(now.assignment().orElseThrow().candidate(ME).isPresent(), "a candidate", now);
-      must(claim.epoch() > plan && claim.epoch() >= now.ownEpoch(), "epochs do not fall", now);
-      boolean fresh = claim.epoch() != now.ownEpoch();
-      must(!fresh || claim.epoch() > seen, "a new claim beats all seen", now);
-      must(answering || FREE.contains(now.probe()), "the LAN was asked", now);
-      must(answering || isOurs(now) || isGone("o", now), "the owner is gone", now);
+      must(
+          situation.assignment().orElseThrow().candidate(ME).isPresent(), "a candidate", situation);
+      must(
+          claim.epoch() > plan && claim.epoch() >= situation.ownEpoch(),
+          "epochs do not fall",
+          situation);
+      boolean fresh = claim.epoch() != situation.ownEpoch();
+      must(!fresh || claim.epoch() > seen, "a new claim beats all seen", situation);
+      must(answering || FREE.contains(situation.probe()), "the LAN was asked", situation);
+      must(
+          answering || isOurs(situation) || isGone("o", situation), "the owner is gone", situation);
     } else if (decision instanceof Decision.HandOver over) {
-      must(answering, "only who answers hands over", now);
-      must(!over.to().equals(ME) && !now.unableCandidates().contains(over.to()), "to another", now);
-      must(over.epoch() > now.ownEpoch() && over.epoch() >= plan, "with a higher epoch", now);
+      must(answering, "only who answers hands over", situation);
+      must(
+          !over.to().equals(ME) && !situation.unableCandidates().contains(over.to()),
+          "to another",
+          situation);
+      must(
+          over.epoch() > situation.ownEpoch() && over.epoch() >= plan,
+          "with a higher epoch",
+          situation);
     } else if (decision instanceof Decision.AnswerUntilReplaced) {
-      must(answering && !now.betterCandidates().isEmpty(), "only for a better node", now);
+      must(
+          answering && !situation.betterCandidates().isEmpty(),
+          "only for a better node",
+          situation);
     } else if (decision instanceof Decision.StopAnswering && answering) {
       boolean nobodyMay =
-          now.assignment().map(assignment -> assignment.candidates().isEmpty()).orElse(true);
-      must(nobodyMay || !now.carrier() || isOutranked(now), "not dark by politeness", now);
+          situation.assignment().map(assignment -> assignment.candidates().isEmpty()).orElse(true);
+      must(
+          nobodyMay || !situation.carrier() || isOutranked(situation),
+          "not dark by politeness",
+          situation);
     }
   }
 
-  private static boolean isOurs(Situation now) {
-    return now.assignment().map(assignment -> assignment.isOwnedBy(ME)).orElse(false);
+  private static boolean isOurs(Situation situation) {
+    return situation.assignment().map(assignment -> assignment.isOwnedBy(ME)).orElse(false);
   }
 
-  private static boolean isGone(String node, Situation now) {
-    return now.status(node) == NODE_DOWN
-        || now.status(node) == RESTARTED
-        || now.unableCandidates().contains(node);
+  private static boolean isGone(String node, Situation situation) {
+    return situation.status(node) == NODE_DOWN
+        || situation.status(node) == RESTARTED
+        || situation.unableCandidates().contains(node);
   }
 
-  private static boolean isOutranked(Situation now) {
-    return now.rival()
-        .filter(rival -> ClaimOrder.outranks(rival, now.ownClaim().orElseThrow()))
+  private static boolean isOutranked(Situation situation) {
+    return situation
+        .competitor()
+        .filter(competitor -> ClaimOrder.outranks(competitor, situation.ownClaim().orElseThrow()))
         .isPresent();
   }
 
   /** This check is kept simple, because it is called millions of times. */
-  private static void must(boolean holds, String what, Situation now) {
+  private static void must(boolean holds, String what, Situation situation) {
     if (!holds) {
-      throw new AssertionError(what + ": " + Takeover.decide(now) + " for " + now);
+      throw new AssertionError(what + ": " + Takeover.decide(situation) + " for " + situation);
     }
   }
 
@@ -162,17 +180,17 @@ class TakeoverPropertiesTest {
         .toList();
   }
 
-  private static Situation answering(Claim own, Claim rival, Assignment plan) {
+  private static Situation answering(Claim own, Claim competitor, Assignment plan) {
     return new Situation(
         own.node(),
         Optional.of(plan),
-        Map.of(rival.node(), NodeStatus.UP),
+        Map.of(competitor.node(), NodeStatus.UP),
         Set.of(),
         false,
         Optional.of(own),
         false,
-        Optional.of(rival),
-        rival.epoch(),
+        Optional.of(competitor),
+        competitor.epoch(),
         WireProbe.NOT_ASKED,
         true,
         true,
@@ -186,9 +204,9 @@ class TakeoverPropertiesTest {
         for (NodeStatus standby : NodeStatus.values()) {
           Map<String, NodeStatus> peers = Map.of("o", owner, "s", standby, "a", UNKNOWN);
           for (Optional<Claim> own : OWN) {
-            for (Optional<Claim> rival : RIVALS) {
+            for (Optional<Claim> competitor : COMPETITORS) {
               for (long seen : new long[] {0, 8}) {
-                forEachSituation(plan, peers, own, rival, seen, each);
+                forEachSituation(plan, peers, own, competitor, seen, each);
               }
             }
           }
@@ -201,7 +219,7 @@ class TakeoverPropertiesTest {
       Optional<Assignment> plan,
       Map<String, NodeStatus> peers,
       Optional<Claim> own,
-      Optional<Claim> rival,
+      Optional<Claim> competitor,
       long seen,
       Consumer<Situation> each) {
     for (WireProbe probe : WireProbe.values()) {
@@ -215,7 +233,7 @@ class TakeoverPropertiesTest {
                 (bits & 1) != 0,
                 own,
                 (bits & 8) != 0,
-                rival,
+                competitor,
                 seen,
                 probe,
                 (bits & 2) != 0,

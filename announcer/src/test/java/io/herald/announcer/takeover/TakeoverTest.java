@@ -66,12 +66,12 @@ class TakeoverTest {
     rows.add(
         row("mine, the rival above died, silent", ME, "s")
             .standby(NODE_DOWN)
-            .rival("s", 6)
+            .competitor("s", 6)
             .gives(new Decision.Probe("planned, above the epoch 6 seen")));
     rows.add(
         row("mine, the rival above died, LAN asked", ME, "s")
             .standby(NODE_DOWN)
-            .rival("s", 6)
+            .competitor("s", 6)
             .probe(NOBODY)
             .gives(new Decision.Provisional(7, "planned, above the epoch 6 seen")));
     rows.add(
@@ -118,7 +118,7 @@ class TakeoverTest {
             .own(5)
             .standby(NODE_DOWN)
             .outdoneBy("s")
-            .rival("s", 6)
+            .competitor("s", 6)
             .gives(yields("node s answers with epoch 6")));
     rows.add(
         row("all lack the same", ME, "s")
@@ -155,11 +155,11 @@ class TakeoverTest {
             .seen(1)
             .gives(new Decision.Announce(1, "planned, after a silence")));
     rows.add(back(OTHER_HOST).plan(1, ME, "s").gives(yields("another host holds it")));
-    rows.add(back(SPEAKER).rival("s", 6).gives(yields("node s answers with epoch 6")));
+    rows.add(back(SPEAKER).competitor("s", 6).gives(yields("node s answers with epoch 6")));
     rows.add(
         back(NOBODY)
             .standby(NODE_DOWN)
-            .rival("s", 6)
+            .competitor("s", 6)
             .gives(new Decision.Provisional(7, "planned, above the epoch 6 seen")));
     rows.add(
         row("answering since, not resuming any more", ME, "s")
@@ -225,7 +225,7 @@ class TakeoverTest {
         row("owner and the one that took over dead", "o", "s", ME)
             .owner(NODE_DOWN)
             .standby(NODE_DOWN)
-            .rival("s", 6)
+            .competitor("s", 6)
             .probe(NOBODY)
             .gives(new Decision.Provisional(7, "owner o is gone")));
     rows.add(
@@ -257,7 +257,7 @@ class TakeoverTest {
         row("took over, the owner's claim is older", "o", ME)
             .owner(UP)
             .own(6)
-            .rival("o", 5)
+            .competitor("o", 5)
             .gives(holding));
     rows.add(
         row("took over, the owner still answers on the LAN", "o", ME)
@@ -270,7 +270,7 @@ class TakeoverTest {
             .owner(UP)
             .ownerSettled()
             .own(6)
-            .rival("o", 7)
+            .competitor("o", 7)
             .gives(yields("node o answers with epoch 7")));
   }
 
@@ -350,7 +350,7 @@ class TakeoverTest {
     rows.add(
         row("restarted apart, claims on", ME, "s")
             .standby(RESTARTED)
-            .rival("s", 6)
+            .competitor("s", 6)
             .gives(yields("node s answers with epoch 6")));
     rows.add(
         row("not handed to one that has not joined", ME, "s", "a")

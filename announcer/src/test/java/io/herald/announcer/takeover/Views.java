@@ -1,6 +1,6 @@
 package io.herald.announcer.takeover;
 
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import java.util.HashMap;
@@ -17,7 +17,7 @@ public final class Views {
   public static NodeView with(NodeView view, String node, NodeStatus status, long now) {
     Map<String, NodeView.Entry> nodes = new HashMap<>(view.nodes());
     if (view.status(node) != status) {
-      nodes.put(node, new NodeView.Entry(status, now, HelloStatus.UNKNOWN, false, false, ""));
+      nodes.put(node, new NodeView.Entry(status, now, HeartbeatStatus.UNKNOWN, false, false, ""));
     }
     return new NodeView(nodes, view.watched(), view.failures());
   }

@@ -22,10 +22,10 @@ class LinkPortsTest {
           new LinkPorts.Events() {
             @Override
             public void changed(
-                List<Link> links, List<LinkResponder> ready, List<LinkResponder> removed) {}
+                List<Link> links, List<LinkCapture> ready, List<LinkCapture> removed) {}
 
             @Override
-            public void died(LinkResponder port) {}
+            public void died(LinkCapture port) {}
           },
           problems);
 

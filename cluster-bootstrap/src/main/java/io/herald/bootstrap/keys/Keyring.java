@@ -196,7 +196,7 @@ public record Keyring(
     return Stream.of(since, until)
         .filter(change -> previous.isPresent() && change.isAfter(now.minusSeconds(1)))
         .map(change -> Duration.between(now, max(now, change)))
-        .reduce(limit, (one, other) -> one.compareTo(other) < 0 ? one : other);
+        .reduce(limit, (duration, other) -> duration.compareTo(other) < 0 ? duration : other);
   }
 
   public SpeakerKey current(Instant now) {

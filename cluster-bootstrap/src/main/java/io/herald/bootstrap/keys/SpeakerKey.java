@@ -98,7 +98,7 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
   }
 
   /** Returns the key that signs heartbeats. */
-  public MeshKey hello() {
+  public MeshKey heartbeat() {
     return MeshKey.derive(secret());
   }
 

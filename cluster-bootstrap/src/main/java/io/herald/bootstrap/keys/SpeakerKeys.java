@@ -222,10 +222,10 @@ public final class SpeakerKeys implements AutoCloseable {
   }
 
   /** Returns the heartbeat signing key, then the other accepted keys; empty without keys. */
-  public List<MeshKey> forHello() {
+  public List<MeshKey> forHeartbeat() {
     return areUsed()
         ? Stream.concat(Stream.of(current()), accepted().stream())
-            .map(SpeakerKey::hello)
+            .map(SpeakerKey::heartbeat)
             .distinct()
             .toList()
         : List.of();

@@ -45,12 +45,12 @@ final class BlockedPorts {
   }
 
   /** Returns the messages that are due. A finding is reported once, and again if it recurs. */
-  List<String> update(Map<String, Open> outsiders, long nanos) {
+  List<String> update(Map<String, Open> nonMembers, long nanos) {
     findings
         .entrySet()
-        .removeIf(entry -> !entry.getValue().open().equals(outsiders.get(entry.getKey())));
+        .removeIf(entry -> !entry.getValue().open().equals(nonMembers.get(entry.getKey())));
     Map<String, List<String>> due = new TreeMap<>();
-    new TreeMap<>(outsiders)
+    new TreeMap<>(nonMembers)
         .forEach(
             (host, open) -> {
               Finding finding =

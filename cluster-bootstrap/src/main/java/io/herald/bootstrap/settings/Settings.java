@@ -2,7 +2,7 @@ package io.herald.bootstrap.settings;
 
 import com.typesafe.config.Config;
 import io.herald.announcer.wire.WireSettings;
-import io.herald.health.heartbeat.HelloSettings;
+import io.herald.health.heartbeat.HeartbeatSettings;
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ public record Settings(
       Duration removeAfter,
       Duration removeSilentAfter,
       Duration mergeAfter,
-      Duration outsiderCheckInterval,
+      Duration nonMemberCheckInterval,
       Duration leaveTimeout,
       Duration updateTrial,
       String stateFolder) {}
@@ -101,8 +101,8 @@ public record Settings(
 
   /** Failure detection between speakers. */
   public record Liveness(
-      Duration helloInterval,
-      Duration helloDeadline,
+      Duration heartbeatInterval,
+      Duration heartbeatDeadline,
       Duration stalledDeadline,
       Duration takeoverDelay,
       boolean checkForwarding) {}
@@ -275,17 +275,18 @@ public record Settings(
 
   private static Liveness liveness(Section section) {
     var interval =
-        section.duration("hello-interval", HelloSettings.MIN_INTERVAL, HelloSettings.MAX_INTERVAL);
+        section.duration(
+            "hello-interval", HeartbeatSettings.MIN_INTERVAL, HeartbeatSettings.MAX_INTERVAL);
     var deadline =
-        section.duration("hello-deadline", HelloSettings.MIN_DEADLINE, Duration.ofMinutes(1));
-    if (deadline.compareTo(interval.multipliedBy(HelloSettings.MIN_DEADLINE_INTERVALS)) < 0) {
+        section.duration("hello-deadline", HeartbeatSettings.MIN_DEADLINE, Duration.ofMinutes(1));
+    if (deadline.compareTo(interval.multipliedBy(HeartbeatSettings.MIN_DEADLINE_INTERVALS)) < 0) {
       section.problem(
           "hello-deadline",
           ("%s is less than five times hello-interval (%s); one lost datagram would look like a node failure")
               .formatted(Section.text(deadline), Section.text(interval)));
     }
     var stalled =
-        section.duration("stalled-deadline", HelloSettings.MIN_DEADLINE, Duration.ofMinutes(1));
+        section.duration("stalled-deadline", HeartbeatSettings.MIN_DEADLINE, Duration.ofMinutes(1));
     if (stalled.compareTo(deadline) < 0) {
       section.problem(
           "stalled-deadline",

@@ -57,7 +57,8 @@ record Gossip(Map<Lane, Member> members, Set<Lane> removed, Map<Lane, Observatio
   }
 
   boolean isAccused(Lane lane) {
-    return observations.values().stream().anyMatch(one -> one.unreachable().contains(lane));
+    return observations.values().stream()
+        .anyMatch(observation -> observation.unreachable().contains(lane));
   }
 
   Gossip with(Lane lane, Status status) {
@@ -85,7 +86,8 @@ record Gossip(Map<Lane, Member> members, Set<Lane> removed, Map<Lane, Observatio
     gone.addAll(other.removed);
     var newest = new TreeMap<>(observations);
     other.observations.forEach(
-        (lane, one) -> newest.merge(lane, one, (a, b) -> a.version() >= b.version() ? a : b));
+        (lane, observation) ->
+            newest.merge(lane, observation, (a, b) -> a.version() >= b.version() ? a : b));
     return new Gossip(all, gone, newest);
   }
 

@@ -25,7 +25,7 @@ final class ModelSpeaker {
       new DowningRule.Timeouts(seconds(30), seconds(2));
   private static final int UNREACHABLE_AFTER = 3;
   private static final int MERGE_AFTER = 3;
-  private static final int OUTSIDER_CHECK = 30;
+  private static final int NON_MEMBER_CHECK = 30;
   private static final int JOIN_TIMEOUT = 20;
   private static final int LEAVE_TIMEOUT = 10;
 
@@ -177,7 +177,7 @@ final class ModelSpeaker {
 
   private List<String> offeredSeeds() {
     return gossip.byAge().stream()
-        .filter(one -> isReachable(one) && gossip.status(one).compareTo(Status.UP) <= 0)
+        .filter(lane -> isReachable(lane) && gossip.status(lane).compareTo(Status.UP) <= 0)
         .map(Lane::host)
         .toList();
   }
@@ -287,7 +287,7 @@ final class ModelSpeaker {
   private void merge() {
     Membership own = membership();
     int age = network.now - since;
-    if (age % OUTSIDER_CHECK == 0 && own.isOldestReachable()) {
+    if (age % NON_MEMBER_CHECK == 0 && own.isOldestReachable()) {
       network.hosts().stream().filter(one -> !own.hosts().contains(one)).forEach(view::foreign);
     }
     if (age % MERGE_AFTER != 0) {
@@ -311,7 +311,7 @@ final class ModelSpeaker {
               .toList();
       leave();
     } else if (outcome.verdict() == Verdict.REMOVE) {
-      MergeRule.departed(own, foreign).forEach(one -> change(gossip.with(one, Status.DOWN)));
+      MergeRule.departed(own, foreign).forEach(lane -> change(gossip.with(lane, Status.DOWN)));
     }
   }
 

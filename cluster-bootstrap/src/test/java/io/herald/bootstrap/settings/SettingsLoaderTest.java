@@ -35,7 +35,7 @@ class SettingsLoaderTest {
     assertThat(settings.network().meshPort()).isEqualTo(7946);
     assertThat(settings.network().managementPort()).isEqualTo(8558);
     assertThat(settings.discovery().method()).isEqualTo(Method.KUBERNETES);
-    assertThat(settings.liveness().helloInterval()).isEqualTo(Duration.ofMillis(50));
+    assertThat(settings.liveness().heartbeatInterval()).isEqualTo(Duration.ofMillis(50));
     assertThat(settings.announcing().refreshInterval()).isEqualTo(Duration.ofMinutes(1));
   }
 
@@ -210,7 +210,7 @@ class SettingsLoaderTest {
 
   @ParameterizedTest
   @CsvSource({"20ms, 100ms, 100ms", "5s, 25s, 60s"})
-  void load_extremeHelloTimings_areAccepted(
+  void load_extremeHeartbeatTimings_areAccepted(
       String interval, String deadline, String stalledDeadline) {
     var environment = with("HERALD_LIVENESS_HELLO_INTERVAL", interval);
     environment.put("HERALD_LIVENESS_HELLO_DEADLINE", deadline);

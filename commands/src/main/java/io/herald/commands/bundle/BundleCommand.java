@@ -2,8 +2,8 @@ package io.herald.commands.bundle;
 
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
-import io.herald.commands.client.OperatorCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
           + " nor Services. It contains names of Services, nodes and namespaces: check it"
           + " before you publish it."
     },
-    exitCodeList = {"0:written", OperatorCommand.NO_ANSWER, Subcommand.INTERNAL_ERROR})
-public final class BundleCommand extends OperatorCommand {
+    exitCodeList = {"0:written", ClusterSubcommand.NO_ANSWER, Subcommand.INTERNAL_ERROR})
+public final class BundleCommand extends ClusterSubcommand {
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);

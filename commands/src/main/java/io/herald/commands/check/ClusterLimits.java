@@ -71,7 +71,8 @@ final class ClusterLimits {
   static List<ConfigurationProblem> of(Documents documents, AllocatorDecisions decisions) {
     ClusterLimits limits = new ClusterLimits(decisions);
     limits.eachService(documents);
-    limits.nodes(documents.all().stream().filter(one -> one.kind().equals("Node")).toList());
+    limits.nodes(
+        documents.all().stream().filter(document -> document.kind().equals("Node")).toList());
     limits.nodeAddresses();
     limits.virtualMacs();
     limits.spreadAddresses();
@@ -188,7 +189,10 @@ final class ClusterLimits {
             .filter(all -> all.stream().allMatch(Annotations::wantsSpreading))
             .toList();
     for (List<Service> sharing : spread) {
-      if (sharing.stream().flatMap(one -> one.ports().stream()).filter(Ports::isTcpOrUdp).count()
+      if (sharing.stream()
+              .flatMap(service -> service.ports().stream())
+              .filter(Ports::isTcpOrUdp)
+              .count()
           > Ports.MAX_LISTED) {
         warn(
             sharing.get(0).ref(),
@@ -237,7 +241,8 @@ final class ClusterLimits {
     Map<IpAddress, Integer> sizes = new HashMap<>();
     users.forEach(
         (address, all) ->
-            sizes.put(address, all.stream().mapToInt(one -> entrySize(one, address)).sum()));
+            sizes.put(
+                address, all.stream().mapToInt(service -> entrySize(service, address)).sum()));
     int[] used = new int[Table.PARTS];
     for (IpAddress address :
         users.keySet().stream().sorted().sorted(Comparator.comparing(sizes::get)).toList()) {

@@ -110,9 +110,10 @@ public final class ConvertCommand extends Subcommand {
   /** Returns the ConfigMap that has a configuration, or else the one with the given name. */
   private static Optional<Document> configMap(Documents documents, String name) throws IOException {
     List<Document> all =
-        documents.all().stream().filter(one -> one.kind().equals("ConfigMap")).toList();
-    List<Document> full = all.stream().filter(one -> Documents.configMap(one).hasValue()).toList();
-    List<Document> named = all.stream().filter(one -> one.name().equals(name)).toList();
+        documents.all().stream().filter(document -> document.kind().equals("ConfigMap")).toList();
+    List<Document> full =
+        all.stream().filter(document -> Documents.configMap(document).hasValue()).toList();
+    List<Document> named = all.stream().filter(document -> document.name().equals(name)).toList();
     if (full.size() == 1) {
       return Optional.of(full.get(0));
     }

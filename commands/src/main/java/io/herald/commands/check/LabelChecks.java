@@ -69,7 +69,7 @@ final class LabelChecks {
     if (own
         && rules.stream()
             .flatMap(rule -> rule.serviceSelectors().stream())
-            .anyMatch(one -> !one.equals(LabelSelector.EVERYTHING))) {
+            .anyMatch(selector -> !selector.equals(LabelSelector.EVERYTHING))) {
       return Optional.of(
           new ConfigurationProblem(object, FIELD, reason.formatted("it"), "remove some labels"));
     }

@@ -116,7 +116,9 @@ public final class PlanCommand extends Subcommand {
     boolean isInvalid = problems.stream().anyMatch(ConfigurationProblem::isInvalidating);
     Documents all = then.with(given);
     List<Map<String, Object>> found =
-        problems.stream().map(one -> ConfigurationChecks.row(one, all)).toList();
+        problems.stream()
+            .map(configurationProblem -> ConfigurationChecks.row(configurationProblem, all))
+            .toList();
     List<ServiceChange> changes =
         new Preview(cluster.preview(), before.announcers())
             .changes(before.snapshot(), after.snapshot());
@@ -135,10 +137,14 @@ public final class PlanCommand extends Subcommand {
             .toList();
     InterfacePatterns.of(given)
         .forEach(
-            one ->
+            configurationProblem ->
                 printNote(
                     "%s: %s %s; %s"
-                        .formatted(one.object(), one.field(), one.message(), one.fix())));
+                        .formatted(
+                            configurationProblem.object(),
+                            configurationProblem.field(),
+                            configurationProblem.message(),
+                            configurationProblem.fix())));
     if (output.isTable()) {
       print(isInvalid, found, changes, after.snapshot().services().size());
       sessions.forEach(session -> PlanText.sessions(session).forEach(this::printLine));

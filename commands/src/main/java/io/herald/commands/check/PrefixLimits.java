@@ -73,7 +73,7 @@ final class PrefixLimits {
     }
     Set<ConfigurationProblem> problems = new LinkedHashSet<>();
     for (List<Suffixes> all : bySource.values()) {
-      all.sort(Comparator.comparing(one -> one.range().first()));
+      all.sort(Comparator.comparing(suffixes -> suffixes.range().first()));
       Suffixes furthest = all.get(0);
       for (Suffixes next : all) {
         if (!next.pool().equals(furthest.pool()) && next.range().overlaps(furthest.range())) {

@@ -6,8 +6,8 @@ import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.model.problem.Problem;
 import io.herald.model.threads.Threads;
-import io.herald.speaker.status.Attendance;
 import io.herald.speaker.status.SpeakerPod;
+import io.herald.speaker.status.SpeakerStatuses;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
 import java.io.IOException;
@@ -244,7 +244,7 @@ public final class HeraldClient implements AutoCloseable {
   public Speakers speakersAndNodes() throws IOException {
     Speakers speakers = speakers();
     if (speakers.answering().size() == speakers.all().size()
-        && speakers.attendance().down().isEmpty()) {
+        && speakers.statuses().down().isEmpty()) {
       return speakers;
     }
     try {
@@ -281,9 +281,9 @@ public final class HeraldClient implements AutoCloseable {
    */
   static boolean expectsMore(List<SpeakerPod> pods, Map<SpeakerPod, SpeakerView> views) {
     Speakers known = asSpeakers(pods, views);
-    Attendance attendance = known.attendance();
+    SpeakerStatuses statuses = known.statuses();
     return known.answering().isEmpty()
-        || pods.stream().anyMatch(pod -> !views.containsKey(pod) && attendance.isHeard(pod.node()));
+        || pods.stream().anyMatch(pod -> !views.containsKey(pod) && statuses.isHeard(pod.node()));
   }
 
   private static Speakers asSpeakers(List<SpeakerPod> pods, Map<SpeakerPod, SpeakerView> views) {

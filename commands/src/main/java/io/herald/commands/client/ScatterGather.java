@@ -54,7 +54,7 @@ record ScatterGather(ExecutorService threads, Duration timeout, Duration linger)
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
     } finally {
-      all.forEach(one -> one.cancel(true));
+      all.forEach(future -> future.cancel(true));
     }
     return results;
   }
@@ -90,7 +90,7 @@ record ScatterGather(ExecutorService threads, Duration timeout, Duration linger)
     } catch (ExecutionException e) {
       throw new IllegalStateException(e.getCause());
     } finally {
-      all.forEach(one -> one.cancel(true));
+      all.forEach(future -> future.cancel(true));
     }
   }
 }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
       "2:invalid arguments, no answer from the cluster, or there is no key",
       Subcommand.INTERNAL_ERROR
     })
-public final class TokenCommand extends OperatorCommand {
+public final class TokenCommand extends ClusterSubcommand {
 
   @Override
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {

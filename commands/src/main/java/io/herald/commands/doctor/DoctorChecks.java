@@ -8,8 +8,8 @@ import io.herald.model.plan.Assignment;
 import io.herald.model.problem.Problem;
 import io.herald.model.report.SpeakerReport;
 import io.herald.speaker.metrics.SpeakerState;
-import io.herald.speaker.status.Attendance;
 import io.herald.speaker.status.ClusterProblems;
+import io.herald.speaker.status.SpeakerStatuses;
 import io.herald.speaker.status.SpeakerUpdate;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
@@ -41,7 +41,7 @@ public final class DoctorChecks {
 
   private final Evidence evidence;
   private final Speakers speakers;
-  private final Attendance attendance;
+  private final SpeakerStatuses statuses;
   private final SpeakerUpdate rollout;
   private final List<Problem> findings = new ArrayList<>();
 
@@ -58,7 +58,7 @@ public final class DoctorChecks {
   private DoctorChecks(Evidence evidence) {
     this.evidence = evidence;
     speakers = evidence.speakers();
-    attendance = speakers.attendance();
+    statuses = speakers.statuses();
     rollout = new SpeakerUpdate(speakers);
   }
 
@@ -80,7 +80,7 @@ public final class DoctorChecks {
   private void nodesWithoutSpeaker() {
     Set<String> without = new TreeSet<>(evidence.nodes());
     speakers.all().forEach(view -> without.remove(view.node()));
-    without.removeAll(attendance.down().keySet());
+    without.removeAll(statuses.down().keySet());
     without.removeAll(rollout.nodes());
     if (!speakers.all().isEmpty() && !without.isEmpty()) {
       boolean one = without.size() == 1;
@@ -209,12 +209,12 @@ public final class DoctorChecks {
                 other ->
                     other.links().stream()
                         .flatMap(Link::macs)
-                        .anyMatch(one -> one.toString().equals(mac)))
+                        .anyMatch(macAddress -> macAddress.toString().equals(mac)))
             .map(SpeakerReport::node)
             .findFirst();
     if (speaker.isEmpty()) {
       findings.add(SpeakerState.conflict(node, address, mac));
-    } else if (isRival(speaker.get(), address)) {
+    } else if (isCompetitor(speaker.get(), address)) {
       findings.add(
           Problem.error(
               "AddressConflict",
@@ -229,7 +229,7 @@ public final class DoctorChecks {
    * The metric remembers the short overlap of every move, so only the other speaker's present state
    * counts. Two nodes answer on purpose while a drain waits.
    */
-  private boolean isRival(String node, String address) {
+  private boolean isCompetitor(String node, String address) {
     return speakers.announcers().getOrDefault(address, Set.of()).contains(node)
         && IpAddress.tryParse(address)
             .flatMap(speakers.plan()::assignment)

@@ -4,8 +4,8 @@ import io.herald.allocator.explain.AllocatorProblems;
 import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
-import io.herald.commands.client.OperatorCommand;
 import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.Recorded;
 import io.herald.commands.report.ReplyPaths;
@@ -15,8 +15,8 @@ import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.problem.Problem;
-import io.herald.speaker.status.Attendance;
 import io.herald.speaker.status.ReportedChecks;
+import io.herald.speaker.status.SpeakerStatuses;
 import io.herald.speaker.status.SpeakerUpdate;
 import io.herald.speaker.status.Speakers;
 import java.io.IOException;
@@ -41,10 +41,10 @@ import picocli.CommandLine.Mixin;
     exitCodeList = {
       "0:no errors; there may be other problems",
       "1:errors were found; with --strict, any problem was found",
-      OperatorCommand.NO_ANSWER,
+      ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
-public final class DoctorCommand extends OperatorCommand {
+public final class DoctorCommand extends ClusterSubcommand {
 
   private static final String DAEMON_SETS = "/apis/apps/v1/daemonsets";
 
@@ -58,7 +58,7 @@ public final class DoctorCommand extends OperatorCommand {
   @Override
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {
     Speakers speakers = client.speakersAndNodes();
-    Attendance attendance = speakers.attendance();
+    SpeakerStatuses statuses = speakers.statuses();
     Set<String> nodes =
         list(client, progress, "/api/v1/nodes").stream()
             .map(node -> node.at("metadata").text("name"))
@@ -95,7 +95,7 @@ public final class DoctorCommand extends OperatorCommand {
     ApiServerAddress.finding(kubeProxyConfig(client), speakers.plan()).ifPresent(findings::add);
     findings.sort(Comparator.comparing(Problem::severity));
     ReportedChecks checks = new ReportedChecks(speakers);
-    Recorded recorded = Recorded.read(client, progress, attendance);
+    Recorded recorded = Recorded.read(client, progress, statuses);
     if (findings.isEmpty() && output.isTable()) {
       printLine("No problems found with " + count(speakers.all().size(), "speaker") + ".");
     }

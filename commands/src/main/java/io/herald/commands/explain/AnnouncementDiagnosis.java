@@ -81,7 +81,7 @@ final class AnnouncementDiagnosis {
     return withoutAnnouncer()
         .flatMap(address -> owner(address).stream())
         .filter(node -> !speakers.failedNodes().containsKey(node))
-        .filter(speakers.attendance()::isUnknown)
+        .filter(speakers.statuses()::isUnknown)
         .flatMap(node -> speakers.on(node).stream())
         .findFirst()
         .map(view -> Diagnosis.unknown(service, "the speaker of its node cannot be reached", view));
@@ -134,7 +134,7 @@ final class AnnouncementDiagnosis {
     Set<String> servers = servers(address);
     List<FailedNode> failed =
         speakers.failedNodes().values().stream()
-            .filter(one -> servers.contains(one.node()) && one.affects(address))
+            .filter(node -> servers.contains(node.node()) && node.affects(address))
             .toList();
     return failed.size() == servers.size() ? failed : List.of();
   }
@@ -171,7 +171,7 @@ final class AnnouncementDiagnosis {
             + "no healthy node serves "
             + address
             + failed.stream()
-                .map(one -> "; " + one.node() + ": " + one.message())
+                .map(node -> "; " + node.node() + ": " + node.message())
                 .collect(Collectors.joining()),
         failed.stream().map(FailedNode::fix).distinct().collect(Collectors.joining("; ")));
   }

@@ -6,7 +6,7 @@ import io.herald.kubernetes.access.Tree;
 import io.herald.model.net.IpAddress;
 import io.herald.model.problem.Problem;
 import io.herald.model.snapshot.Service;
-import io.herald.speaker.status.Attendance;
+import io.herald.speaker.status.SpeakerStatuses;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
 import java.util.List;
@@ -41,11 +41,11 @@ public record Diagnosis(String cause, String message, String fix) {
   }
 
   public static Diagnosis of(Service service, ServiceAnswer decision, Speakers speakers) {
-    Attendance attendance = speakers.attendance();
+    SpeakerStatuses statuses = speakers.statuses();
     // Without any answer, not even the class that Herald serves is known.
-    if (attendance.isAllUnknown() && (service.loadBalancer() || !decision.foreign().isEmpty())) {
+    if (statuses.isAllUnknown() && (service.loadBalancer() || !decision.foreign().isEmpty())) {
       return unknown(
-          decision.asAnnounced(service), "no speaker can be reached", attendance.unknown().get(0));
+          decision.asAnnounced(service), "no speaker can be reached", statuses.unknown().get(0));
     }
     Diagnosis diagnosis = ofKnown(service, decision, speakers);
     return !decision.foreignRefused().isEmpty() && (diagnosis.isAnnounced() || !decision.ours())
@@ -126,12 +126,12 @@ public record Diagnosis(String cause, String message, String fix) {
     return new Diagnosis(
         UNKNOWN,
         "%s: %s (%s: %s)".formatted(subject, why, example.node(), example.error()),
-        Attendance.advice(example));
+        SpeakerStatuses.advice(example));
   }
 
   /** Returns a result if the allocator may be among the speakers that cannot be reached. */
   static Optional<Diagnosis> unknownAllocator(Service service, Speakers speakers) {
-    return speakers.attendance().unknown().stream()
+    return speakers.statuses().unknown().stream()
         .findFirst()
         .filter(view -> speakers.allocator().isEmpty())
         .map(view -> unknown(service, "the allocator cannot be reached", view));
@@ -164,7 +164,7 @@ public record Diagnosis(String cause, String message, String fix) {
             .flatMap(view -> view.problems().stream())
             .filter(found -> Set.of("WritesRefused", "PermissionMissing").contains(found.code()))
             .findFirst();
-    if (speakers.attendance().lacksAllocator()) {
+    if (speakers.statuses().lacksAllocator()) {
       return new Diagnosis(
           "NoAllocator",
           about

@@ -5,8 +5,8 @@ import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
-import io.herald.commands.client.OperatorCommand;
 import io.herald.commands.report.NetworkRows;
 import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.Recorded;
@@ -49,10 +49,10 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {
       "0:it is announced",
       "1:it is not, or none of its ports leads to a pod",
-      OperatorCommand.NO_ANSWER,
+      ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
-public final class ExplainCommand extends OperatorCommand {
+public final class ExplainCommand extends ClusterSubcommand {
 
   private static final Pattern NAME =
       Pattern.compile("(?:(?:service|services|svc)/)?(?:([^/]+)/)?([^/]+)");
@@ -101,7 +101,8 @@ public final class ExplainCommand extends OperatorCommand {
         decision.ours() ? ConnectionHints.read(client.cluster(), object) : List.of();
     Recorded recorded =
         diagnosis.isUnknown()
-            ? Recorded.read(client, progress, one -> one.service().equals(key.toString()))
+            ? Recorded.read(
+                client, progress, announcement -> announcement.service().equals(key.toString()))
             : Recorded.NONE;
     if (output.isTable()) {
       printLine(diagnosis.line());
@@ -113,7 +114,7 @@ public final class ExplainCommand extends OperatorCommand {
       decision.leftOut().forEach(cause -> printLine("A node is left out: " + cause));
       RulesStatus.explain(found, speakers).forEach(this::printLine);
       replies.forEach(this::printLine);
-      if (!speakers.attendance().isAllUnknown()) {
+      if (!speakers.statuses().isAllUnknown()) {
         List.of(pools, addresses, leases, shares, nodes)
             .forEach(rows -> Output.section(out(), rows));
       }
@@ -193,11 +194,11 @@ public final class ExplainCommand extends OperatorCommand {
       throws IOException {
     List<String> candidates =
         speakers.plan().assignment(address).stream()
-            .flatMap(one -> one.candidates().stream())
+            .flatMap(assignment -> assignment.candidates().stream())
             .map(Candidate::node)
             .toList();
     List<String> down =
-        candidates.stream().filter(speakers.attendance().down()::containsKey).toList();
+        candidates.stream().filter(speakers.statuses().down()::containsKey).toList();
     // Scripts get plain names, and the field "down".
     List<String> names =
         candidates.stream()

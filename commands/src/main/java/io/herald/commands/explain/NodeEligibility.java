@@ -4,8 +4,8 @@ import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.allocator.explain.ServiceAnswer.Eligibility;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Service;
-import io.herald.speaker.status.Attendance;
 import io.herald.speaker.status.DepartingNodes;
+import io.herald.speaker.status.SpeakerStatuses;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
 import java.util.List;
@@ -26,11 +26,11 @@ public final class NodeEligibility {
       return List.of();
     }
     Map<String, String> problems = new TreeMap<>();
-    decision.nodes().forEach(one -> problems.put(one.node(), "it has no speaker"));
-    Attendance attendance = speakers.attendance();
+    decision.nodes().forEach(eligibility -> problems.put(eligibility.node(), "it has no speaker"));
+    SpeakerStatuses statuses = speakers.statuses();
     List<String> reporting = speakers.reports().stream().map(SpeakerReport::node).toList();
     for (SpeakerView view : speakers.all()) {
-      boolean mayWork = view.answers() || attendance.isUnknown(view.node());
+      boolean mayWork = view.answers() || statuses.isUnknown(view.node());
       problems.put(view.node(), mayWork ? "" : "its speaker does not answer");
       if (view.answers() && !reporting.contains(view.node())) {
         problems.put(view.node(), "its speaker has not joined the others");
@@ -41,14 +41,14 @@ public final class NodeEligibility {
     speakers.failedNodes().values().stream()
         .filter(failed -> service.ingress().stream().anyMatch(failed::affects))
         .forEach(failed -> problems.put(failed.node(), failed.line()));
-    problems.putAll(attendance.down());
+    problems.putAll(statuses.down());
     Map<String, Eligibility> all = new TreeMap<>();
-    decision.nodes().forEach(one -> all.put(one.node(), one));
+    decision.nodes().forEach(eligibility -> all.put(eligibility.node(), eligibility));
     problems.forEach(
         (node, problem) -> {
           if (!problem.isEmpty()) {
             all.put(node, new Eligibility(node, "no", problem));
-          } else if (attendance.isUnknown(node)) {
+          } else if (statuses.isUnknown(node)) {
             all.put(node, new Eligibility(node, "unknown", "its speaker cannot be reached"));
           }
         });

@@ -6,8 +6,8 @@ import io.herald.commands.cli.DurationConverter;
 import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
-import io.herald.commands.client.OperatorCommand;
 import io.herald.commands.move.Rebalancer.Move;
 import io.herald.commands.report.SpreadStatus;
 import io.herald.kubernetes.access.Tree;
@@ -57,10 +57,10 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {
       "0:the node announces nothing, or the drain is undone",
       "1:the node still announces something, or the label has no effect",
-      OperatorCommand.NO_ANSWER,
+      ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
-public final class DrainCommand extends OperatorCommand {
+public final class DrainCommand extends ClusterSubcommand {
 
   @Parameters(paramLabel = "NODE", description = "The node.")
   private String node = "";
@@ -200,7 +200,7 @@ public final class DrainCommand extends OperatorCommand {
     MoveForecast forecast = new MoveForecast(speakers);
     Optional<String> obstacle =
         targets.entrySet().stream()
-            .flatMap(each -> forecast.obstacle(List.of(each.getKey()), each.getValue()).stream())
+            .flatMap(entry -> forecast.obstacle(List.of(entry.getKey()), entry.getValue()).stream())
             .findFirst();
     if (!targets.isEmpty()) {
       progress.note(MoveForecast.describe(obstacle));

@@ -4,8 +4,8 @@ import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
-import io.herald.commands.client.OperatorCommand;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.speaker.status.SpeakerView;
@@ -32,10 +32,10 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {
       "0:the node announces the address",
       "1:the node may not announce it, or did not in time",
-      OperatorCommand.NO_ANSWER,
+      ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
-public final class MoveCommand extends OperatorCommand {
+public final class MoveCommand extends ClusterSubcommand {
 
   @Parameters(paramLabel = "ADDRESS", description = "The address of a Service.")
   private String address = "";

@@ -3,8 +3,8 @@ package io.herald.commands.move;
 import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
-import io.herald.commands.client.OperatorCommand;
 import io.herald.commands.move.Rebalancer.Move;
 import io.herald.model.net.IpAddress;
 import io.herald.speaker.status.SpeakerView;
@@ -32,10 +32,10 @@ import picocli.CommandLine.Option;
     exitCodeList = {
       "0:nothing has to move, or everything has moved",
       "1:something would move (--dry-run), or did not move in time",
-      OperatorCommand.NO_ANSWER,
+      ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
-public final class RebalanceCommand extends OperatorCommand {
+public final class RebalanceCommand extends ClusterSubcommand {
 
   @Option(names = "--dry-run", description = "Only show what would move.")
   private boolean dryRun;

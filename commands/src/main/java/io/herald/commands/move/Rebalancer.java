@@ -108,7 +108,9 @@ public final class Rebalancer {
   public static List<Move> movesOffNode(
       String node, Plan plan, Map<IpAddress, Set<String>> targets) {
     List<Assignment> owned =
-        plan.assignments().values().stream().filter(one -> one.isOwnedBy(node)).toList();
+        plan.assignments().values().stream()
+            .filter(assignment -> assignment.isOwnedBy(node))
+            .toList();
     Map<String, Integer> load = load(plan);
     SortedMap<String, Move> byTarget = new TreeMap<>();
     for (Group group : groups(owned, targets)) {
@@ -155,13 +157,16 @@ public final class Rebalancer {
       Set<ServiceKey> services = new TreeSet<>(left.get(0).services());
       Set<Assignment> linked = new HashSet<>();
       while (left.removeIf(
-          one -> one.services().stream().anyMatch(services::contains) && linked.add(one))) {
-        linked.forEach(one -> services.addAll(one.services()));
+          assignment ->
+              assignment.services().stream().anyMatch(services::contains)
+                  && linked.add(assignment))) {
+        linked.forEach(assignment -> services.addAll(assignment.services()));
       }
       Set<IpAddress> addresses = new TreeSet<>();
       Set<String> owners = new TreeSet<>();
       Set<String> nodes = new TreeSet<>();
-      linked.forEach(one -> nodes.addAll(bestRanked.getOrDefault(one.address(), Set.of())));
+      linked.forEach(
+          assignment -> nodes.addAll(bestRanked.getOrDefault(assignment.address(), Set.of())));
       for (Assignment one : linked) {
         addresses.add(one.address());
         owners.add(one.owner().map(Candidate::node).orElse(""));

@@ -110,8 +110,8 @@ public final class Preview {
   }
 
   /** Returns the changes to Services between two snapshots, sorted by name. */
-  public List<ServiceChange> changes(ClusterSnapshot now, ClusterSnapshot then) {
-    AllocatorDecisions present = decisions(now);
+  public List<ServiceChange> changes(ClusterSnapshot snapshot, ClusterSnapshot then) {
+    AllocatorDecisions present = decisions(snapshot);
     AllocatorDecisions future = decisions(then);
     return then.services().values().stream()
         .filter(future::isOurs)

@@ -20,15 +20,15 @@ import java.util.TreeMap;
 public record SessionChange(String peer, SessionResets.Effect effect, List<String> nodes) {
   /** Compares two states of a cluster, each with the text of its ConfigMap {@code bgpextras}. */
   public static List<SessionChange> between(
-      ClusterSnapshot now, String extras, ClusterSnapshot then, String nextExtras) {
+      ClusterSnapshot snapshot, String extras, ClusterSnapshot then, String nextExtras) {
     List<Optional<Node>> nodes =
-        now.nodes().isEmpty()
+        snapshot.nodes().isEmpty()
             ? List.of(Optional.empty())
-            : new TreeMap<>(now.nodes()).values().stream().map(Optional::of).toList();
+            : new TreeMap<>(snapshot.nodes()).values().stream().map(Optional::of).toList();
     Map<Map.Entry<String, SessionResets.Effect>, List<String>> names = new LinkedHashMap<>();
     for (Optional<Node> node : nodes) {
       for (var effect :
-          SessionResets.between(peers(now, node), extras, peers(then, node), nextExtras)
+          SessionResets.between(peers(snapshot, node), extras, peers(then, node), nextExtras)
               .entrySet()) {
         names
             .computeIfAbsent(effect, unused -> new ArrayList<>())
@@ -37,8 +37,9 @@ public record SessionChange(String peer, SessionResets.Effect effect, List<Strin
     }
     return names.entrySet().stream()
         .map(
-            one ->
-                new SessionChange(one.getKey().getKey(), one.getKey().getValue(), one.getValue()))
+            entry ->
+                new SessionChange(
+                    entry.getKey().getKey(), entry.getKey().getValue(), entry.getValue()))
         .toList();
   }
 

@@ -4,7 +4,7 @@ import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.client.ApiRecords;
 import io.herald.commands.client.HeraldClient;
-import io.herald.speaker.status.Attendance;
+import io.herald.speaker.status.SpeakerStatuses;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +16,12 @@ public record Recorded(List<Map<String, Object>> leases, List<Map<String, Object
   public static final Recorded NONE = new Recorded(List.of(), List.of());
 
   /** Reads the records about the speakers whose state is unknown, if there are any. */
-  public static Recorded read(HeraldClient client, ProgressLine progress, Attendance attendance) {
-    boolean all = attendance.isAllUnknown();
-    return attendance.unknown().isEmpty()
+  public static Recorded read(
+      HeraldClient client, ProgressLine progress, SpeakerStatuses statuses) {
+    boolean all = statuses.isAllUnknown();
+    return statuses.unknown().isEmpty()
         ? NONE
-        : read(client, progress, one -> all || attendance.isUnknown(one.node()));
+        : read(client, progress, announcement -> all || statuses.isUnknown(announcement.node()));
   }
 
   public static Recorded read(
@@ -30,15 +31,26 @@ public record Recorded(List<Map<String, Object>> leases, List<Map<String, Object
     return new Recorded(
         records.lease().stream()
             .map(
-                one ->
+                lease ->
                     Output.row(
-                        "lease", one.name(), "holder", one.holder(), "renewed", one.renewed()))
+                        "lease",
+                        lease.name(),
+                        "holder",
+                        lease.holder(),
+                        "renewed",
+                        lease.renewed()))
             .toList(),
         records.announcements().stream()
             .filter(wanted)
             .map(
-                one ->
-                    Output.row("service", one.service(), "node", one.node(), "source", one.kind()))
+                announcement ->
+                    Output.row(
+                        "service",
+                        announcement.service(),
+                        "node",
+                        announcement.node(),
+                        "source",
+                        announcement.kind()))
             .toList());
   }
 

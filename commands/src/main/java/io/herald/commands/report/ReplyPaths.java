@@ -79,7 +79,7 @@ public final class ReplyPaths {
   /** A gateway that is wrong for some of the addresses has a second entry, which comes first. */
   private static Optional<GatewayStatus> status(SpeakerView view, IpAddress gateway) {
     return view.document().rules().gateways().stream()
-        .filter(one -> one.gateway().equals(gateway.toString()))
+        .filter(status -> status.gateway().equals(gateway.toString()))
         .min(Comparator.comparing(GatewayStatus::active));
   }
 

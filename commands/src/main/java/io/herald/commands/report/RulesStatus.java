@@ -38,7 +38,7 @@ public final class RulesStatus {
         service.ingress().stream().map(IpAddress::toString).collect(Collectors.toSet());
     for (SpeakerView view : speakers.answering()) {
       view.document().rules().skipped().stream()
-          .filter(one -> addresses.contains(one.address()))
+          .filter(skipped -> addresses.contains(skipped.address()))
           .mapToLong(StateDocument.Skipped::pods)
           .max()
           .ifPresent(

@@ -21,7 +21,9 @@ public final class SpreadStatus {
   public static List<Share> shares(SpeakerView view) {
     return view.document().spread().addresses().stream()
         .map(
-            one -> new Share(one.address(), view.node(), one.percent(), one.packets(), one.bytes()))
+            share ->
+                new Share(
+                    share.address(), view.node(), share.percent(), share.packets(), share.bytes()))
         .toList();
   }
 
@@ -31,7 +33,7 @@ public final class SpreadStatus {
     return service.ingress().stream()
         .map(
             address ->
-                all.stream().filter(one -> one.address().equals(address.toString())).toList())
+                all.stream().filter(share -> share.address().equals(address.toString())).toList())
         .flatMap(shares -> evenedOut(shares).stream())
         .toList();
   }
@@ -44,7 +46,7 @@ public final class SpreadStatus {
     long excess = shares.stream().mapToLong(Share::percent).sum() - 100;
     List<Share> largest =
         shares.stream()
-            .filter(one -> one.percent() > 0)
+            .filter(share -> share.percent() > 0)
             .sorted(Comparator.comparingLong(Share::percent).reversed())
             .toList();
     if (2 * Math.abs(excess) > largest.size()) {
@@ -52,7 +54,7 @@ public final class SpreadStatus {
     }
     List<Share> corrected = largest.subList(0, (int) Math.abs(excess));
     return shares.stream()
-        .map(one -> corrected.contains(one) ? one.minus(Long.signum(excess)) : one)
+        .map(share -> corrected.contains(share) ? share.minus(Long.signum(excess)) : share)
         .toList();
   }
 }

@@ -4,8 +4,8 @@ import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.cli.Terminal;
+import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
-import io.herald.commands.client.OperatorCommand;
 import io.herald.commands.move.Rebalancer;
 import io.herald.commands.report.NetworkRows;
 import io.herald.commands.report.ProblemOutput;
@@ -15,10 +15,10 @@ import io.herald.kubernetes.access.Tree;
 import io.herald.model.plan.Plan;
 import io.herald.model.problem.Problem;
 import io.herald.model.state.FailedNode;
-import io.herald.speaker.status.Attendance;
 import io.herald.speaker.status.ClusterProblems;
 import io.herald.speaker.status.DepartingNodes;
 import io.herald.speaker.status.ReportedChecks;
+import io.herald.speaker.status.SpeakerStatuses;
 import io.herald.speaker.status.SpeakerUpdate;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
@@ -43,10 +43,10 @@ import picocli.CommandLine.Mixin;
     exitCodeList = {
       "0:nothing is wrong; there may be warnings",
       "1:there is an error or something is degraded; with --strict, there is any problem",
-      OperatorCommand.NO_ANSWER,
+      ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
-public final class StatusCommand extends OperatorCommand {
+public final class StatusCommand extends ClusterSubcommand {
 
   @Mixin private Output output = new Output();
   @Mixin private Strictness strictness = new Strictness();
@@ -54,7 +54,7 @@ public final class StatusCommand extends OperatorCommand {
   @Override
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {
     Speakers speakers = client.speakersAndNodes();
-    Attendance attendance = speakers.attendance();
+    SpeakerStatuses statuses = speakers.statuses();
     List<Problem> problems = new ArrayList<>();
     client.refusedPods(speakers, progress::note).ifPresent(problems::add);
     Optional<String> update =
@@ -64,7 +64,7 @@ public final class StatusCommand extends OperatorCommand {
         update.or(() -> rebalanceHint(client, progress, speakers)).stream().toList();
     List<Map<String, Object>> nodes =
         speakers.all().stream()
-            .map(view -> node(view, speakers, attendance.status(view), problems))
+            .map(view -> node(view, speakers, statuses.status(view), problems))
             .toList();
     List<Map<String, Object>> pools =
         speakers.allocation().objects("pools").stream().map(StatusCommand::pool).toList();
@@ -72,9 +72,9 @@ public final class StatusCommand extends OperatorCommand {
         DepartingNodes.retiring(speakers).stream().map(StatusCommand::retiring).toList();
     ReportedChecks checks = new ReportedChecks(speakers);
     NetworkRows network = new NetworkRows(speakers.allocation());
-    Recorded recorded = Recorded.read(client, progress, attendance);
+    Recorded recorded = Recorded.read(client, progress, statuses);
     if (output.isTable()) {
-      printLine(summary(client.namespace(), speakers, attendance));
+      printLine(summary(client.namespace(), speakers, statuses));
       List.of(nodes, pools, network.leases(), network.prefixes(), retiring)
           .forEach(rows -> Output.section(out(), rows));
       if (!problems.isEmpty()) {
@@ -111,7 +111,7 @@ public final class StatusCommand extends OperatorCommand {
               problems.stream().map(ProblemOutput::row).toList(),
               "notes",
               notes);
-      if (attendance.isAllUnknown()) {
+      if (statuses.isAllUnknown()) {
         document.remove("addresses");
       }
       output.print(out(), recorded.addTo(document));
@@ -133,9 +133,9 @@ public final class StatusCommand extends OperatorCommand {
         : Optional.empty();
   }
 
-  private static String summary(String namespace, Speakers speakers, Attendance attendance) {
+  private static String summary(String namespace, Speakers speakers, SpeakerStatuses statuses) {
     String pods = count(speakers.all().size(), "speaker") + " in namespace " + namespace;
-    if (attendance.isAllUnknown()) {
+    if (statuses.isAllUnknown()) {
       return pods + "; none can be reached, so the addresses and the allocator are unknown";
     }
     String allocator =
@@ -146,21 +146,22 @@ public final class StatusCommand extends OperatorCommand {
                     view.node()
                         + (view.allocates() ? " allocates" : " plans, and waits for the Lease"))
             .orElse(
-                attendance.lacksAllocator() ? "no speaker allocates" : "the allocator is unknown");
+                statuses.lacksAllocator() ? "no speaker allocates" : "the allocator is unknown");
     return "%s, %s; %s"
         .formatted(pods, count(speakers.plan().assignments().size(), "address"), allocator);
   }
 
   private Map<String, Object> node(
-      SpeakerView view, Speakers speakers, Attendance.Status status, List<Problem> problems) {
+      SpeakerView view, Speakers speakers, SpeakerStatuses.Status status, List<Problem> problems) {
     Map<String, Object> row =
         Output.row(
             "node", view.node(),
             "speaker", status.label(),
             "version", speakers.version(view),
             "addresses", view.announced().size() + view.routes().size(),
-            "problems", problems.stream().filter(one -> view.node().equals(one.subject())).count());
-    if (status == Attendance.Status.UNKNOWN) {
+            "problems",
+                problems.stream().filter(problem -> view.node().equals(problem.subject())).count());
+    if (status == SpeakerStatuses.Status.UNKNOWN) {
       // Scripts expect a number or nothing.
       row.compute("addresses", (name, number) -> output.isTable() ? status.label() : null);
     }

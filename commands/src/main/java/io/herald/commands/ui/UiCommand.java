@@ -2,8 +2,8 @@ package io.herald.commands.ui;
 
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
-import io.herald.commands.client.OperatorCommand;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
       "2:invalid arguments, the port is in use, or no answer from the cluster",
       Subcommand.INTERNAL_ERROR
     })
-public final class UiCommand extends OperatorCommand {
+public final class UiCommand extends ClusterSubcommand {
 
   @Option(
       names = "--port",

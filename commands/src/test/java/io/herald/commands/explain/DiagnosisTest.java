@@ -237,7 +237,10 @@ class DiagnosisTest {
 
     assertThat(
             scene.answer().nodes().stream()
-                .anyMatch(one -> one.node().equals(node) && one.may().equals("if no other can")))
+                .anyMatch(
+                    eligibility ->
+                        eligibility.node().equals(node)
+                            && eligibility.may().equals("if no other can")))
         .isEqualTo(far);
   }
 

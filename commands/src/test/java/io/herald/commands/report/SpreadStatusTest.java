@@ -31,7 +31,7 @@ class SpreadStatusTest {
     }
 
     assertThat(SpreadStatus.evenedOut(shares))
-        .extracting(one -> String.valueOf(one.percent()))
+        .extracting(share -> String.valueOf(share.percent()))
         .containsExactly(shown.split(" "));
   }
 }

@@ -58,7 +58,7 @@ class ProblemListTest {
 
   private static List<String> list(SpeakerView... views) {
     return ClusterProblems.of(new Speakers(List.of(views))).stream()
-        .map(one -> one.severity() + " " + one.code() + " " + one.subject())
+        .map(problem -> problem.severity() + " " + problem.code() + " " + problem.subject())
         .toList();
   }
 

@@ -70,10 +70,11 @@ final class GatewayTable {
       try {
         table.sync(outcome.script(), now);
       } catch (IOException e) {
-        statuses = statuses.stream().map(one -> one.active() ? failed(one, e) : one).toList();
+        statuses =
+            statuses.stream().map(status -> status.active() ? failed(status, e) : status).toList();
       }
     }
-    statuses.stream().filter(one -> !before.contains(one)).forEach(GatewayTable::logChange);
+    statuses.stream().filter(status -> !before.contains(status)).forEach(GatewayTable::logChange);
     return statuses;
   }
 

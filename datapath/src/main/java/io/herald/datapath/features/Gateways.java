@@ -136,7 +136,8 @@ public final class Gateways {
           }
         });
     boolean pending =
-        contacts.values().stream().anyMatch(one -> !one.hasAnswered() && !one.isSilent());
+        contacts.values().stream()
+            .anyMatch(contact -> !contact.hasAnswered() && !contact.isSilent());
     return new Outcome(GatewayRules.script(ways, exits), statuses, pending);
   }
 

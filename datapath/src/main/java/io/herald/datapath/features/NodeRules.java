@@ -1,13 +1,13 @@
 package io.herald.datapath.features;
 
-import io.herald.datapath.DataPath;
+import io.herald.datapath.ConnectionRules;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.report.DataPathStatus;
 import io.herald.model.report.SpeakerReport;
 import java.util.Map;
 
 /** All of this node's nftables rules, which need {@code NET_ADMIN}. Thread-safe. */
-public record NodeRules(DataPath spreading, AddressRules served) {
+public record NodeRules(ConnectionRules spreading, AddressRules served) {
   /** Takes the reports of all speakers, by node name. */
   public void updateReports(Map<String, SpeakerReport> reports) {
     spreading.reports(reports);

@@ -3,8 +3,8 @@ package io.herald.datapath.features;
 import io.herald.datapath.Nft;
 import io.herald.datapath.netlink.UnicastFilter;
 import io.herald.datapath.rules.Device;
-import io.herald.datapath.rules.MacProof;
 import io.herald.datapath.rules.MacRules;
+import io.herald.datapath.rules.MacVerifier;
 import io.herald.datapath.rules.Ruleset;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
@@ -42,7 +42,7 @@ final class VirtualMacs {
   private final Nft nft;
   private final MacWire wire;
   private final Map<UnicastFilter, Long> filters = new HashMap<>();
-  private MacProof proof = new MacProof();
+  private MacVerifier proof = new MacVerifier();
   private Map<Device, List<MacAddress>> beacons = Map.of();
   private Map<Device, List<MacAddress>> accepted = Map.of();
   private long pause = MIN_PAUSE.toNanos();
@@ -205,7 +205,7 @@ final class VirtualMacs {
     wire.use(VirtualMacUse.NONE);
     beacons = Map.of();
     accepted = Map.of();
-    proof = new MacProof();
+    proof = new MacVerifier();
   }
 
   void remove() throws IOException, InterruptedException {

@@ -90,11 +90,11 @@ public record OrdinaryAddresses(Set<IpAddress> addresses, Map<LocalView.Path, Se
     }
     return announcers.keySet().stream()
         .filter(
-            each ->
-                links.containsKey(each.node())
-                    && each.links().includes(links.get(each.node()).name()))
+            candidate ->
+                links.containsKey(candidate.node())
+                    && candidate.links().includes(links.get(candidate.node()).name()))
         .findFirst()
-        .map(each -> new Segment(announcers.get(each), peers, predecessors));
+        .map(candidate -> new Segment(announcers.get(candidate), peers, predecessors));
   }
 
   private static boolean passesTo(String node, SpeakerReport report, Link link, IpFamily family) {

@@ -2,7 +2,7 @@ package io.herald.datapath.rules;
 
 import static io.herald.datapath.rules.Template.chain;
 
-import io.herald.datapath.rules.Sighting.Stage;
+import io.herald.datapath.rules.ObservedProbe.Stage;
 import io.herald.model.report.PodReach;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Ports;
@@ -39,7 +39,7 @@ final class ProbeRules {
       add set $ip $table probes { type $type . inet_proto . inet_service . classid; \
       flags dynamic, timeout; timeout %ds; size 16384; }
       """
-          .formatted(Sighting.LIFETIME.toSeconds());
+          .formatted(ObservedProbe.LIFETIME.toSeconds());
 
   static final String DEVICE_SETS =
       """
@@ -48,7 +48,7 @@ final class ProbeRules {
       add set $ip $table addresses$d { type $type; }
       add set $ip $table returned$d { type ether_addr; flags dynamic, timeout; timeout %ds; size 4096; }
       """
-          .formatted(Sighting.LIFETIME.toSeconds());
+          .formatted(ObservedProbe.LIFETIME.toSeconds());
 
   private static final String RING_STEPS =
       """

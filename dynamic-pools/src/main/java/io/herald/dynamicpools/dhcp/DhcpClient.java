@@ -113,7 +113,7 @@ public final class DhcpClient {
     public void send(DhcpRequest request) {
       network
           .send(pool.subnet(), request)
-          .ifPresent(error -> exchange.ifPresent(one -> one.fail(error)));
+          .ifPresent(error -> exchange.ifPresent(dhcpExchange -> dhcpExchange.fail(error)));
     }
 
     @Override
@@ -200,7 +200,7 @@ public final class DhcpClient {
       entry.silentSince = now;
       if (reply.type() == DhcpReply.Type.NAK
           && entry.lease.attempt().failures() == 0
-          && entry.exchange.filter(one -> one.isAnsweredBy(reply)).isPresent()) {
+          && entry.exchange.filter(dhcpExchange -> dhcpExchange.isAnsweredBy(reply)).isPresent()) {
         // The server may have forgotten the other leases too, and would offer their addresses.
         renewEarly(other -> other.pool.name().equals(entry.pool.name()), now);
       }

@@ -153,7 +153,7 @@ final class DhcpExchange {
           case DISCOVER -> unusableOffer;
           default -> Optional.empty();
         };
-    if (finished || probed.filter(one -> one.address().equals(address)).isEmpty()) {
+    if (finished || probed.filter(reply -> reply.address().equals(address)).isEmpty()) {
       return;
     }
     if (holder.isEmpty()) {

@@ -53,11 +53,12 @@ public record DhcpRequest(
         out,
         DhcpFormat.CLIENT_ID,
         ByteBuffer.allocate(1 + mac.length).put(ETHERNET).put(mac).array());
-    server.ifPresent(one -> option(out, DhcpFormat.SERVER_ID, one.toBytes()));
+    server.ifPresent(ipAddress -> option(out, DhcpFormat.SERVER_ID, ipAddress.toBytes()));
     if (type == Type.RELEASE) {
       out.put(DhcpFormat.CLIENT_ADDRESS, address.orElseThrow().toBytes());
     } else {
-      address.ifPresent(one -> option(out, DhcpFormat.REQUESTED_ADDRESS, one.toBytes()));
+      address.ifPresent(
+          ipAddress -> option(out, DhcpFormat.REQUESTED_ADDRESS, ipAddress.toBytes()));
     }
     if (type == Type.DISCOVER || type == Type.REQUEST) {
       out.putShort(DhcpFormat.SECONDS, (short) seconds);

@@ -27,9 +27,9 @@ public record LeaseIdentity(String cluster, String pool) {
   private static final int MAX_NAME_LENGTH = 43;
 
   /** Without a {@code clusterID}, the UID of the API server's own Service tells clusters apart. */
-  public static LeaseIdentity of(AddressPool pool, ClusterSnapshot now) {
+  public static LeaseIdentity of(AddressPool pool, ClusterSnapshot snapshot) {
     String configured = pool.network().dhcp().map(PoolNetwork.Dhcp::clusterId).orElse("");
-    Service api = now.services().get(ServiceKey.API_SERVER);
+    Service api = snapshot.services().get(ServiceKey.API_SERVER);
     return new LeaseIdentity(
         configured.isEmpty() && api != null ? api.uid() : configured, pool.name());
   }

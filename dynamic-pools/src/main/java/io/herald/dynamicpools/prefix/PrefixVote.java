@@ -16,11 +16,14 @@ public final class PrefixVote {
    * @param nodes the sightings of each live node that listens on the pool's interface
    */
   public static Optional<Cidr> choose(
-      Optional<Cidr> current, Cidr within, List<List<PrefixSighting>> nodes) {
+      Optional<Cidr> current, Cidr within, List<List<ObservedPrefix>> nodes) {
     List<Cidr> votes =
         nodes.stream()
             .map(
-                all -> all.stream().filter(one -> within.contains(one.prefix().address())).toList())
+                all ->
+                    all.stream()
+                        .filter(sighting -> within.contains(sighting.prefix().address()))
+                        .toList())
             .flatMap(seen -> successor(current, withoutStrays(seen)).stream())
             .toList();
     return votes.stream()
@@ -30,34 +33,37 @@ public final class PrefixVote {
   }
 
   /** Hosts that are not default routers count only while no default router has a steady prefix. */
-  private static List<PrefixSighting> withoutStrays(List<PrefixSighting> seen) {
-    return seen.stream().anyMatch(one -> one.routed() && one.steady())
-        ? seen.stream().filter(PrefixSighting::routed).toList()
+  private static List<ObservedPrefix> withoutStrays(List<ObservedPrefix> seen) {
+    return seen.stream().anyMatch(sighting -> sighting.routed() && sighting.steady())
+        ? seen.stream().filter(ObservedPrefix::routed).toList()
         : seen;
   }
 
   /**
    * While the current prefix is advertised, only its own router can replace it with a newer one.
    */
-  private static Optional<Cidr> successor(Optional<Cidr> current, List<PrefixSighting> seen) {
-    Optional<PrefixSighting> kept =
-        seen.stream().filter(one -> current.equals(Optional.of(one.prefix()))).findFirst();
-    List<PrefixSighting> candidates =
+  private static Optional<Cidr> successor(Optional<Cidr> current, List<ObservedPrefix> seen) {
+    Optional<ObservedPrefix> kept =
+        seen.stream()
+            .filter(sighting -> current.equals(Optional.of(sighting.prefix())))
+            .findFirst();
+    List<ObservedPrefix> candidates =
         seen.stream()
             .filter(
-                one ->
-                    kept.map(old -> old.router().equals(one.router()) && isNewer(one, old))
+                sighting ->
+                    kept.map(
+                            old -> old.router().equals(sighting.router()) && isNewer(sighting, old))
                         .orElse(true))
             .toList();
     // Prefixes that appeared together are ordered by address, so that all nodes choose the same.
     return candidates.stream()
-        .filter(one -> candidates.stream().noneMatch(other -> isNewer(other, one)))
-        .min(Comparator.comparing(one -> one.prefix().address()))
-        .filter(PrefixSighting::steady)
-        .map(PrefixSighting::prefix);
+        .filter(sighting -> candidates.stream().noneMatch(other -> isNewer(other, sighting)))
+        .min(Comparator.comparing(sighting -> sighting.prefix().address()))
+        .filter(ObservedPrefix::steady)
+        .map(ObservedPrefix::prefix);
   }
 
-  private static boolean isNewer(PrefixSighting one, PrefixSighting other) {
+  private static boolean isNewer(ObservedPrefix one, ObservedPrefix other) {
     return one.since() - other.since() > PrefixWatch.MAX_GAP;
   }
 }

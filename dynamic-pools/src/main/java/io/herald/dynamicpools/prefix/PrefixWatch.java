@@ -27,7 +27,7 @@ public final class PrefixWatch {
 
   private static final int MAX_PREFIXES = 16;
 
-  private record Heard(PrefixSighting sighting, long at) {}
+  private record Heard(ObservedPrefix sighting, long at) {}
 
   private final Map<Cidr, Heard> heard = new LinkedHashMap<>();
   private Set<Cidr> configured = Set.of();
@@ -50,7 +50,7 @@ public final class PrefixWatch {
   }
 
   public void onAdvertisement(RouterAdvertisement advertisement, long now) {
-    for (PrefixSighting known : sightings()) {
+    for (ObservedPrefix known : sightings()) {
       if (known.router().equals(advertisement.router())
           && !advertisement.preferred().contains(known.prefix())) {
         solicit(now);
@@ -71,7 +71,7 @@ public final class PrefixWatch {
       heard.put(
           prefix,
           new Heard(
-              new PrefixSighting(
+              new ObservedPrefix(
                   prefix,
                   before.sighting().router(),
                   since,
@@ -82,7 +82,7 @@ public final class PrefixWatch {
       heard.put(
           prefix,
           new Heard(
-              new PrefixSighting(prefix, source.router(), now, false, source.defaultRouter()),
+              new ObservedPrefix(prefix, source.router(), now, false, source.defaultRouter()),
               now));
       solicit(now);
     }
@@ -112,7 +112,7 @@ public final class PrefixWatch {
     solicitingUntil = now + HOLD_TIME + MAX_GAP;
   }
 
-  public List<PrefixSighting> sightings() {
+  public List<ObservedPrefix> sightings() {
     return heard.values().stream().map(Heard::sighting).toList();
   }
 }

@@ -1,6 +1,6 @@
 package io.herald.dynamicpools.tracking;
 
-import io.herald.dynamicpools.prefix.PrefixSighting;
+import io.herald.dynamicpools.prefix.ObservedPrefix;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Lane;
@@ -37,7 +37,7 @@ public record PoolFacts(
   }
 
   /** Returns the sightings of each live speaker that listens on the interface. */
-  List<List<PrefixSighting>> sightings(String link) {
+  List<List<ObservedPrefix>> sightings(String link) {
     Set<Lane> live = speakers.stream().map(SpeakerReport::lane).collect(Collectors.toSet());
     return reports.stream()
         .filter(report -> live.contains(report.lane()))

@@ -51,16 +51,16 @@ final class PoolLeases {
   void update(
       AddressPool next,
       List<IpRange> fixed,
-      ClusterSnapshot now,
+      ClusterSnapshot snapshot,
       PoolFacts facts,
       boolean recover) {
     pool = next;
-    services = now.services();
-    LeaseIdentity current = LeaseIdentity.of(pool, now);
+    services = snapshot.services();
+    LeaseIdentity current = LeaseIdentity.of(pool, snapshot);
     // The API server's Service is briefly missing if somebody deletes it.
     identity = current.cluster().isEmpty() ? identity : current;
     Set<IpAddress> nodes =
-        now.nodes().values().stream()
+        snapshot.nodes().values().stream()
             .flatMap(node -> node.addresses().stream())
             .collect(Collectors.toSet());
     if (recover) {
@@ -126,9 +126,9 @@ final class PoolLeases {
             .toList();
     Optional<Cidr> inUse = subnet.filter(known -> nodes.stream().anyMatch(known::contains));
     Comparator<Cidr> byNodeCount =
-        Comparator.comparingInt(one -> Collections.frequency(found, one));
+        Comparator.comparingInt(cidr -> Collections.frequency(found, cidr));
     return found.stream()
-        .filter(one -> inUse.isEmpty() || includes(one, inUse.get()))
+        .filter(cidr -> inUse.isEmpty() || includes(cidr, inUse.get()))
         .max(byNodeCount)
         .or(() -> subnet);
   }

@@ -1,6 +1,6 @@
 package io.herald.dynamicpools.tracking;
 
-import io.herald.dynamicpools.prefix.PrefixSighting;
+import io.herald.dynamicpools.prefix.ObservedPrefix;
 import io.herald.model.config.DhcpLease;
 import io.herald.model.net.Cidr;
 import io.herald.model.plan.Lane;
@@ -19,7 +19,7 @@ public record PoolReport(
     Lane lane,
     List<Cidr> subnets,
     List<DhcpLease> leases,
-    Map<String, List<PrefixSighting>> prefixes) {
+    Map<String, List<ObservedPrefix>> prefixes) {
 
   public static PoolReport empty(Lane lane) {
     return new PoolReport(lane, List.of(), List.of(), Map.of());

@@ -38,15 +38,15 @@ public final class PoolTracker {
    *
    * @param mayAllocate whether statuses can be written; if not, the prefix stays
    */
-  public void update(ClusterSnapshot now, PoolFacts facts, boolean mayAllocate) {
-    List<AddressPool> all = now.configuration().map(Configuration::pools).orElse(List.of());
+  public void update(ClusterSnapshot snapshot, PoolFacts facts, boolean mayAllocate) {
+    List<AddressPool> all = snapshot.configuration().map(Configuration::pools).orElse(List.of());
     boolean recover = !(current && mayAllocate);
     current = mayAllocate;
     for (AddressPool pool : retain(leases, all, IpFamily.IPV4)) {
       boolean isNew = !leases.containsKey(pool.name());
       leases
           .computeIfAbsent(pool.name(), name -> new PoolLeases(pool))
-          .update(pool, PoolRanges.fixed(all), now, facts, recover || isNew);
+          .update(pool, PoolRanges.fixed(all), snapshot, facts, recover || isNew);
     }
     List<AddressPool> following = retain(prefixes, all, IpFamily.IPV6);
     for (AddressPool pool : following) {
@@ -89,13 +89,13 @@ public final class PoolTracker {
   }
 
   /** Returns the snapshot with the current ranges in its pools. */
-  public ClusterSnapshot resolve(ClusterSnapshot now) {
+  public ClusterSnapshot resolve(ClusterSnapshot snapshot) {
     if (leases.isEmpty() && prefixLinks.isEmpty()) {
-      return now;
+      return snapshot;
     }
-    PendingConfiguration pending = now.pending();
-    return now.withConfiguration(
-        now.configuration().map(active -> PoolRanges.resolve(active, this::state)),
+    PendingConfiguration pending = snapshot.pending();
+    return snapshot.withConfiguration(
+        snapshot.configuration().map(active -> PoolRanges.resolve(active, this::state)),
         new PendingConfiguration(
             pending.successor().map(next -> PoolRanges.resolve(next, this::state)),
             pending.activatesSoon(),

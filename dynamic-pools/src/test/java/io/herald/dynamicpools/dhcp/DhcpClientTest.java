@@ -256,7 +256,7 @@ class DhcpClientTest implements DhcpClient.Network {
     sent.add(
         request.type()
             + Stream.concat(request.address().stream(), request.server().stream())
-                .map(one -> " " + number(one))
+                .map(address -> " " + number(address))
                 .collect(Collectors.joining()));
     return Optional.empty();
   }

@@ -68,10 +68,10 @@ class PrefixWatchTest {
   @ParameterizedTest
   @CsvSource({"1, 2, 2000::/3, a", "2, 2, 2000::/3, a", "2, 1, 2000::/3, b", "3, 0, fc00::/7, a"})
   void newPrefix_needsMostNodesAndMustBeAllowed(int seeing, int blind, String within, char chosen) {
-    List<List<PrefixSighting>> nodes = new ArrayList<>(Collections.nCopies(blind, List.of()));
+    List<List<ObservedPrefix>> nodes = new ArrayList<>(Collections.nCopies(blind, List.of()));
     nodes.addAll(
         Collections.nCopies(
-            seeing, List.of(new PrefixSighting(prefix('b'), MacAddress.ZERO, 0, true, true))));
+            seeing, List.of(new ObservedPrefix(prefix('b'), MacAddress.ZERO, 0, true, true))));
 
     assertThat(PrefixVote.choose(Optional.of(prefix('a')), Cidr.parse(within), nodes))
         .contains(prefix(chosen));

@@ -41,7 +41,7 @@ class RouterAdvertisementTest {
 
     assertThat(
             RouterAdvertisement.parse(frame)
-                .map(one -> one.preferred().toString())
+                .map(advertisement -> advertisement.preferred().toString())
                 .orElse("rejected"))
         .isEqualTo(prefixes);
   }
@@ -67,6 +67,6 @@ class RouterAdvertisementTest {
     frame[offset] = value;
 
     assertThat(RouterAdvertisement.parse(frame).stream())
-        .noneMatch(one -> one.preferred().size() > 1);
+        .noneMatch(advertisement -> advertisement.preferred().size() > 1);
   }
 }

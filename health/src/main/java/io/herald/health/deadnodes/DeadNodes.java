@@ -20,7 +20,7 @@ import io.herald.health.deadnodes.verdict.SharedVerdicts;
 import io.herald.health.deadnodes.verdict.SilentNode;
 import io.herald.health.deadnodes.verdict.VerdictAction;
 import io.herald.health.deadnodes.verdict.VerdictAction.AnnounceReturn;
-import io.herald.health.deadnodes.verdict.VerdictAction.AskWitnesses;
+import io.herald.health.deadnodes.verdict.VerdictAction.AskVoters;
 import io.herald.health.deadnodes.verdict.VerdictAction.LogVerdict;
 import io.herald.health.deadnodes.verdict.VerdictAction.OnPods;
 import io.herald.health.deadnodes.verdict.VerdictAction.Probe;
@@ -72,7 +72,7 @@ public final class DeadNodes {
    * The actor's place in its speaker.
    *
    * @param self the name of this speaker's node
-   * @param onCondemned receives the nodes that any speaker has condemned, at the start and after
+   * @param onDeclaredDead receives the nodes that any speaker has condemned, at the start and after
    *     each change. It must not block
    * @param health receives the list of Nodes, and the state of the nodes without a speaker
    */
@@ -81,7 +81,7 @@ public final class DeadNodes {
       Verdicts.Role role,
       ClusterState cluster,
       WithdrawnPods withdrawnPods,
-      Consumer<Set<String>> onCondemned,
+      Consumer<Set<String>> onDeclaredDead,
       Consumer<NodeEvidence> health) {}
 
   /** The allocator has published the cluster's Nodes. */
@@ -106,7 +106,7 @@ public final class DeadNodes {
   private final Setup setup;
   private final KernelProber prober;
   private final Verdicts verdicts;
-  private final Witness witness;
+  private final Voter voter;
   private final SpeakerlessRounds rounds;
   private final Optional<PodMarker> marker;
   private final DeadNodePeers otherSpeakers = new DeadNodePeers();
@@ -132,7 +132,7 @@ public final class DeadNodes {
             () -> setup.cluster().speakers().values(),
             Threads.pool("herald-dead-nodes", THREADS, Integer.MAX_VALUE));
     Behavior<DeadNodeCommand> behavior =
-        create(setup, prober, Heartbeats.toPort(local.getPort()), kubernetes);
+        create(setup, prober, SpeakerlessProbeRound.toPort(local.getPort()), kubernetes);
     return Behaviors.setup(
         context -> {
           ActorRef<DeadNodeCommand> self = context.getSelf();
@@ -144,7 +144,10 @@ public final class DeadNodes {
   }
 
   static Behavior<DeadNodeCommand> create(
-      Setup setup, KernelProber prober, Heartbeats heartbeats, Optional<PodWithdrawal> kubernetes) {
+      Setup setup,
+      KernelProber prober,
+      SpeakerlessProbeRound heartbeats,
+      Optional<PodWithdrawal> kubernetes) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -158,7 +161,7 @@ public final class DeadNodes {
       TimerScheduler<DeadNodeCommand> timers,
       Setup setup,
       KernelProber prober,
-      Heartbeats heartbeats,
+      SpeakerlessProbeRound heartbeats,
       Optional<PodWithdrawal> kubernetes) {
     this.context = context;
     this.timers = timers;
@@ -166,8 +169,8 @@ public final class DeadNodes {
     this.prober = prober;
 
     verdicts = new Verdicts(setup.role());
-    exchange = new VerdictExchange(setup.self(), verdicts, otherSpeakers, setup.onCondemned());
-    witness = new Witness(setup.self(), prober);
+    exchange = new VerdictExchange(setup.self(), verdicts, otherSpeakers, setup.onDeclaredDead());
+    voter = new Voter(setup.self(), prober);
     rounds =
         new SpeakerlessRounds(
             heartbeats, found -> setup.health().accept(new NodeEvidence.Speakerless(found)));
@@ -188,11 +191,11 @@ public final class DeadNodes {
         .onMessage(RoundDue.class, handler(due -> startRound()))
         .onMessage(TimerDue.class, handler(due -> apply(new TimerFired(due.node()))))
         .onMessage(ProbeEnded.class, handler(probe -> apply(probe.result())))
-        .onMessage(Examine.class, handler(request -> witness.answer(request, facts())))
+        .onMessage(Examine.class, handler(request -> voter.answer(request, facts())))
         .onMessage(Examined.class, handler(this::onExamined))
         .onMessage(Withdrawn.class, handler(this::onWithdrawn))
         .onMessage(PodMarker.Completion.class, handler(this::onCompletion))
-        .onMessage(DeadNodeCommand.Condemned.class, handler(this::onCondemned))
+        .onMessage(DeadNodeCommand.DeclaredDead.class, handler(this::onDeclaredDead))
         .onMessage(RepeatDue.class, handler(due -> repeatVerdicts()))
         .onMessage(TakeBackDue.class, handler(this::onTakeBackDue))
         .onMessage(TakeBack.class, handler(marks -> marker.ifPresent(PodMarker::takeBack)))
@@ -235,7 +238,7 @@ public final class DeadNodes {
   }
 
   private void onExamined(Examined vote) {
-    apply(new VoteCast(vote.node(), vote.witness(), vote.alive()));
+    apply(new VoteCast(vote.node(), vote.voter(), vote.alive()));
   }
 
   private void onWithdrawn(Withdrawn result) {
@@ -257,27 +260,27 @@ public final class DeadNodes {
   }
 
   private void apply(VerdictEvent event) {
-    Set<String> before = verdicts.condemned();
+    Set<String> before = verdicts.declaredDead();
     Facts facts = facts();
     setup.withdrawnPods().update(facts);
     verdicts.handle(event, facts, System.nanoTime()).forEach(this::perform);
-    if (!verdicts.condemned().equals(before)) {
+    if (!verdicts.declaredDead().equals(before)) {
       exchange.send(facts);
     }
-    publishCondemned();
+    publishDeclaredDead();
   }
 
-  private void onCondemned(DeadNodeCommand.Condemned message) {
+  private void onDeclaredDead(DeadNodeCommand.DeclaredDead message) {
     exchange.receive(message, System.nanoTime());
-    publishCondemned();
+    publishDeclaredDead();
   }
 
   private void repeatVerdicts() {
     exchange.repeat(facts());
-    publishCondemned();
+    publishDeclaredDead();
   }
 
-  private void publishCondemned() {
+  private void publishDeclaredDead() {
     exchange.publish(view, System.nanoTime());
     if (exchange.hasVerdicts() && !timers.isTimerActive(new RepeatDue())) {
       timers.startSingleTimer(new RepeatDue(), SharedVerdicts.REPEAT_INTERVAL);
@@ -289,10 +292,10 @@ public final class DeadNodes {
       timers.startSingleTimer(new TimerDue(timer.node()), timer.delay());
     } else if (action instanceof Probe probe) {
       probe(probe.target());
-    } else if (action instanceof AskWitnesses ask) {
+    } else if (action instanceof AskVoters ask) {
       otherSpeakers.tell(ask.hosts(), new Examine(ask.node(), ask.kubelet(), context.getSelf()));
     } else if (action instanceof ProbeForVote probe) {
-      witness.vote(probe.target(), context.getSelf());
+      voter.vote(probe.target(), context.getSelf());
     } else if (action instanceof ProbeLan probe) {
       probeLan(probe.target());
     } else if (action instanceof LogVerdict vote) {

@@ -5,7 +5,7 @@ import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
 import io.herald.health.deadnodes.verdict.Reboot;
 import io.herald.health.deadnodes.verdict.VerdictAction.Abandon;
 import io.herald.health.deadnodes.verdict.VerdictAction.Acquit;
-import io.herald.health.deadnodes.verdict.VerdictAction.Condemn;
+import io.herald.health.deadnodes.verdict.VerdictAction.DeclareDead;
 import io.herald.health.deadnodes.verdict.VerdictAction.OnPods;
 import io.herald.health.deadnodes.verdict.VerdictAction.Prepare;
 import io.herald.health.deadnodes.verdict.VerdictEvent;
@@ -60,7 +60,7 @@ final class PodMarker {
   /** The result of a call to the API server. */
   sealed interface Completion extends DeadNodeCommand {}
 
-  private record Marked(Condemn verdict, Outcome outcome) implements Completion {}
+  private record Marked(DeclareDead verdict, Outcome outcome) implements Completion {}
 
   private record Released(String node, boolean completely) implements Completion {}
 
@@ -113,7 +113,7 @@ final class PodMarker {
       connect(action.node(), marks);
     } else if (action instanceof Abandon && marks.isIdle()) {
       marks.disconnect(Optional.empty());
-    } else if (action instanceof Condemn verdict && marks.isIdle()) {
+    } else if (action instanceof DeclareDead verdict && marks.isIdle()) {
       mark(verdict, marks);
     }
   }
@@ -135,7 +135,7 @@ final class PodMarker {
     return marks.connection.orElseThrow();
   }
 
-  private void mark(Condemn verdict, Marks marks) {
+  private void mark(DeclareDead verdict, Marks marks) {
     marks.state = State.MARKING;
     connect(verdict.node(), marks)
         .withdraw(verdict.failing(), owner.announced(), List.copyOf(marks.pods))
@@ -143,7 +143,7 @@ final class PodMarker {
         .thenAccept(outcome -> owner.post(new Marked(verdict, outcome)));
   }
 
-  private Optional<VerdictEvent> onMarked(Condemn verdict, Outcome outcome, long now) {
+  private Optional<VerdictEvent> onMarked(DeclareDead verdict, Outcome outcome, long now) {
     String node = verdict.node();
     Marks marks = nodes.get(node);
     marks.pods.addAll(outcome.withdrawn());

@@ -27,11 +27,12 @@ final class SpeakerlessRounds {
   private record Coverage(int reached, Set<String> neverReached) {}
 
   private final SpeakerlessNodes nodes = new SpeakerlessNodes();
-  private final Heartbeats heartbeats;
+  private final SpeakerlessProbeRound heartbeats;
   private final Consumer<Map<String, SpeakerlessNode>> publisher;
   private Coverage logged = new Coverage(0, Set.of());
 
-  SpeakerlessRounds(Heartbeats heartbeats, Consumer<Map<String, SpeakerlessNode>> publisher) {
+  SpeakerlessRounds(
+      SpeakerlessProbeRound heartbeats, Consumer<Map<String, SpeakerlessNode>> publisher) {
     this.heartbeats = heartbeats;
     this.publisher = publisher;
   }
@@ -69,7 +70,7 @@ final class SpeakerlessRounds {
             .filter(
                 report ->
                     report.node().equals(facts.self())
-                        || facts.view().entry(report.node()).hello().isHeard()
+                        || facts.view().entry(report.node()).heartbeat().isHeard()
                         || members.contains(report.lane().host()))
             .toList();
     return Optional.ofNullable(facts.reports().get(facts.self()))

@@ -1,6 +1,6 @@
 package io.herald.health.deadnodes;
 
-import io.herald.actors.protocol.DeadNodeCommand.Condemned;
+import io.herald.actors.protocol.DeadNodeCommand.DeclaredDead;
 import io.herald.health.deadnodes.verdict.Facts;
 import io.herald.health.deadnodes.verdict.SharedVerdicts;
 import io.herald.health.deadnodes.verdict.Verdicts;
@@ -19,17 +19,20 @@ final class VerdictExchange {
   private final String self;
   private final Verdicts own;
   private final DeadNodePeers otherSpeakers;
-  private final Consumer<Set<String>> onCondemned;
+  private final Consumer<Set<String>> onDeclaredDead;
   private final SharedVerdicts received = new SharedVerdicts();
   private Set<String> published = Set.of();
 
   VerdictExchange(
-      String self, Verdicts own, DeadNodePeers otherSpeakers, Consumer<Set<String>> onCondemned) {
+      String self,
+      Verdicts own,
+      DeadNodePeers otherSpeakers,
+      Consumer<Set<String>> onDeclaredDead) {
     this.self = self;
     this.own = own;
     this.otherSpeakers = otherSpeakers;
-    this.onCondemned = onCondemned;
-    onCondemned.accept(published);
+    this.onDeclaredDead = onDeclaredDead;
+    onDeclaredDead.accept(published);
   }
 
   /** Sends this speaker's verdicts. Only speakers that skip dead pods know the message. */
@@ -40,27 +43,27 @@ final class VerdictExchange {
             .filter(report -> !own.isSuspected(report.node()))
             .map(report -> report.lane().host())
             .collect(Collectors.toSet());
-    otherSpeakers.tell(hosts, new Condemned(self, own.condemned()));
+    otherSpeakers.tell(hosts, new DeclaredDead(self, own.declaredDead()));
   }
 
   /** Sends the verdicts again, unless all their nodes have been deleted. */
   void repeat(Facts facts) {
-    if (own.condemned().stream().anyMatch(node -> facts.target(node).isPresent())) {
+    if (own.declaredDead().stream().anyMatch(node -> facts.target(node).isPresent())) {
       send(facts);
     }
   }
 
-  void receive(Condemned message, long now) {
+  void receive(DeclaredDead message, long now) {
     received.record(message.by(), message.nodes(), now);
   }
 
   /** Publishes the nodes that any speaker has condemned, if they have changed. */
   void publish(NodeView view, long now) {
-    Set<String> all = new HashSet<>(own.condemned());
-    all.addAll(received.condemned(self, view, now));
+    Set<String> all = new HashSet<>(own.declaredDead());
+    all.addAll(received.declaredDead(self, view, now));
     if (!all.equals(published)) {
       published = Set.copyOf(all);
-      onCondemned.accept(published);
+      onDeclaredDead.accept(published);
     }
   }
 

@@ -311,6 +311,7 @@ final class Findings {
             .map(histories::get)
             .filter(ProbeHistory::wasEverAnswered)
             .toList();
-    return !services.isEmpty() && services.stream().allMatch(each -> each.recentMisses() == 0);
+    return !services.isEmpty()
+        && services.stream().allMatch(history -> history.recentMisses() == 0);
   }
 }

@@ -144,7 +144,9 @@ final class Prober {
     List<IpAddress> all = routes.stream().map(ProbeRoute::address).distinct().toList();
     IpAddress next = all.get((all.indexOf(last) + (stays ? 0 : 1)) % all.size());
     turn.put(family, next);
-    routes.stream().filter(route -> route.address().equals(next)).forEach(each -> probe(each, now));
+    routes.stream()
+        .filter(route -> route.address().equals(next))
+        .forEach(probeRoute -> probe(probeRoute, now));
   }
 
   /** Gives every Service the chance to clear a node before the verdict is due. */

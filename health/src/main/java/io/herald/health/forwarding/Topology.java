@@ -49,7 +49,7 @@ public record Topology(
   }
 
   boolean hasLostSpeaker(String node) {
-    return nodes.entry(node).hello().isMissed();
+    return nodes.entry(node).heartbeat().isMissed();
   }
 
   boolean announces(String node, IpAddress address) {
@@ -115,7 +115,7 @@ public record Topology(
     Stream<ProbeRoute> regular =
         after(self)
             .filter(this::probesAnyLink)
-            .flatMap(other -> targets().stream().flatMap(each -> routes(other, each)))
+            .flatMap(other -> targets().stream().flatMap(target -> routes(other, target)))
             .filter(route -> probes(route.node(), route.path().link(), route.path().family()));
     return Stream.concat(regular, apiServer().stream().flatMap(this::extraReference))
         .distinct()
@@ -135,7 +135,7 @@ public record Topology(
    */
   private boolean probes(String node, String link, IpFamily family) {
     NodeView.Entry entry = nodes.entry(node);
-    if (entry.hello().isMissed()) {
+    if (entry.heartbeat().isMissed()) {
       return entry.kernelAnswered() && nodes.watched().contains(node);
     }
     return entry.status().isHeard()

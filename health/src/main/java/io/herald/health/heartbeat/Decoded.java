@@ -1,4 +1,6 @@
 package io.herald.health.heartbeat;
 
-/** The result of decoding a datagram: a {@link Hello}, a {@link Note} or a {@link Rejection}. */
-public sealed interface Decoded permits Hello, Note, Rejection {}
+/**
+ * The result of decoding a datagram: a {@link Heartbeat}, a {@link Note} or a {@link Rejection}.
+ */
+public sealed interface Decoded permits Heartbeat, Note, Rejection {}

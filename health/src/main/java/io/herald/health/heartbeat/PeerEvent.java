@@ -9,7 +9,7 @@ sealed interface PeerEvent {
   record OwnStall(long nanos) implements PeerEvent {}
 
   /** An authentic hello came from the peer's address. */
-  record Received(Hello hello) implements PeerEvent {}
+  record Received(Heartbeat heartbeat) implements PeerEvent {}
 
   /** ICMP says that nothing listens on the peer's port. */
   record PortUnreachable() implements PeerEvent {}

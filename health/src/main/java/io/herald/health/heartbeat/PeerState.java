@@ -63,13 +63,13 @@ record PeerState(
     /** No process has been verified yet. */
     static final Sender NONE = new Sender(0, 0, -1, 0, NEVER, ClusterIdentity.NONE);
 
-    Sender after(Hello hello, ClusterIdentity foreign, long now) {
+    Sender after(Heartbeat heartbeat, ClusterIdentity foreign, long now) {
       return new Sender(
-          hello.incarnation(),
-          hello.incarnation() == incarnation ? retiredIncarnation : incarnation,
-          hello.sequence(),
-          hello.intervalMillis() * 1_000_000L,
-          hello.subscribe() ? now + SUBSCRIPTION_NANOS : NEVER,
+          heartbeat.incarnation(),
+          heartbeat.incarnation() == incarnation ? retiredIncarnation : incarnation,
+          heartbeat.sequence(),
+          heartbeat.intervalMillis() * 1_000_000L,
+          heartbeat.subscribe() ? now + SUBSCRIPTION_NANOS : NEVER,
           foreign);
     }
 
@@ -148,7 +148,7 @@ record PeerState(
 
   Step step(PeerEvent event, long now, Self self) {
     if (event instanceof PeerEvent.Received received) {
-      return received(received.hello(), now, self);
+      return received(received.heartbeat(), now, self);
     } else if (event instanceof PeerEvent.PortUnreachable) {
       return refused(now);
     } else if (event instanceof PeerEvent.HostAnswered) {
@@ -169,7 +169,7 @@ record PeerState(
       return Long.MAX_VALUE;
     }
     return isRefused()
-        ? silence.refusedAt().getAsLong() + HelloSettings.CONFIRM_TIMEOUT.toNanos()
+        ? silence.refusedAt().getAsLong() + HeartbeatSettings.CONFIRM_TIMEOUT.toNanos()
         : silence
             .host()
             .checkAt(
@@ -207,39 +207,41 @@ record PeerState(
   }
 
   /** Returns whether both states have seen the same newest hello, verified or not. */
-  boolean hasSameHellosAs(PeerState other) {
+  boolean hasSameHeartbeatsAs(PeerState other) {
     return sender.sequence() == other.sender.sequence()
         && incarnation() == other.incarnation()
         && echo.equals(other.echo);
   }
 
-  private Step received(Hello hello, long now, Self self) {
-    boolean known = hello.incarnation() == incarnation();
-    if (hello.incarnation() == self.incarnation()
-        || hello.incarnation() == sender.retiredIncarnation()
-        || (known && hello.sequence() <= sender.sequence())) {
+  private Step received(Heartbeat heartbeat, long now, Self self) {
+    boolean known = heartbeat.incarnation() == incarnation();
+    if (heartbeat.incarnation() == self.incarnation()
+        || heartbeat.incarnation() == sender.retiredIncarnation()
+        || (known && heartbeat.sequence() <= sender.sequence())) {
       return noOutput(this);
     }
-    Echo nextEcho = new Echo(hello.incarnation(), hello.sequence());
+    Echo nextEcho = new Echo(heartbeat.incarnation(), heartbeat.sequence());
     // A hello that does not echo our incarnation may be a replay of one for another receiver.
-    if (hello.echoIncarnation() != self.incarnation() || !(known || isFresh(hello, now))) {
+    if (heartbeat.echoIncarnation() != self.incarnation() || !(known || isFresh(heartbeat, now))) {
       return new Step(
           new PeerState(address, listed, watched, status, sender, nextEcho, silence),
           List.of(),
           true);
     }
     ClusterIdentity foreign =
-        hello.cluster().isForeignTo(self.cluster()) ? hello.cluster() : ClusterIdentity.NONE;
+        heartbeat.cluster().isForeignTo(self.cluster())
+            ? heartbeat.cluster()
+            : ClusterIdentity.NONE;
     PeerState next =
         new PeerState(
             address,
             listed,
             watched,
-            hello.leaving() ? LEAVING : ALIVE,
-            sender.after(hello, foreign, now),
+            heartbeat.leaving() ? LEAVING : ALIVE,
+            sender.after(heartbeat, foreign, now),
             nextEcho,
             Silence.since(now));
-    return new Step(next, changesTo(next), hello.answer());
+    return new Step(next, changesTo(next), heartbeat.answer());
   }
 
   private List<Observation> changesTo(PeerState next) {
@@ -269,8 +271,8 @@ record PeerState(
   }
 
   /** Only a process that received one of our hellos in the last second can echo its number. */
-  private static boolean isFresh(Hello hello, long now) {
-    long age = now / 1000 - hello.echoSequence();
+  private static boolean isFresh(Heartbeat heartbeat, long now) {
+    long age = now / 1000 - heartbeat.echoSequence();
     return age >= -1000 && age <= FRESH_MICROS;
   }
 
@@ -299,7 +301,8 @@ record PeerState(
     long silentFor = now - silence.heardAt();
     if (!watched) {
       // An unwatched peer is never suspected, but it must not count as alive forever.
-      long limit = 3 * HelloSettings.IDLE_INTERVAL.toNanos() + self.settings().deadline().toNanos();
+      long limit =
+          3 * HeartbeatSettings.IDLE_INTERVAL.toNanos() + self.settings().deadline().toNanos();
       return silentFor > limit
           ? new Step(with(UNKNOWN), List.of(new Observation.Forgotten(address)), false)
           : noOutput(this);

@@ -17,7 +17,7 @@ import java.util.Optional;
 public final class PeerTable {
   /** Receives the results, before the method that caused them returns. */
   public interface Output {
-    void send(InetSocketAddress peer, Hello hello);
+    void send(InetSocketAddress peer, Heartbeat heartbeat);
 
     /** Probes the peer's node, and calls {@link #hostAnswered} later if its kernel answers. */
     void probe(InetSocketAddress peer);
@@ -28,7 +28,7 @@ public final class PeerTable {
   /** The most unlisted peers that are tracked. Further ones are answered but not stored. */
   static final int MAX_UNLISTED = 256;
 
-  private static final long IDLE_INTERVAL_NANOS = HelloSettings.IDLE_INTERVAL.toNanos();
+  private static final long IDLE_INTERVAL_NANOS = HeartbeatSettings.IDLE_INTERVAL.toNanos();
 
   private final InetSocketAddress address;
   private final Output output;
@@ -45,15 +45,15 @@ public final class PeerTable {
   /** A peer's state, and the time of the next hello if neither side watches the other. */
   private static final class Entry {
     PeerState state;
-    long idleHelloAt;
+    long idleHeartbeatAt;
     final HeartbeatLoss loss = new HeartbeatLoss();
 
     /** The process that sent the newest note, and its sequence number. */
     PeerState.Echo newestNote = PeerState.Echo.NONE;
 
-    Entry(PeerState state, long idleHelloAt) {
+    Entry(PeerState state, long idleHeartbeatAt) {
       this.state = state;
-      this.idleHelloAt = idleHelloAt;
+      this.idleHeartbeatAt = idleHeartbeatAt;
     }
   }
 
@@ -66,7 +66,7 @@ public final class PeerTable {
   public PeerTable(
       InetSocketAddress address,
       long incarnation,
-      HelloSettings settings,
+      HeartbeatSettings settings,
       long now,
       Output output) {
     if (incarnation == 0) {
@@ -100,7 +100,7 @@ public final class PeerTable {
       return;
     }
     long delay = now - nextTick;
-    if (delay > HelloSettings.MAX_TICK_DELAY.toNanos()) {
+    if (delay > HeartbeatSettings.MAX_TICK_DELAY.toNanos()) {
       stalls++;
       PeerEvent stall = new PeerEvent.OwnStall(delay);
       peers.values().forEach(entry -> apply(entry, stall, now));
@@ -114,16 +114,16 @@ public final class PeerTable {
    * converge on the same moments, and each wakes up once per interval instead of once per peer.
    * This never delays a hello.
    */
-  private void alignTick(Hello hello, long now) {
-    boolean samePace = hello.intervalMillis() == intervalMillis();
+  private void alignTick(Heartbeat heartbeat, long now) {
+    boolean samePace = heartbeat.intervalMillis() == intervalMillis();
     if (samePace && nextTick - now <= self.intervalNanos() / 2) {
       nextTick = Math.min(nextTick, now);
     }
   }
 
   /** Handles an authentic hello from {@code from}. */
-  public Decoded received(InetSocketAddress from, Hello hello, long now) {
-    if (!hello.sender().equals(from) || hello.incarnation() == self.incarnation()) {
+  public Decoded received(InetSocketAddress from, Heartbeat heartbeat, long now) {
+    if (!heartbeat.sender().equals(from) || heartbeat.incarnation() == self.incarnation()) {
       return Rejection.WRONG_ADDRESS;
     }
     Entry entry = peers.get(from);
@@ -132,18 +132,18 @@ public final class PeerTable {
       entry = new Entry(PeerState.initial(from, false), Long.MAX_VALUE);
     }
     PeerState before = entry.state;
-    apply(entry, new PeerEvent.Received(hello), now);
+    apply(entry, new PeerEvent.Received(heartbeat), now);
     if (isNew && entry.state.incarnation() != 0 && unlistedCount < MAX_UNLISTED) {
       peers.put(from, entry);
       unlistedCount++;
     }
-    if (entry.state.hasSameHellosAs(before)) {
+    if (entry.state.hasSameHeartbeatsAs(before)) {
       return Rejection.REPLAYED;
     }
     heardAt = now;
-    entry.loss.received(hello.incarnation(), hello.sequence());
-    alignTick(hello, now);
-    return hello;
+    entry.loss.received(heartbeat.incarnation(), heartbeat.sequence());
+    alignTick(heartbeat, now);
+    return heartbeat;
   }
 
   /** Creates a note for the process at {@code peer}, unless none has been verified there. */
@@ -255,9 +255,10 @@ public final class PeerTable {
       Entry entry = all.next();
       apply(entry, PeerEvent.TICK, now);
       boolean linked = entry.state.linked(now);
-      if (linked || now >= entry.idleHelloAt) {
+      if (linked || now >= entry.idleHeartbeatAt) {
         send(entry, now);
-        entry.idleHelloAt = now + (entry.state.listed() ? IDLE_INTERVAL_NANOS : Long.MAX_VALUE / 2);
+        entry.idleHeartbeatAt =
+            now + (entry.state.listed() ? IDLE_INTERVAL_NANOS : Long.MAX_VALUE / 2);
       } else if (!entry.state.listed() && !entry.state.isAlive()) {
         all.remove();
         unlistedCount--;
@@ -302,7 +303,7 @@ public final class PeerTable {
     long number = entry.loss.nextSequence(nextSequence(now));
     output.send(
         peer.address(),
-        new Hello(
+        new Heartbeat(
             address,
             self.cluster(),
             self.incarnation(),

@@ -18,7 +18,7 @@ import java.util.Set;
  *
  * <p>If an owner's standbys come from a few nodes, each node has a handful of links whatever the
  * cluster's size. In the worst case each pair of nodes shares an address, and {@link
- * HelloSettings#PACKETS_PER_SECOND} stretches the interval.
+ * HeartbeatSettings#PACKETS_PER_SECOND} stretches the interval.
  *
  * @param everyoneUpTo the largest cluster, including this node, in which all nodes watch each other
  * @param depth how many standbys watch an address's owner; later ones wait for a new plan

@@ -1,6 +1,6 @@
 package io.herald.health.liveness;
 
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import java.time.Duration;
 
@@ -14,11 +14,12 @@ import java.time.Duration;
  * from the node's kubelet, which starts long after the kernel. Otherwise speakers that crash one
  * after the other would take each other's addresses when they return.
  *
- * @param hello what the hello says about the node's speaker
+ * @param heartbeat what the hello says about the node's speaker
  * @param kernelAnswers whether it has answered on the speaker's port since the last hello
  * @param since when the speaker went down or came back
  */
-public record NodeState(HelloStatus hello, Uptime uptime, boolean kernelAnswers, long since) {
+public record NodeState(
+    HeartbeatStatus heartbeat, Uptime uptime, boolean kernelAnswers, long since) {
 
   /** Whether the node has worked without interruption since its speaker was last heard. */
   public enum Uptime {
@@ -40,29 +41,31 @@ public record NodeState(HelloStatus hello, Uptime uptime, boolean kernelAnswers,
   /** Time for a starting speaker to learn from the others which speakers are down. */
   public static final Duration STARTUP_GRACE = Duration.ofSeconds(2);
 
-  static final NodeState UNKNOWN = new NodeState(HelloStatus.UNKNOWN, Uptime.UNKNOWN, false, 0);
+  static final NodeState UNKNOWN = new NodeState(HeartbeatStatus.UNKNOWN, Uptime.UNKNOWN, false, 0);
 
-  NodeState hello(HelloStatus next, long now) {
+  NodeState heartbeat(HeartbeatStatus next, long now) {
     return switch (next) {
-      case UNKNOWN -> uptime == Uptime.CONTINUOUS && !hello.isHeard() ? this : UNKNOWN;
+      case UNKNOWN -> uptime == Uptime.CONTINUOUS && !heartbeat.isHeard() ? this : UNKNOWN;
       case HEARD -> {
         // A speaker that is new to this one, or no longer leaving, needs no time to return.
         long back = isSpeakerDown() ? now : now - RETURN.toNanos();
-        yield new NodeState(next, Uptime.CONTINUOUS, true, hello == next ? since : back);
+        yield new NodeState(next, Uptime.CONTINUOUS, true, heartbeat == next ? since : back);
       }
-      case LEAVING -> new NodeState(next, Uptime.CONTINUOUS, true, hello == next ? since : now);
+      case LEAVING -> new NodeState(next, Uptime.CONTINUOUS, true, heartbeat == next ? since : now);
       case NO_PROCESS, RESTARTED -> down(next, true, now);
       // If the speaker was already down, only the ARP probe can declare the node dead.
       case SILENT ->
           down(
               next,
-              kernelAnswers && hello != HelloStatus.HEARD && (isSpeakerDown() || standsIn(now)),
+              kernelAnswers
+                  && heartbeat != HeartbeatStatus.HEARD
+                  && (isSpeakerDown() || standsIn(now)),
               now);
     };
   }
 
-  private NodeState down(HelloStatus next, boolean kernelAnswers, long now) {
-    boolean outdated = hello == HelloStatus.UNKNOWN && !standsIn(now);
+  private NodeState down(HeartbeatStatus next, boolean kernelAnswers, long now) {
+    boolean outdated = heartbeat == HeartbeatStatus.UNKNOWN && !standsIn(now);
     return new NodeState(
         next, outdated ? Uptime.UNKNOWN : uptime, kernelAnswers, isSpeakerDown() ? since : now);
   }
@@ -72,26 +75,26 @@ public record NodeState(HelloStatus hello, Uptime uptime, boolean kernelAnswers,
    * on this node, which then only stops standing in.
    */
   NodeState interrupted(long now) {
-    return hello == HelloStatus.HEARD
-        ? new NodeState(hello, uptime, kernelAnswers, now - RETURN.toNanos())
-        : new NodeState(hello, uptime == Uptime.UNKNOWN ? uptime : Uptime.BROKEN, false, since);
+    return heartbeat == HeartbeatStatus.HEARD
+        ? new NodeState(heartbeat, uptime, kernelAnswers, now - RETURN.toNanos())
+        : new NodeState(heartbeat, uptime == Uptime.UNKNOWN ? uptime : Uptime.BROKEN, false, since);
   }
 
   /** Another speaker or the kubelet confirms that the node is up. Own observations prevail. */
   NodeState confirmed(long now) {
     return uptime == Uptime.UNKNOWN
-        ? new NodeState(hello, Uptime.CONTINUOUS, true, isSpeakerDown() ? since : now)
+        ? new NodeState(heartbeat, Uptime.CONTINUOUS, true, isSpeakerDown() ? since : now)
         : this;
   }
 
   /** Whether the process that joined the cluster is not heard. */
   public boolean isSpeakerDown() {
-    return hello.isMissed() || hello == HelloStatus.RESTARTED;
+    return heartbeat.isMissed() || heartbeat == HeartbeatStatus.RESTARTED;
   }
 
   /** Whether the speaker has been up for a while and is not leaving. */
   public boolean isSteady(long now) {
-    return hello == HelloStatus.HEARD && now - since > STEADY.toNanos();
+    return heartbeat == HeartbeatStatus.HEARD && now - since > STEADY.toNanos();
   }
 
   boolean awaitsConfirmation(long now) {
@@ -109,7 +112,7 @@ public record NodeState(HelloStatus hello, Uptime uptime, boolean kernelAnswers,
   }
 
   NodeStatus statusWithoutStandIn() {
-    return switch (hello) {
+    return switch (heartbeat) {
       case UNKNOWN -> NodeStatus.UNKNOWN;
       case HEARD -> NodeStatus.UP;
       case LEAVING -> NodeStatus.LEAVING;
@@ -123,7 +126,7 @@ public record NodeState(HelloStatus hello, Uptime uptime, boolean kernelAnswers,
    * after it is back or another node announces, so that no request is lost in between.
    */
   public boolean standsIn(long now) {
-    boolean down = isSpeakerDown() || hello == HelloStatus.LEAVING;
+    boolean down = isSpeakerDown() || heartbeat == HeartbeatStatus.LEAVING;
     return uptime == Uptime.CONTINUOUS && (down || now - since < RETURN.toNanos());
   }
 }

@@ -1,6 +1,6 @@
 package io.herald.health.liveness;
 
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
@@ -33,7 +33,7 @@ public final class NodeStates {
 
   private static final class Tracked {
     NodeState state = NodeState.UNKNOWN;
-    HelloStatus hello = HelloStatus.UNKNOWN;
+    HeartbeatStatus heartbeat = HeartbeatStatus.UNKNOWN;
     CheckResults checks = CheckResults.NONE;
     Optional<NodeFailure.Check> failed = Optional.empty();
 
@@ -111,14 +111,14 @@ public final class NodeStates {
    *
    * @param process the number of the process that is heard
    */
-  public void hello(String name, HelloStatus status, long process) {
+  public void heartbeat(String name, HeartbeatStatus status, long process) {
     SpeakerReport report = reports.get(name);
     boolean other = report != null && report.process() != 0 && report.process() != process;
     Tracked node = node(name);
-    boolean wasMissed = node.hello.isMissed();
-    node.hello = status.isHeard() && other ? HelloStatus.RESTARTED : status;
+    boolean wasMissed = node.heartbeat.isMissed();
+    node.heartbeat = status.isHeard() && other ? HeartbeatStatus.RESTARTED : status;
     node.unreachable = false;
-    node.state = node.state.hello(node.hello, nanoTime.getAsLong());
+    node.state = node.state.heartbeat(node.heartbeat, nanoTime.getAsLong());
     if (!wasMissed || !status.isMissed()) {
       node.kernelAlive = false;
       node.checks = node.checks.reset();
@@ -154,12 +154,12 @@ public final class NodeStates {
     names.forEach(this::node);
     nodes.forEach(
         (name, node) -> {
-          boolean lost = node.hello == HelloStatus.UNKNOWN && names.contains(name);
+          boolean lost = node.heartbeat == HeartbeatStatus.UNKNOWN && names.contains(name);
           if (lost != node.unreachable) {
             node.unreachable = lost;
             node.state =
-                node.state.hello(
-                    lost ? HelloStatus.SILENT : HelloStatus.UNKNOWN, nanoTime.getAsLong());
+                node.state.heartbeat(
+                    lost ? HeartbeatStatus.SILENT : HeartbeatStatus.UNKNOWN, nanoTime.getAsLong());
           }
         });
   }
@@ -200,7 +200,7 @@ public final class NodeStates {
     node.probedAt = Optional.of(now);
     node.checks = node.checks.kubelet(result, elapsed);
     // A node that hears only a minority cannot tell whose network has failed.
-    if (!node.hello.isMissed() || (result == Kubelet.UNREACHABLE && !hearsMajority())) {
+    if (!node.heartbeat.isMissed() || (result == Kubelet.UNREACHABLE && !hearsMajority())) {
       node.checks = node.checks.reset();
     }
     updateFailure(node);
@@ -210,7 +210,7 @@ public final class NodeStates {
     long heard =
         watched.stream()
             .map(nodes::get)
-            .filter(node -> node != null && node.hello.isHeard())
+            .filter(node -> node != null && node.heartbeat.isHeard())
             .count();
     return 2 * (heard + 1) > watched.size() + 1;
   }
@@ -223,7 +223,7 @@ public final class NodeStates {
   }
 
   private static boolean isChecked(Tracked node) {
-    return node.hello.isMissed() && node.kernelAlive;
+    return node.heartbeat.isMissed() && node.kernelAlive;
   }
 
   // ---- probes that are due
@@ -251,7 +251,7 @@ public final class NodeStates {
     if (isChecked(node)) {
       return node.checks.kubelet() != Kubelet.ANSWERS || waited >= KUBELET_INTERVAL.toNanos();
     }
-    return node.hello.isHeard()
+    return node.heartbeat.isHeard()
         && !node.checks.kubeletSeen()
         && waited >= FIRST_CONTACT_INTERVAL.toNanos();
   }
@@ -319,7 +319,7 @@ public final class NodeStates {
     return new NodeView.Entry(
         status,
         status == before.status() ? before.since() : now,
-        node.hello,
+        node.heartbeat,
         canStandIn && node.state.isSpeakerDown() && node.state.standsIn(now),
         isChecked(node),
         report == null ? "" : report.lane().host());
@@ -331,7 +331,7 @@ public final class NodeStates {
     if (node == null || report.node().equals(self)) {
       return report.failure();
     }
-    boolean current = !node.hello.isMissed() && !node.unreachable;
+    boolean current = !node.heartbeat.isMissed() && !node.unreachable;
     return current ? report.failure() : node.failed.map(NodeFailure::of);
   }
 }

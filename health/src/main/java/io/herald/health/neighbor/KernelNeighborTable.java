@@ -31,7 +31,7 @@ public final class KernelNeighborTable {
   public static List<IpAddress> defaultRouters(String link) {
     return new KernelNeighborTable(Path.of("/proc/net"))
         .neighbors().stream()
-            .filter(one -> one.router() && one.link().equals(link))
+            .filter(neighbor -> neighbor.router() && neighbor.link().equals(link))
             .map(Neighbor::address)
             .toList();
   }

@@ -1,6 +1,6 @@
 package io.herald.health.peers;
 
-import io.herald.health.heartbeat.HelloService;
+import io.herald.health.heartbeat.HeartbeatService;
 import io.herald.health.heartbeat.PeerView;
 import io.herald.model.problem.Problem;
 import java.util.List;
@@ -19,18 +19,18 @@ public final class PeerViews implements Supplier<List<PeerView>> {
   private static final long QUERY_TIMEOUT_MILLIS = 100;
   private static final int MIN_LOSS_PERCENT = 3;
 
-  private final HelloService hello;
+  private final HeartbeatService heartbeat;
   private volatile List<PeerView> lastViews = List.of();
 
-  public PeerViews(HelloService hello) {
-    this.hello = hello;
+  public PeerViews(HeartbeatService heartbeat) {
+    this.heartbeat = heartbeat;
   }
 
   @Override
   public List<PeerView> get() {
     try {
       lastViews =
-          hello.peers().toCompletableFuture().get(QUERY_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+          heartbeat.peers().toCompletableFuture().get(QUERY_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
       return lastViews;
     } catch (InterruptedException e) {

@@ -82,8 +82,8 @@ public final class TcpProbe implements PendingProbe {
     Map<T, InetSocketAddress> ports = new HashMap<>();
     targets.forEach(target -> ports.put(target, port.apply(target)));
     try {
-      var results = connectAll(null, ports.values(), LISTEN_TIMEOUT, some -> false);
-      ports.values().removeIf(each -> results.get(each) != Result.ACCEPTED);
+      var results = connectAll(null, ports.values(), LISTEN_TIMEOUT, stream -> false);
+      ports.values().removeIf(address -> results.get(address) != Result.ACCEPTED);
       return ports.keySet();
     } catch (IOException e) {
       return Set.of();

@@ -25,7 +25,7 @@ import io.herald.model.api.PodWithdrawal;
 import io.herald.model.api.PodWithdrawal.Outcome;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
@@ -79,7 +79,7 @@ class DeadNodesTest {
   private volatile boolean alive;
   private volatile Result unanswered = Result.SILENT;
   private volatile boolean othersHeard = true;
-  private final List<Set<String>> condemned = new CopyOnWriteArrayList<>();
+  private final List<Set<String>> declaredDead = new CopyOnWriteArrayList<>();
   private Verdicts.Role role = Verdicts.Role.INITIATOR;
   private Optional<PodWithdrawal> api = Optional.of(kubernetes);
 
@@ -175,9 +175,9 @@ class DeadNodesTest {
     return kit.spawn(
         DeadNodes.create(
             new DeadNodes.Setup(
-                nodes[0], role, speakers, withdrawnPods, condemned::add, this::record),
+                nodes[0], role, speakers, withdrawnPods, declaredDead::add, this::record),
             new Signs(),
-            new Heartbeats(this::heartbeat),
+            new SpeakerlessProbeRound(this::heartbeat),
             api));
   }
 
@@ -194,11 +194,11 @@ class DeadNodesTest {
     feed.publish(view.withSpeakerless(feed.current().speakerless()));
   }
 
-  private void hello(HelloStatus status) {
+  private void heartbeat(HeartbeatStatus status) {
     publish(status, Map.of());
   }
 
-  private void publish(HelloStatus status, Map<String, NodeFailure> failures) {
+  private void publish(HeartbeatStatus status, Map<String, NodeFailure> failures) {
     NodeView.Entry entry =
         new NodeView.Entry(NodeStatus.NODE_DOWN, 0, status, false, false, "192.168.1.2");
     publish(new NodeView(Map.of("dead", entry), Set.of("dead"), failures));
@@ -208,7 +208,8 @@ class DeadNodesTest {
     Map<String, NodeView.Entry> entries = new HashMap<>();
     for (String node : nodes) {
       entries.put(
-          node, new NodeView.Entry(NodeStatus.NODE_DOWN, 0, HelloStatus.SILENT, false, false, ""));
+          node,
+          new NodeView.Entry(NodeStatus.NODE_DOWN, 0, HeartbeatStatus.SILENT, false, false, ""));
     }
     publish(new NodeView(entries, entries.keySet(), Map.of()));
   }
@@ -247,8 +248,8 @@ class DeadNodesTest {
     await()
         .until(
             () -> {
-              for (String witness : witnesses) {
-                deadNodes.tell(new Examined(node, witness, false));
+              for (String voter : witnesses) {
+                deadNodes.tell(new Examined(node, voter, false));
               }
               return !withdrawnPods.dead().isEmpty();
             });
@@ -274,7 +275,7 @@ class DeadNodesTest {
     TestProbe<Receptionist.Listing> listings = kit.createTestProbe();
     kit.system().receptionist().tell(Receptionist.find(key, listings.ref()));
     listings.receiveMessage();
-    hello(HelloStatus.SILENT);
+    heartbeat(HeartbeatStatus.SILENT);
     Withdrawn told = other.expectMessageClass(Withdrawn.class);
     assertThat(told.node()).isEqualTo("dead");
     assertThat(told.pods()).isEqualTo(1);
@@ -294,7 +295,7 @@ class DeadNodesTest {
   void twoNodes_noOtherHostHeardOnTheLan_nothingIsWritten() {
     othersHeard = false;
     start("self", "dead");
-    hello(HelloStatus.SILENT);
+    heartbeat(HeartbeatStatus.SILENT);
     expectNothingWritten(SHORT);
   }
 
@@ -302,7 +303,7 @@ class DeadNodesTest {
   void crashedSpeaker_nodeAnswers_isLeftAlone_untilTheNodeDiesAsWell() {
     alive = true;
     start("self", "dead");
-    hello(HelloStatus.SILENT);
+    heartbeat(HeartbeatStatus.SILENT);
     expectNothingWritten(SHORT);
     alive = false;
     awaitWithdrawal();
@@ -312,10 +313,11 @@ class DeadNodesTest {
   void kernelAnswers_podsAreWithdrawnOnlyWhenTheKubeletCheckFails() {
     alive = true;
     start("self", "dead");
-    publish(HelloStatus.NO_PROCESS, Map.of("dead", NodeFailure.of(NodeFailure.Check.FORWARDING)));
+    publish(
+        HeartbeatStatus.NO_PROCESS, Map.of("dead", NodeFailure.of(NodeFailure.Check.FORWARDING)));
     expectNothingWritten(SHORT);
 
-    publish(HelloStatus.NO_PROCESS, Map.of("dead", NodeFailure.of(NodeFailure.Check.KUBELET)));
+    publish(HeartbeatStatus.NO_PROCESS, Map.of("dead", NodeFailure.of(NodeFailure.Check.KUBELET)));
 
     awaitWithdrawal();
   }
@@ -329,15 +331,15 @@ class DeadNodesTest {
     deadNodes.tell(new Examine("dead", true, asker.ref()));
     asker.expectMessage(new Examined("dead", "self", false));
 
-    hello(HelloStatus.HEARD);
+    heartbeat(HeartbeatStatus.HEARD);
     deadNodes.tell(new Examine("dead", true, asker.ref()));
     asker.expectMessage(new Examined("dead", "self", true));
   }
 
   @Test
-  void threeNodes_requiresAnotherWitness() {
+  void threeNodes_requiresAnotherVoter() {
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
-    hello(HelloStatus.SILENT);
+    heartbeat(HeartbeatStatus.SILENT);
     expectNothingWritten(SHORT);
     vote(deadNodes, "dead", "third");
   }
@@ -352,7 +354,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void initiatorThatCouldNotProbe_leavesTheVerdictToAMajorityOfWitnesses() {
+  void initiatorThatCouldNotProbe_leavesTheVerdictToAMajorityOfVoters() {
     unanswered = Result.NOT_PROBED;
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "c", "d", "e");
     silent("dead");
@@ -378,7 +380,7 @@ class DeadNodesTest {
   @Test
   void undecidedVotes_listThePodsOnlyOnce_andAgainAfterTheVerdict() {
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
-    hello(HelloStatus.SILENT);
+    heartbeat(HeartbeatStatus.SILENT);
     await().until(() -> kubernetes.lists.get() > 0);
     expectNothingWritten(Duration.ofSeconds(3));
     assertThat(kubernetes.lists).hasValue(1);
@@ -405,12 +407,12 @@ class DeadNodesTest {
 
   @ParameterizedTest
   @CsvSource({"HEARD, 1", "RESTARTED, 0"})
-  void nodeIsBack_marksAreRevertedAtOnce_onlyIfItsProcessIsTheSame(HelloStatus back, int pods) {
+  void nodeIsBack_marksAreRevertedAtOnce_onlyIfItsProcessIsTheSame(HeartbeatStatus back, int pods) {
     start("self", "dead");
-    hello(HelloStatus.SILENT);
+    heartbeat(HeartbeatStatus.SILENT);
     awaitWithdrawal();
 
-    hello(back);
+    heartbeat(back);
 
     await().until(() -> !kubernetes.released.isEmpty());
     assertThat(kubernetes.released).containsExactly(Collections.nCopies(pods, POD));
@@ -421,10 +423,10 @@ class DeadNodesTest {
     CompletableFuture<Outcome> written = new CompletableFuture<>();
     kubernetes.pending = Optional.of(written);
     start("self", "dead");
-    hello(HelloStatus.SILENT);
+    heartbeat(HeartbeatStatus.SILENT);
     await().until(() -> !kubernetes.withdrawn.isEmpty());
 
-    hello(HelloStatus.HEARD);
+    heartbeat(HeartbeatStatus.HEARD);
     written.complete(ONE_POD);
 
     await().until(() -> !kubernetes.released.isEmpty());
@@ -497,7 +499,7 @@ class DeadNodesTest {
     kubernetes.outcome =
         () -> kubernetes.withdrawn.size() < 2 ? new Outcome(List.of(), 0, "503", true) : ONE_POD;
     start("self", "dead");
-    hello(HelloStatus.SILENT);
+    heartbeat(HeartbeatStatus.SILENT);
     awaitWithdrawal();
     assertThat(kubernetes.withdrawn).hasSize(2);
     assertThat(kubernetes.events).hasSize(1);
@@ -507,7 +509,7 @@ class DeadNodesTest {
   void withoutThePolicy_reportsIt_once() {
     kubernetes.outcome = () -> new Outcome(List.of(), 0, "the policy is not in force", false);
     start("self", "dead");
-    hello(HelloStatus.SILENT);
+    heartbeat(HeartbeatStatus.SILENT);
     awaitWithdrawal();
     assertThat(kubernetes.events)
         .singleElement()
@@ -522,12 +524,12 @@ class DeadNodesTest {
   void anotherSpeakerHasWithdrawnThePods_isNotRepeated() {
     // The second predecessor of the silent node waits for the first predecessor.
     ActorRef<DeadNodeCommand> deadNodes = start("self", "second", "dead");
-    hello(HelloStatus.SILENT);
+    heartbeat(HeartbeatStatus.SILENT);
     deadNodes.tell(new Withdrawn("dead", Instant.now(), "second", 3, 0, ""));
     deadNodes.tell(new Examined("dead", "second", false));
     expectNothingWritten(Duration.ofSeconds(3));
     assertThat(withdrawnPods.dead()).hasSize(1);
-    hello(HelloStatus.HEARD);
+    heartbeat(HeartbeatStatus.HEARD);
     await().until(() -> withdrawnPods.dead().isEmpty());
   }
 
@@ -544,7 +546,7 @@ class DeadNodesTest {
   void withdrawalArrivesAfterTheNodeIsBack_theNodeIsNotListed(String node) {
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead", "third");
     listedAsDead(deadNodes);
-    hello(HelloStatus.HEARD);
+    heartbeat(HeartbeatStatus.HEARD);
 
     deadNodes.tell(new Examined(node, "third", true));
     deadNodes.tell(new Withdrawn(node, Instant.now(), "third", 1, 0, ""));
@@ -555,7 +557,7 @@ class DeadNodesTest {
   @Test
   void deadNodeIsDeleted_isNoLongerListed() {
     ActorRef<DeadNodeCommand> deadNodes = start("self", "dead");
-    hello(HelloStatus.SILENT);
+    heartbeat(HeartbeatStatus.SILENT);
     awaitWithdrawal();
 
     deadNodes.tell(listed("self"));
@@ -584,13 +586,13 @@ class DeadNodesTest {
     api = used ? api : Optional.empty();
     start("self", "dead");
 
-    hello(HelloStatus.SILENT);
-    await().until(() -> condemned.size() == 2);
-    hello(HelloStatus.HEARD);
-    hello(HelloStatus.SILENT);
-    await().until(() -> condemned.size() == 4);
+    heartbeat(HeartbeatStatus.SILENT);
+    await().until(() -> declaredDead.size() == 2);
+    heartbeat(HeartbeatStatus.HEARD);
+    heartbeat(HeartbeatStatus.SILENT);
+    await().until(() -> declaredDead.size() == 4);
 
-    assertThat(condemned).containsExactly(Set.of(), Set.of("dead"), Set.of(), Set.of("dead"));
+    assertThat(declaredDead).containsExactly(Set.of(), Set.of("dead"), Set.of(), Set.of("dead"));
   }
 
   @Test
@@ -598,11 +600,11 @@ class DeadNodesTest {
     CompletableFuture<Outcome> written = new CompletableFuture<>();
     kubernetes.pending = Optional.of(written);
     start("self", "dead");
-    hello(HelloStatus.SILENT);
-    await().until(() -> condemned.size() == 2);
-    hello(HelloStatus.HEARD);
-    hello(HelloStatus.SILENT);
-    await().until(() -> condemned.size() == 4);
+    heartbeat(HeartbeatStatus.SILENT);
+    await().until(() -> declaredDead.size() == 2);
+    heartbeat(HeartbeatStatus.HEARD);
+    heartbeat(HeartbeatStatus.SILENT);
+    await().until(() -> declaredDead.size() == 4);
     assertThat(kubernetes.withdrawn).hasSize(1);
 
     written.complete(ONE_POD);
@@ -614,9 +616,9 @@ class DeadNodesTest {
 
   @Test
   void witness_startsNoVote_andProbesNoNodeWithoutSpeaker() {
-    role = Verdicts.Role.WITNESS;
+    role = Verdicts.Role.VOTER;
     start("self", "dead").tell(listed("self", "dead", "worker"));
-    hello(HelloStatus.SILENT);
+    heartbeat(HeartbeatStatus.SILENT);
 
     expectNothingWritten(SHORT);
     assertThat(answered).isEmpty();

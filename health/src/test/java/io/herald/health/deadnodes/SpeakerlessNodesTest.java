@@ -122,7 +122,7 @@ class SpeakerlessNodesTest {
   }
 
   @Test
-  void nodeWhoseSpeakerHasJustEnded_isLeftToTheHelloAtFirst() {
+  void nodeWhoseSpeakerHasJustEnded_isLeftToTheHeartbeatAtFirst() {
     Speaker speaker = new Speaker(0, 3, 1);
     speaker.hadSpeakers = true;
     assertThat(speaker.run(20)).isEmpty();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
 import io.herald.health.deadnodes.verdict.Facts;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
@@ -44,18 +44,18 @@ class WithdrawnPodsTest {
   @ParameterizedTest
   @CsvSource({"7, 1", "60, 0"})
   void withdrawn_whileTheNodeIsHeard_isListedOnlyIfItsHeartbeatsEndSoon(int seconds, int listed) {
-    withdrawnPods.update(facts(HelloStatus.HEARD));
+    withdrawnPods.update(facts(HeartbeatStatus.HEARD));
     withdrawnPods.withdrawn(NOTHING_LEFT);
     assertThat(withdrawnPods.dead()).isEmpty();
 
     now += Duration.ofSeconds(seconds).toNanos();
-    withdrawnPods.update(facts(HelloStatus.UNKNOWN));
+    withdrawnPods.update(facts(HeartbeatStatus.UNKNOWN));
 
     assertThat(withdrawnPods.dead()).hasSize(listed);
   }
 
-  private static Facts facts(HelloStatus hello) {
-    var entry = new NodeView.Entry(NodeStatus.UNKNOWN, 0, hello, false, false, "");
+  private static Facts facts(HeartbeatStatus heartbeat) {
+    var entry = new NodeView.Entry(NodeStatus.UNKNOWN, 0, heartbeat, false, false, "");
     return new Facts(
         "self", Map.of(), NodeList.NONE, new NodeView(Map.of("dead", entry), Set.of(), Map.of()));
   }

@@ -134,7 +134,10 @@ class ForwardingPropertiesTest {
 
     private String owner(IpAddress address) {
       return SimulatedLan.owner(
-          services.stream().filter(each -> each.address().equals(address)).findAny().orElseThrow());
+          services.stream()
+              .filter(target -> target.address().equals(address))
+              .findAny()
+              .orElseThrow());
     }
 
     /** Advances time, while tenants make arbitrary changes. */

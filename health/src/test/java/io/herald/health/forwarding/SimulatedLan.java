@@ -10,7 +10,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpRange;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Lane;
@@ -99,8 +99,10 @@ final class SimulatedLan {
 
     void hear(String other) {
       if (!other.equals(name)) {
-        states.hello(
-            other, speakers.containsKey(other) ? HelloStatus.HEARD : HelloStatus.NO_PROCESS, 0);
+        states.heartbeat(
+            other,
+            speakers.containsKey(other) ? HeartbeatStatus.HEARD : HeartbeatStatus.NO_PROCESS,
+            0);
       }
     }
 

@@ -1,6 +1,6 @@
 package io.herald.health.heartbeat;
 
-import static io.herald.health.heartbeat.Hellos.at;
+import static io.herald.health.heartbeat.Heartbeats.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;
@@ -22,7 +22,7 @@ class LivenessPropertiesTest {
   private static final InetSocketAddress PEER = at("192.168.1.12");
   private static final long ME = 7;
   private static final Self SELF =
-      new Self(ME, new ClusterIdentity(1, 1), 50_000_000, Hellos.SETTINGS);
+      new Self(ME, new ClusterIdentity(1, 1), 50_000_000, Heartbeats.SETTINGS);
 
   /** One event for a peer, {@code after} milliseconds after the previous event. */
   record Happening(
@@ -34,12 +34,12 @@ class LivenessPropertiesTest {
         case 2 -> PeerEvent.PORT_UNREACHABLE;
         case 3 -> new PeerEvent.Watch((flags & 1) == 0);
         case 4 -> PeerEvent.HOST_ANSWERED;
-        default -> new PeerEvent.Received(hello(nowMillis));
+        default -> new PeerEvent.Received(heartbeat(nowMillis));
       };
     }
 
-    private Hello hello(long nowMillis) {
-      return new Hello(
+    private Heartbeat heartbeat(long nowMillis) {
+      return new Heartbeat(
           PEER,
           new ClusterIdentity(flags % 3, flags % 3),
           incarnation,
@@ -170,7 +170,7 @@ class LivenessPropertiesTest {
     Set<InetSocketAddress> all = new HashSet<>();
     for (int i = 1; i <= size; i++) {
       all.add(at("10.0.0." + i));
-      network.start(at("10.0.0." + i), Hellos.SETTINGS);
+      network.start(at("10.0.0." + i), Heartbeats.SETTINGS);
     }
     for (InetSocketAddress node : all) {
       Set<InetSocketAddress> others = new HashSet<>(all);

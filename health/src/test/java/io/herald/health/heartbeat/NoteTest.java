@@ -1,8 +1,8 @@
 package io.herald.health.heartbeat;
 
-import static io.herald.health.heartbeat.Hellos.KEYS;
-import static io.herald.health.heartbeat.Hellos.at;
-import static io.herald.health.heartbeat.Hellos.key;
+import static io.herald.health.heartbeat.Heartbeats.KEYS;
+import static io.herald.health.heartbeat.Heartbeats.at;
+import static io.herald.health.heartbeat.Heartbeats.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;
@@ -24,18 +24,18 @@ class NoteTest {
   private final List<Observation> toldToB = new ArrayList<>();
   private final PeerTable a = table(A, 1, new ArrayList<>());
   private final PeerTable b = table(B, 2, toldToB);
-  private final List<Hello> sent = new ArrayList<>();
+  private final List<Heartbeat> sent = new ArrayList<>();
 
   private PeerTable table(InetSocketAddress at, long incarnation, List<Observation> told) {
     return new PeerTable(
         at,
         incarnation,
-        Hellos.SETTINGS,
+        Heartbeats.SETTINGS,
         0,
         new PeerTable.Output() {
           @Override
-          public void send(InetSocketAddress peer, Hello hello) {
-            sent.add(hello);
+          public void send(InetSocketAddress peer, Heartbeat heartbeat) {
+            sent.add(heartbeat);
           }
 
           @Override
@@ -54,8 +54,8 @@ class NoteTest {
     b.peersChanged(PeerSet.watchAll(Set.of(A)), 0);
     a.wake(1);
     for (long now = 1000; !sent.isEmpty() && now < 100_000; now += 1000) {
-      Hello hello = sent.remove(0);
-      (hello.sender().equals(A) ? b : a).received(hello.sender(), hello, now);
+      Heartbeat heartbeat = sent.remove(0);
+      (heartbeat.sender().equals(A) ? b : a).received(heartbeat.sender(), heartbeat, now);
     }
     toldToB.clear();
   }
@@ -101,7 +101,7 @@ class NoteTest {
   }
 
   @Test
-  void received_beforeTheHelloOfAPeerConsideredDead_isRefused() {
+  void received_beforeTheHeartbeatOfAPeerConsideredDead_isRefused() {
     for (long now = 50_000_000; now < 3_000_000_000L; now += 50_000_000) {
       b.wake(now);
     }

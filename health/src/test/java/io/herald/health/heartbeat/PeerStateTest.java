@@ -1,6 +1,6 @@
 package io.herald.health.heartbeat;
 
-import static io.herald.health.heartbeat.Hellos.at;
+import static io.herald.health.heartbeat.Heartbeats.at;
 import static io.herald.health.heartbeat.PeerEvent.HOST_ANSWERED;
 import static io.herald.health.heartbeat.PeerEvent.PORT_UNREACHABLE;
 import static io.herald.health.heartbeat.PeerEvent.TICK;
@@ -24,7 +24,7 @@ class PeerStateTest {
   private static final long SECOND = 200;
   private static final Observation ALIVE = new Observation.Alive(PEER, FIRST);
   private static final Observation LEAVING = new Observation.Leaving(PEER, FIRST);
-  private static final Self SELF = new Self(ME, OURS, 50_000_000, Hellos.SETTINGS);
+  private static final Self SELF = new Self(ME, OURS, 50_000_000, Heartbeats.SETTINGS);
 
   private PeerState state = PeerState.initial(PEER, true);
   private final List<Observation> told = new ArrayList<>();
@@ -32,9 +32,9 @@ class PeerStateTest {
   private boolean probed;
 
   @Test
-  void received_firstHelloWithoutEcho_isAskedToProveItself() {
+  void received_firstHeartbeatWithoutEcho_isAskedToProveItself() {
     watch(0);
-    hello(10, FIRST, 1).echo(0, 0).arrives();
+    heartbeat(10, FIRST, 1).echo(0, 0).arrives();
 
     assertThat(told).isEmpty();
     assertThat(sent).isTrue();
@@ -54,7 +54,7 @@ class PeerStateTest {
   @Test
   void received_echoOlderThanASecond_provesNothing() {
     watch(0);
-    hello(5000, FIRST, 1).echo(ME, 3_900_000).arrives();
+    heartbeat(5000, FIRST, 1).echo(ME, 3_900_000).arrives();
 
     assertThat(told).isEmpty();
     assertThat(sent).isTrue();
@@ -63,7 +63,7 @@ class PeerStateTest {
   @Test
   void received_echoOfAFutureNumber_provesNothing() {
     watch(0);
-    hello(5000, FIRST, 1).echo(ME, 6_000_000).arrives();
+    heartbeat(5000, FIRST, 1).echo(ME, 6_000_000).arrives();
 
     assertThat(told).isEmpty();
   }
@@ -71,7 +71,7 @@ class PeerStateTest {
   @Test
   void received_echoOfOurFormerProcess_provesNothing() {
     watch(0);
-    hello(10, FIRST, 1).echo(ME + 1, 9_000).arrives();
+    heartbeat(10, FIRST, 1).echo(ME + 1, 9_000).arrives();
 
     assertThat(told).isEmpty();
   }
@@ -79,7 +79,7 @@ class PeerStateTest {
   @Test
   void received_ownIncarnation_isReflectedAndIgnored() {
     watch(0);
-    hello(10, ME, 1).arrives();
+    heartbeat(10, ME, 1).arrives();
 
     assertThat(told).isEmpty();
     assertThat(sent).isFalse();
@@ -175,11 +175,11 @@ class PeerStateTest {
   }
 
   @Test
-  void hostAnswers_processSendsAHelloAgain_restartsTheDeadline() {
+  void hostAnswers_processSendsAHeartbeatAgain_restartsTheDeadline() {
     meet();
     step(TICK, 500);
     step(HOST_ANSWERED, 501);
-    hello(700, FIRST, 2).arrives();
+    heartbeat(700, FIRST, 2).arrives();
     step(TICK, 1100);
     step(TICK, 1199);
     assertThat(told).containsExactly(ALIVE);
@@ -220,7 +220,7 @@ class PeerStateTest {
   @Test
   void tick_peerWithLongInterval_waitsForFiveIntervals() {
     watch(0);
-    hello(10, FIRST, 1).interval(200).arrives();
+    heartbeat(10, FIRST, 1).interval(200).arrives();
     step(TICK, 700);
     step(TICK, 843);
     assertThat(told).containsExactly(ALIVE);
@@ -245,7 +245,7 @@ class PeerStateTest {
     meet();
     step(TICK, 400);
     step(TICK, 600);
-    hello(2000, FIRST, 2).arrives();
+    heartbeat(2000, FIRST, 2).arrives();
 
     assertThat(told).containsExactly(ALIVE, suspected(FIRST, Suspicion.SILENT), ALIVE);
   }
@@ -253,12 +253,12 @@ class PeerStateTest {
   @Test
   void received_replayAfterDeath_doesNotReviveThePeer() {
     meet();
-    hello(60, FIRST, 2).arrives();
+    heartbeat(60, FIRST, 2).arrives();
     step(TICK, 500);
     step(TICK, 700);
     told.clear();
-    hello(800, FIRST, 2).arrives();
-    hello(810, FIRST, 1).arrives();
+    heartbeat(800, FIRST, 2).arrives();
+    heartbeat(810, FIRST, 1).arrives();
 
     assertThat(told).isEmpty();
     assertThat(state.status()).isEqualTo(PeerStatus.DEAD);
@@ -267,7 +267,7 @@ class PeerStateTest {
   @Test
   void received_knownProcessThatEchoesAnother_isChallengedAndNotTrusted() {
     meet();
-    hello(400, FIRST, 2).echo(ME + 1, 399_000).arrives();
+    heartbeat(400, FIRST, 2).echo(ME + 1, 399_000).arrives();
     assertThat(sent).isTrue();
     assertThat(state.wantsReply()).isTrue();
     step(TICK, 400);
@@ -279,8 +279,8 @@ class PeerStateTest {
   @Test
   void received_knownProcessThatForgotUs_isTrustedOnceItEchoesUsAgain() {
     meet();
-    hello(400, FIRST, 2).echo(0, 0).arrives();
-    hello(401, FIRST, 3).arrives();
+    heartbeat(400, FIRST, 2).echo(0, 0).arrives();
+    heartbeat(401, FIRST, 3).arrives();
     step(TICK, 900);
 
     assertThat(told).containsExactly(ALIVE);
@@ -307,7 +307,7 @@ class PeerStateTest {
   }
 
   @Test
-  void unreachable_onceAndNoHelloSince_isDead() {
+  void unreachable_onceAndNoHeartbeatSince_isDead() {
     meet();
     step(PORT_UNREACHABLE, 60);
     step(TICK, 79);
@@ -318,10 +318,10 @@ class PeerStateTest {
   }
 
   @Test
-  void unreachable_disprovedByAHello_isForgotten() {
+  void unreachable_disprovedByAHeartbeat_isForgotten() {
     meet();
     step(PORT_UNREACHABLE, 60);
-    hello(61, FIRST, 2).arrives();
+    heartbeat(61, FIRST, 2).arrives();
     step(TICK, 100);
     step(PORT_UNREACHABLE, 110);
 
@@ -370,10 +370,10 @@ class PeerStateTest {
   }
 
   @Test
-  void ownStall_firstSinceAHello_restartsTheDeadlineAgain() {
+  void ownStall_firstSinceAHeartbeat_restartsTheDeadlineAgain() {
     meet();
     stall(2400, 3000);
-    hello(3010, FIRST, 50).arrives();
+    heartbeat(3010, FIRST, 50).arrives();
     stall(200, 3500);
 
     assertThat(state.silence().heardAt()).isEqualTo(3_500_000_000L);
@@ -396,7 +396,7 @@ class PeerStateTest {
   @Test
   void received_newIncarnationUnproven_isOnlyChallenged() {
     meet();
-    hello(100, SECOND, 1).echo(0, 0).arrives();
+    heartbeat(100, SECOND, 1).echo(0, 0).arrives();
 
     assertThat(told).containsExactly(ALIVE);
     assertThat(sent).isTrue();
@@ -406,7 +406,7 @@ class PeerStateTest {
   @Test
   void received_newIncarnationProven_meansTheOldProcessIsDead() {
     meet();
-    hello(100, SECOND, 1).arrives();
+    heartbeat(100, SECOND, 1).arrives();
 
     assertThat(told)
         .containsExactly(
@@ -418,9 +418,9 @@ class PeerStateTest {
   @Test
   void received_retiredIncarnation_isNeverTrustedAgain() {
     meet();
-    hello(100, SECOND, 1).arrives();
+    heartbeat(100, SECOND, 1).arrives();
     told.clear();
-    hello(110, FIRST, 900_000).arrives();
+    heartbeat(110, FIRST, 900_000).arrives();
 
     assertThat(told).isEmpty();
     assertThat(sent).isFalse();
@@ -433,7 +433,7 @@ class PeerStateTest {
     step(TICK, 400);
     step(TICK, 700);
     told.clear();
-    hello(800, SECOND, 1).arrives();
+    heartbeat(800, SECOND, 1).arrives();
 
     assertThat(told).containsExactly(new Observation.Alive(PEER, SECOND));
   }
@@ -441,9 +441,9 @@ class PeerStateTest {
   @Test
   void received_leaving_isReportedOnceAndCanBeRevoked() {
     meet();
-    hello(60, FIRST, 2).leaving().arrives();
-    hello(110, FIRST, 3).leaving().arrives();
-    hello(160, FIRST, 4).arrives();
+    heartbeat(60, FIRST, 2).leaving().arrives();
+    heartbeat(110, FIRST, 3).leaving().arrives();
+    heartbeat(160, FIRST, 4).arrives();
 
     assertThat(told).containsExactly(ALIVE, LEAVING, ALIVE);
   }
@@ -451,7 +451,7 @@ class PeerStateTest {
   @Test
   void unreachable_afterLeaving_isDead() {
     meet();
-    hello(60, FIRST, 2).leaving().arrives();
+    heartbeat(60, FIRST, 2).leaving().arrives();
     step(PORT_UNREACHABLE, 160);
     step(PORT_UNREACHABLE, 161);
 
@@ -461,11 +461,11 @@ class PeerStateTest {
   @Test
   void received_foreignCluster_isReportedOncePerIdentity() {
     meet();
-    hello(60, FIRST, 2).cluster(THEIRS).arrives();
-    hello(110, FIRST, 3).cluster(THEIRS).arrives();
-    hello(160, FIRST, 4).cluster(OURS).arrives();
-    hello(210, FIRST, 5).cluster(ClusterIdentity.NONE).arrives();
-    hello(260, FIRST, 6).cluster(THEIRS).arrives();
+    heartbeat(60, FIRST, 2).cluster(THEIRS).arrives();
+    heartbeat(110, FIRST, 3).cluster(THEIRS).arrives();
+    heartbeat(160, FIRST, 4).cluster(OURS).arrives();
+    heartbeat(210, FIRST, 5).cluster(ClusterIdentity.NONE).arrives();
+    heartbeat(260, FIRST, 6).cluster(THEIRS).arrives();
 
     Observation foreign = new Observation.ForeignCluster(PEER, THEIRS);
     assertThat(told).containsExactly(ALIVE, foreign, foreign);
@@ -474,7 +474,7 @@ class PeerStateTest {
   @Test
   void received_unlistedPeerWithTheKey_isUnknown() {
     state = PeerState.initial(PEER, false);
-    hello(10, FIRST, 1).cluster(THEIRS).arrives();
+    heartbeat(10, FIRST, 1).cluster(THEIRS).arrives();
 
     assertThat(told)
         .containsExactly(
@@ -484,10 +484,10 @@ class PeerStateTest {
   @Test
   void received_subscription_linksUntilItEndsOrExpires() {
     step(new PeerEvent.Watch(false), 0);
-    hello(10, FIRST, 1).subscribe().arrives();
+    heartbeat(10, FIRST, 1).subscribe().arrives();
     assertThat(state.linked(ms(10_009))).isTrue();
     assertThat(state.linked(ms(10_010))).isFalse();
-    hello(60, FIRST, 2).arrives();
+    heartbeat(60, FIRST, 2).arrives();
 
     assertThat(state.linked(ms(61))).isFalse();
   }
@@ -495,7 +495,7 @@ class PeerStateTest {
   @Test
   void tick_unwatched_isForgottenAndReported() {
     step(new PeerEvent.Watch(false), 0);
-    hello(10, FIRST, 1).arrives();
+    heartbeat(10, FIRST, 1).arrives();
     step(TICK, 6_510);
     assertThat(state.status()).isEqualTo(PeerStatus.ALIVE);
     step(TICK, 6_511);
@@ -507,7 +507,7 @@ class PeerStateTest {
   @Test
   void watch_peerHeardLongAgo_beginsWithANewGracePeriod() {
     step(new PeerEvent.Watch(false), 0);
-    hello(10, FIRST, 1).arrives();
+    heartbeat(10, FIRST, 1).arrives();
     watch(2000);
     step(TICK, 2499);
 
@@ -520,7 +520,7 @@ class PeerStateTest {
 
   private void meet() {
     watch(0);
-    hello(10, FIRST, 1).arrives();
+    heartbeat(10, FIRST, 1).arrives();
   }
 
   private void step(PeerEvent event, long atMillis) {
@@ -540,7 +540,7 @@ class PeerStateTest {
   }
 
   /** Returns a hello that carries a valid proof unless the test overrides it. */
-  private Arriving hello(long atMillis, long incarnation, long sequence) {
+  private Arriving heartbeat(long atMillis, long incarnation, long sequence) {
     return new Arriving(atMillis, incarnation, sequence);
   }
 
@@ -589,8 +589,8 @@ class PeerStateTest {
     }
 
     void arrives() {
-      Hello hello =
-          new Hello(
+      Heartbeat heartbeat =
+          new Heartbeat(
               PEER,
               cluster,
               incarnation,
@@ -601,7 +601,7 @@ class PeerStateTest {
               leaving,
               subscribe,
               false);
-      step(new PeerEvent.Received(hello), at);
+      step(new PeerEvent.Received(heartbeat), at);
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.herald.health.heartbeat;
 
-import static io.herald.health.heartbeat.Hellos.at;
+import static io.herald.health.heartbeat.Heartbeats.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;
@@ -26,7 +26,7 @@ class PeerTableTest {
   @BeforeEach
   void threeNodesMeet() {
     for (InetSocketAddress node : List.of(A, B, C)) {
-      network.start(node, Hellos.SETTINGS);
+      network.start(node, Heartbeats.SETTINGS);
     }
     watchEachOther(A, B, C);
     network.run(200);
@@ -35,7 +35,7 @@ class PeerTableTest {
   }
 
   @Test
-  void steadyState_threeNodes_reportsNothingAndSendsOneHelloPerLinkAndInterval() {
+  void steadyState_threeNodes_reportsNothingAndSendsOneHeartbeatPerLinkAndInterval() {
     long before = network.sent(A);
     network.run(10_000);
 
@@ -48,11 +48,11 @@ class PeerTableTest {
   void steadyState_startedAtAnyMoment_allSendAtTheSameTime() {
     for (int phase = 1; phase < 50; phase += 6) {
       VirtualNetwork lan = new VirtualNetwork(phase);
-      lan.start(A, HelloSettings.DEFAULTS);
+      lan.start(A, HeartbeatSettings.DEFAULTS);
       lan.run(phase);
-      lan.start(B, HelloSettings.DEFAULTS);
+      lan.start(B, HeartbeatSettings.DEFAULTS);
       lan.run(31);
-      lan.start(C, HelloSettings.DEFAULTS);
+      lan.start(C, HeartbeatSettings.DEFAULTS);
       for (InetSocketAddress node : List.of(A, B, C)) {
         Set<InetSocketAddress> others = new HashSet<>(List.of(A, B, C));
         others.remove(node);
@@ -77,7 +77,7 @@ class PeerTableTest {
    * clock.
    */
   private static long spokeAt(VirtualNetwork lan, InetSocketAddress node, InetSocketAddress peer) {
-    return lan.lastHello(node, peer).sequence() + (lan.now(A) - lan.now(node)) / 1000;
+    return lan.lastHeartbeat(node, peer).sequence() + (lan.now(A) - lan.now(node)) / 1000;
   }
 
   @Test
@@ -103,9 +103,9 @@ class PeerTableTest {
   void powerOff_atAnyMomentBetweenTwoTicks_isReportedByTheDeadline() {
     for (int phase = 0; phase < 50; phase += 5) {
       VirtualNetwork lan = new VirtualNetwork(phase);
-      lan.start(A, HelloSettings.DEFAULTS);
+      lan.start(A, HeartbeatSettings.DEFAULTS);
       lan.run(phase);
-      lan.start(B, HelloSettings.DEFAULTS);
+      lan.start(B, HeartbeatSettings.DEFAULTS);
       lan.table(A).peersChanged(PeerSet.watchAll(Set.of(B)), lan.now(A));
       lan.table(B).peersChanged(PeerSet.watchAll(Set.of(A)), lan.now(B));
       lan.run(1000);
@@ -121,7 +121,7 @@ class PeerTableTest {
   @Test
   void restarted_atOnce_isReportedWithinMilliseconds() {
     network.powerOff(B);
-    network.start(B, Hellos.SETTINGS);
+    network.start(B, Heartbeats.SETTINGS);
     network.table(B).peersChanged(PeerSet.watchAll(Set.of(A, C)), network.now(B));
     network.run(5);
 
@@ -169,7 +169,7 @@ class PeerTableTest {
     for (int phase = 0; phase < 50; phase += 7) {
       VirtualNetwork lan = new VirtualNetwork(phase);
       List<InetSocketAddress> all = List.of(A, B, C);
-      all.forEach(node -> lan.start(node, HelloSettings.DEFAULTS));
+      all.forEach(node -> lan.start(node, HeartbeatSettings.DEFAULTS));
       all.forEach(
           node -> lan.table(node).peersChanged(PeerSet.watchAll(Set.copyOf(all)), lan.now(node)));
       lan.run(1000 + phase);
@@ -221,7 +221,7 @@ class PeerTableTest {
   }
 
   @Test
-  void unlinked_listedPeers_getHellosAndTwoClustersFindEachOther() {
+  void unlinked_listedPeers_getHeartbeatsAndTwoClustersFindEachOther() {
     network.powerOff(C);
     network.table(A).peersChanged(new PeerSet(Set.of(B), Set.of()), network.now(A));
     network.table(B).peersChanged(new PeerSet(Set.of(A), Set.of()), network.now(B));
@@ -244,7 +244,7 @@ class PeerTableTest {
   @Tag("scale")
   void manyLinks_intervalGrowsWithinThePacketBudget() {
     VirtualNetwork large = new VirtualNetwork(2);
-    HelloSettings settings = Hellos.SETTINGS;
+    HeartbeatSettings settings = Heartbeats.SETTINGS;
     Set<InetSocketAddress> all = new HashSet<>();
     for (int i = 1; i <= 100; i++) {
       all.add(at("10.0.0." + i));
@@ -268,15 +268,16 @@ class PeerTableTest {
 
   @Test
   void received_fromAnAddressItDoesNotName_isRejected() {
-    Hello hello = new Hello(B, ClusterIdentity.NONE, 99, 1, 1, 1, 50, false, false, false);
+    Heartbeat heartbeat =
+        new Heartbeat(B, ClusterIdentity.NONE, 99, 1, 1, 1, 50, false, false, false);
 
-    assertThat(network.table(A).received(C, hello, network.now(A)))
+    assertThat(network.table(A).received(C, heartbeat, network.now(A)))
         .isEqualTo(Rejection.WRONG_ADDRESS);
   }
 
   @Test
-  void received_replayOfARecordedHello_changesNothing() {
-    Hello recorded = network.lastHello(B, A);
+  void received_replayOfARecordedHeartbeat_changesNothing() {
+    Heartbeat recorded = network.lastHeartbeat(B, A);
     network.run(200);
     assertThat(network.table(A).received(B, recorded, network.now(A)))
         .isEqualTo(Rejection.REPLAYED);
@@ -290,9 +291,9 @@ class PeerTableTest {
   }
 
   @Test
-  void received_replayOfAHelloForAnotherNode_doesNotKeepADeadPeerAlive() {
-    Hello recorded = network.lastHello(B, C);
-    assertThat(recorded.sequence()).isGreaterThan(network.lastHello(B, A).sequence());
+  void received_replayOfAHeartbeatForAnotherNode_doesNotKeepADeadPeerAlive() {
+    Heartbeat recorded = network.lastHeartbeat(B, C);
+    assertThat(recorded.sequence()).isGreaterThan(network.lastHeartbeat(B, A).sequence());
     network.powerOff(B);
     network.run(400);
     network.table(A).received(B, recorded, network.now(A));
@@ -314,11 +315,11 @@ class PeerTableTest {
 
   @Test
   void received_recordedBeforeOurRestart_provesNothing() {
-    Hello recorded = network.lastHello(B, A);
+    Heartbeat recorded = network.lastHeartbeat(B, A);
     network.powerOff(A);
     network.powerOff(B);
     network.powerOff(C);
-    network.start(A, Hellos.SETTINGS);
+    network.start(A, Heartbeats.SETTINGS);
     network.table(A).peersChanged(PeerSet.watchAll(Set.of(B)), network.now(A));
     network.table(A).received(B, recorded, network.now(A));
     network.run(500);
@@ -330,8 +331,9 @@ class PeerTableTest {
   void unlisted_moreThanAreRemembered_areStillAnswered() {
     for (int i = 0; i < 2 * PeerTable.MAX_UNLISTED; i++) {
       InetSocketAddress other = at("10.1." + i / 256 + "." + i % 256);
-      Hello hello = new Hello(other, ClusterIdentity.NONE, 99 + i, 1, 0, 0, 50, false, false, true);
-      network.table(A).received(other, hello, network.now(A));
+      Heartbeat heartbeat =
+          new Heartbeat(other, ClusterIdentity.NONE, 99 + i, 1, 0, 0, 50, false, false, true);
+      network.table(A).received(other, heartbeat, network.now(A));
     }
 
     assertThat(network.table(A).peers(network.now(A))).hasSize(2);

@@ -35,22 +35,22 @@ final class VirtualNetwork {
     final long incarnation = ++incarnations;
     final long startedAt = now;
     final PeerTable table;
-    final Map<InetSocketAddress, Hello> last = new HashMap<>();
+    final Map<InetSocketAddress, Heartbeat> last = new HashMap<>();
     final List<Flight> queue = new ArrayList<>();
     long pausedUntil = Long.MIN_VALUE;
     boolean running = true;
     long sent;
 
-    Node(InetSocketAddress address, HelloSettings settings) {
+    Node(InetSocketAddress address, HeartbeatSettings settings) {
       this.address = address;
       this.table = new PeerTable(address, incarnation, settings, 0, this);
     }
 
     @Override
-    public void send(InetSocketAddress peer, Hello hello) {
+    public void send(InetSocketAddress peer, Heartbeat heartbeat) {
       sent++;
-      last.put(peer, hello);
-      fly(new Flight(later(), order++, address, peer, hello));
+      last.put(peer, heartbeat);
+      fly(new Flight(later(), order++, address, peer, heartbeat));
     }
 
     /** The kernel answers even while its process is paused. */
@@ -75,10 +75,10 @@ final class VirtualNetwork {
     void arrive(Flight flight) {
       if (flight.answer) {
         table.hostAnswered(flight.from, now - startedAt);
-      } else if (flight.hello == null) {
+      } else if (flight.heartbeat == null) {
         table.unreachable(flight.from, now - startedAt);
       } else {
-        table.received(flight.from, flight.hello, now - startedAt);
+        table.received(flight.from, flight.heartbeat, now - startedAt);
       }
     }
 
@@ -100,11 +100,11 @@ final class VirtualNetwork {
       long order,
       InetSocketAddress from,
       InetSocketAddress to,
-      Hello hello,
+      Heartbeat heartbeat,
       boolean answer)
       implements Comparable<Flight> {
-    Flight(long at, long order, InetSocketAddress from, InetSocketAddress to, Hello hello) {
-      this(at, order, from, to, hello, false);
+    Flight(long at, long order, InetSocketAddress from, InetSocketAddress to, Heartbeat heartbeat) {
+      this(at, order, from, to, heartbeat, false);
     }
 
     @Override
@@ -117,7 +117,7 @@ final class VirtualNetwork {
     random = new Random(seed);
   }
 
-  void start(InetSocketAddress address, HelloSettings settings) {
+  void start(InetSocketAddress address, HeartbeatSettings settings) {
     nodes.put(address, new Node(address, settings));
     told.putIfAbsent(address, new ArrayList<>());
   }
@@ -160,7 +160,7 @@ final class VirtualNetwork {
     return nodes.get(address).sent;
   }
 
-  Hello lastHello(InetSocketAddress from, InetSocketAddress to) {
+  Heartbeat lastHeartbeat(InetSocketAddress from, InetSocketAddress to) {
     return nodes.get(from).last.get(to);
   }
 
@@ -205,7 +205,7 @@ final class VirtualNetwork {
       return;
     }
     if (!to.running) {
-      if (flight.hello != null) {
+      if (flight.heartbeat != null) {
         fly(new Flight(later(), order++, flight.to, flight.from, null));
       }
     } else if (to.paused()) {

@@ -1,6 +1,6 @@
 package io.herald.health.heartbeat;
 
-import static io.herald.health.heartbeat.Hellos.at;
+import static io.herald.health.heartbeat.Heartbeats.at;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;

@@ -3,7 +3,7 @@ package io.herald.health.liveness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.health.liveness.OwnConnectivity.Lan;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Lane;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
@@ -41,12 +41,12 @@ class AwaitedNodesTest {
   void allSpeakersFallSilent(String name, String peers, String steps, boolean awaited) {
     NodeStates states = hearing(Duration.ZERO, peers.split(" "));
     states.lostContact();
-    Stream.of(peers.split(" ")).forEach(peer -> states.hello(peer, HelloStatus.SILENT, 0));
+    Stream.of(peers.split(" ")).forEach(peer -> states.heartbeat(peer, HeartbeatStatus.SILENT, 0));
     states.view();
 
     for (String step : steps.split(" ")) {
       if (step.equals("c")) {
-        states.hello("c", HelloStatus.HEARD, 1);
+        states.heartbeat("c", HeartbeatStatus.HEARD, 1);
       } else if (step.matches("\\d+")) {
         now += Duration.ofSeconds(Long.parseLong(step)).toNanos();
       } else {
@@ -61,7 +61,7 @@ class AwaitedNodesTest {
   @CsvSource({"0, 0, false", "4, 3, true", "4, 4, false"})
   void takeoverDelay_appliesToSilenceAndToFailedChecks(int delay, int elapsed, boolean waits) {
     NodeStates states = hearing(Duration.ofSeconds(delay), "a", "c");
-    states.hello("a", HelloStatus.SILENT, 0);
+    states.heartbeat("a", HeartbeatStatus.SILENT, 0);
     var failing =
         new SpeakerReport("c", new Lane("10.0.0.3:1#1"), List.of(), false)
             .withChecks(
@@ -78,7 +78,7 @@ class AwaitedNodesTest {
   private NodeStates hearing(Duration delay, String... peers) {
     NodeStates states = new NodeStates("self", true, delay, () -> now);
     states.watch(Set.of(peers));
-    Stream.of(peers).forEach(peer -> states.hello(peer, HelloStatus.HEARD, 1));
+    Stream.of(peers).forEach(peer -> states.heartbeat(peer, HeartbeatStatus.HEARD, 1));
     return states;
   }
 }

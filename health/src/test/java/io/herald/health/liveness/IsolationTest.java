@@ -2,7 +2,7 @@ package io.herald.health.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,13 +34,13 @@ class IsolationTest {
     NodeStates states = new NodeStates("self", true, now::get);
     states.watch(nodes(0, watched));
     // Nodes that are not watched appear alive for seconds, regardless of what happens.
-    nodes(0, 200).forEach(node -> states.hello(node, HelloStatus.HEARD, 0));
-    nodes(0, longDead).forEach(node -> states.hello(node, HelloStatus.SILENT, 0));
+    nodes(0, 200).forEach(node -> states.heartbeat(node, HeartbeatStatus.HEARD, 0));
+    nodes(0, longDead).forEach(node -> states.heartbeat(node, HeartbeatStatus.SILENT, 0));
     states.view();
     now.set(Duration.ofMinutes(1).toNanos());
     for (String node : nodes(longDead, longDead + silent)) {
       now.addAndGet(Duration.ofMillis(10).toNanos());
-      states.hello(node, HelloStatus.SILENT, 0);
+      states.heartbeat(node, HeartbeatStatus.SILENT, 0);
       states.view();
     }
 

@@ -3,7 +3,7 @@ package io.herald.health.liveness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.net.IpAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.SpeakerlessNode;
@@ -37,8 +37,8 @@ class NodeChecksTableTest {
     reports.put("c", new SpeakerReport("c", new Lane("10.0.0.3:7946#1"), List.of(), false, 1));
     nodes.reports(reports);
     nodes.watch(Set.of("a", "c"));
-    nodes.hello("a", HelloStatus.HEARD, 1);
-    nodes.hello("c", HelloStatus.HEARD, 1);
+    nodes.heartbeat("a", HeartbeatStatus.HEARD, 1);
+    nodes.heartbeat("c", HeartbeatStatus.HEARD, 1);
   }
 
   private void run(Duration time, Kubelet kubelet) {
@@ -82,7 +82,7 @@ class NodeChecksTableTest {
   void node_whoseKernelAnswers_isJudgedByItsChecks(
       String what,
       Kubelet before,
-      HelloStatus hello,
+      HeartbeatStatus heartbeat,
       Kubelet kubelet,
       Forwarding forwarding,
       int seconds,
@@ -90,7 +90,7 @@ class NodeChecksTableTest {
       String failure) {
     run(Duration.ofMinutes(1), before);
 
-    nodes.hello("a", hello, 1);
+    nodes.heartbeat("a", heartbeat, 1);
     nodes.neighborProbe("a", true);
     nodes.forwarding(Map.of("a", forwarding));
     run(Duration.ofSeconds(seconds), kubelet);
@@ -98,14 +98,14 @@ class NodeChecksTableTest {
     assertThat(nodes.view().status("a")).as(what).isEqualTo(status);
     assertThat(failure()).as(what).isEqualTo(failure);
     assertThat(nodes.view().entry("a").standIn())
-        .isEqualTo(hello.isMissed() && failure.equals("none"));
+        .isEqualTo(heartbeat.isMissed() && failure.equals("none"));
   }
 
   @Test
   void powerFailure_isNotAFailedCheck() {
     run(Duration.ofMinutes(1), Kubelet.ANSWERS);
 
-    nodes.hello("a", HelloStatus.SILENT, 0);
+    nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
     nodes.neighborProbe("a", false);
     nodes.forwarding(Map.of("a", Forwarding.FAILING));
 
@@ -117,7 +117,7 @@ class NodeChecksTableTest {
   void clusterNetworkUnplugged_aLaterProbeOnThatNetwork_doesNotEndTheChecks() {
     run(Duration.ofMinutes(1), Kubelet.ANSWERS);
 
-    nodes.hello("a", HelloStatus.SILENT, 0);
+    nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
     nodes.neighborProbe("a", true);
     nodes.neighborProbe("a", false);
     nodes.forwarding(Map.of("a", Forwarding.DEGRADED));
@@ -130,30 +130,30 @@ class NodeChecksTableTest {
   void partitionedSpeaker_blamesNoNode() {
     run(Duration.ofMinutes(1), Kubelet.ANSWERS);
 
-    nodes.hello("a", HelloStatus.SILENT, 0);
-    nodes.hello("c", HelloStatus.SILENT, 0);
+    nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
+    nodes.heartbeat("c", HeartbeatStatus.SILENT, 0);
     nodes.neighborProbe("a", true);
     nodes.forwarding(Map.of("a", Forwarding.DEGRADED));
     run(Duration.ofMinutes(1), Kubelet.UNREACHABLE);
     assertThat(failure()).isEqualTo("none");
 
     // The network returns, and one node is heard a second before the other.
-    nodes.hello("c", HelloStatus.HEARD, 1);
+    nodes.heartbeat("c", HeartbeatStatus.HEARD, 1);
     run(Duration.ofSeconds(1), Kubelet.UNREACHABLE);
     assertThat(failure()).isEqualTo("none");
   }
 
   @ParameterizedTest
   @CsvSource({"SILENT, none", "HEARD, kubelet"})
-  void fourNodes_halfOfThemBlameNoNode_butThreeDo(HelloStatus fourth, String failure) {
+  void fourNodes_halfOfThemBlameNoNode_butThreeDo(HeartbeatStatus fourth, String failure) {
     reports.put("d", new SpeakerReport("d", new Lane("10.0.0.4:7946#1"), List.of(), false, 1));
     nodes.reports(reports);
     nodes.watch(Set.of("a", "c", "d"));
-    nodes.hello("d", HelloStatus.HEARD, 1);
+    nodes.heartbeat("d", HeartbeatStatus.HEARD, 1);
     run(Duration.ofMinutes(1), Kubelet.ANSWERS);
 
-    nodes.hello("a", HelloStatus.SILENT, 0);
-    nodes.hello("d", fourth, 1);
+    nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
+    nodes.heartbeat("d", fourth, 1);
     nodes.neighborProbe("a", true);
     nodes.forwarding(Map.of("a", Forwarding.DEGRADED));
     run(Duration.ofMinutes(1), Kubelet.UNREACHABLE);
@@ -164,11 +164,11 @@ class NodeChecksTableTest {
   @Test
   void failure_endsWhenASpeakerIsHeard_whichThenReportsItsOwn() {
     run(Duration.ofMinutes(1), Kubelet.ANSWERS);
-    nodes.hello("a", HelloStatus.NO_PROCESS, 0);
+    nodes.heartbeat("a", HeartbeatStatus.NO_PROCESS, 0);
     run(Duration.ofSeconds(10), Kubelet.STOPPED);
     assertThat(failure()).isEqualTo("kubelet");
 
-    nodes.hello("a", HelloStatus.HEARD, 2);
+    nodes.heartbeat("a", HeartbeatStatus.HEARD, 2);
     assertThat(failure()).isEqualTo("none");
     assertThat(nodes.view().status("a"))
         .as("its process has not joined")
@@ -190,9 +190,9 @@ class NodeChecksTableTest {
 
     assertThat(nodes.view().status("a")).isEqualTo(NodeStatus.UP);
     assertThat(nodes.view().status("new")).isEqualTo(NodeStatus.NODE_DOWN);
-    assertThat(nodes.view().entry("new").hello())
+    assertThat(nodes.view().entry("new").heartbeat())
         .as("downing needs two detectors")
-        .isEqualTo(HelloStatus.UNKNOWN);
+        .isEqualTo(HeartbeatStatus.UNKNOWN);
 
     nodes.unreachable(Set.of());
     assertThat(nodes.view().status("new")).isEqualTo(NodeStatus.UNKNOWN);
@@ -208,7 +208,7 @@ class NodeChecksTableTest {
   })
   void deadNodesReportIsRemoved_itIsDownUntilItIsDeletedOrAnswers(
       boolean reported, boolean exists, SpeakerlessNode.Status status, boolean down) {
-    nodes.hello("a", HelloStatus.SILENT, 0);
+    nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
     assertThat(nodes.view().down()).containsExactly("a");
 
     nodes.reports(reported ? reports : Map.of());

@@ -2,7 +2,7 @@ package io.herald.health.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The status of a node, and whether this speaker stands in for it. */
 class NodeStateTest {
 
-  /** The events are values of {@link HelloStatus}, results of ARP probes, and elapsed times. */
+  /** The events are values of {@link HeartbeatStatus}, results of ARP probes, and elapsed times. */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
@@ -70,7 +70,7 @@ class NodeStateTest {
       } else if (event.endsWith("arp")) {
         states.neighborProbe("a", event.equals("arp"));
       } else {
-        states.hello("a", HelloStatus.valueOf(event), 0);
+        states.heartbeat("a", HeartbeatStatus.valueOf(event), 0);
       }
     }
 

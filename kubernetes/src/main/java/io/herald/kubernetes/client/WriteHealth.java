@@ -120,7 +120,7 @@ public final class WriteHealth {
         .reduce((older, newer) -> newer)
         .filter(refusal -> now - refusal.nanos() < MAX_AGE.toNanos())
         .or(() -> Optional.ofNullable(lastSlow).filter(s -> now - s.nanos() < MAX_AGE.toNanos()))
-        .filter(any -> reachable.getAsBoolean())
+        .filter(observed -> reachable.getAsBoolean())
         .map(Observed::problem);
   }
 }

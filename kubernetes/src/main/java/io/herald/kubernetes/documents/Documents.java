@@ -42,7 +42,7 @@ public final class Documents {
   public static boolean isBareConfiguration(List<Document> documents) {
     return !documents.isEmpty()
         && documents.stream()
-            .map(one -> one.content().keySet())
+            .map(document -> document.content().keySet())
             .allMatch(keys -> Collections.disjoint(keys, OBJECT_KEYS));
   }
 

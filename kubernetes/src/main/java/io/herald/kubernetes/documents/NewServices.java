@@ -32,7 +32,8 @@ final class NewServices {
         .filter(d -> d.kind().equals("Service") && d.apiVersion().equals("v1"))
         .filter(NewServices::isNew)
         .map(document -> new ServiceKey(document.namespace(), document.name()))
-        .forEach(key -> services.computeIfPresent(key, (same, one) -> complete(one, ofCluster)));
+        .forEach(
+            key -> services.computeIfPresent(key, (same, service) -> complete(service, ofCluster)));
     return snapshot.withServices(services);
   }
 

@@ -82,7 +82,10 @@ class ResourceLimitsTest {
     }
     assertThat(problems)
         .as(path)
-        .anyMatch(one -> one.isError() && List.of(one.field(), one.field() + "[0]").contains(path));
+        .anyMatch(
+            problem ->
+                problem.isError()
+                    && List.of(problem.field(), problem.field() + "[0]").contains(path));
   }
 
   private Document document(JsonElement spec) {

@@ -127,7 +127,7 @@ class StatusPatchTest {
 
   private static Service withConditions(ServiceCondition... conditions) {
     Map<String, ServiceCondition> byType = new HashMap<>();
-    List.of(conditions).forEach(each -> byType.put(each.type(), each));
+    List.of(conditions).forEach(condition -> byType.put(condition.type(), condition));
     Service plain = service("42", Map.of(StatusPatch.POOL, "p"), List.of(ADDRESS), false);
     return new Service(
         plain.key(),

@@ -114,7 +114,7 @@ public final class Client implements AutoCloseable {
       var process =
           new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
       var client = new Client(process, log);
-      client.ask(Operation.HELLO, "", START_LIMIT);
+      client.ask(Operation.HEARTBEAT, "", START_LIMIT);
       return client;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start the client's stopwatch", e);

@@ -15,7 +15,7 @@ final class ProbeMessages {
   /** The operations that the lab can request, each with its argument. */
   enum Operation {
     /** Replies when the process has warmed up. */
-    HELLO,
+    HEARTBEAT,
     /** Starts a probe. The argument is a {@link ProbeSpec}. */
     START,
     /** Stops the probe that the request with this number started. */

@@ -81,7 +81,7 @@ final class ProbeProcess {
 
   private Object handle(Request request) throws Exception {
     return switch (request.operation()) {
-      case HELLO -> "ready";
+      case HEARTBEAT -> "ready";
       case START -> {
         probes.put(request.id(), start(request.argument(ProbeSpec.class)));
         yield System.nanoTime();

@@ -90,7 +90,7 @@ class RestTest {
     Json.child(got, "data").put("key", "after");
     server
         .list("v1", "ConfigMap", "default")
-        .forEach(each -> Json.child(each, "data").put("key", "after"));
+        .forEach(node -> Json.child(node, "data").put("key", "after"));
 
     var again = server.get("v1", "ConfigMap", "default", "copied").orElseThrow();
     assertThat(Json.text(again, "data", "key")).isEqualTo("before");

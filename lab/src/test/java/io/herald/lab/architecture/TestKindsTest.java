@@ -94,7 +94,10 @@ class TestKindsTest {
     var used = new ArrayList<>(List.of(test));
     for (int i = 0; i < used.size(); i++) {
       used.addAll(
-          sources.stream().filter(used.get(i)::uses).filter(one -> !used.contains(one)).toList());
+          sources.stream()
+              .filter(used.get(i)::uses)
+              .filter(source -> !used.contains(source))
+              .toList());
     }
     return used;
   }
@@ -119,7 +122,7 @@ class TestKindsTest {
               .filter(Files::isDirectory)
               .toList()) {
         try (var files = Files.walk(root)) {
-          for (Path file : files.filter(one -> one.toString().endsWith(".java")).toList()) {
+          for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
             var packageName = root.relativize(file.getParent()).toString().replace('/', '.');
             var name = file.getFileName().toString().replace(".java", "");
             sources.add(Source.of(packageName, name, Files.readString(file)));

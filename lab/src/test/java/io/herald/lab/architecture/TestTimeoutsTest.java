@@ -41,7 +41,7 @@ class TestTimeoutsTest {
 
   private static void addTestsWithTimeouts(Path root, Set<String> found) throws IOException {
     try (var files = Files.walk(root)) {
-      for (Path file : files.filter(one -> one.toString().endsWith("Test.java")).toList()) {
+      for (Path file : files.filter(path -> path.toString().endsWith("Test.java")).toList()) {
         if (OWN_TIMEOUT.matcher(Files.readString(file)).find()) {
           found.add(file.getFileName().toString());
         }

@@ -107,7 +107,11 @@ class ScriptsTest {
   }
 
   private static List<String> all(String pattern, String file) throws IOException {
-    return Pattern.compile(pattern).matcher(read(file)).results().map(one -> one.group(1)).toList();
+    return Pattern.compile(pattern)
+        .matcher(read(file))
+        .results()
+        .map(result -> result.group(1))
+        .toList();
   }
 
   private static String read(String file) throws IOException {

@@ -51,7 +51,7 @@ class StatusPageTest {
             "cluster-bootstrap",
             "commands")) {
       try (Stream<Path> files = Files.walk(Checkout.file(module).resolve("src/main/java"))) {
-        for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+        for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
           code.append(Files.readString(file));
         }
       }

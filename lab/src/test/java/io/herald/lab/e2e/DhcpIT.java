@@ -146,8 +146,9 @@ class DhcpIT {
 
     long off = lab.powerOff(master);
     failovers.forEach(
-        one -> System.out.println(one.address() + ": moved to " + one.awaitNewOwner()));
-    failovers.forEach(one -> one.assertOutageBelow(FailoverIT.POWER_OFF_BOUND, off));
+        failover ->
+            System.out.println(failover.address() + ": moved to " + failover.awaitNewOwner()));
+    failovers.forEach(failover -> failover.assertOutageBelow(FailoverIT.POWER_OFF_BOUND, off));
     var period = LEASE_TIME.multipliedBy(3);
     await()
         .during(period)

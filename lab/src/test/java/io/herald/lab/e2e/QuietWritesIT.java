@@ -146,7 +146,7 @@ class QuietWritesIT {
                             .lab()
                             .api()
                             .list("metallb.io/v1beta1", "ServiceL2Status", Cluster.HERALD))
-                    .filteredOn(one -> one.at("/status/serviceName").asText().equals(service))
+                    .filteredOn(node -> node.at("/status/serviceName").asText().equals(service))
                     .hasSize(count));
   }
 

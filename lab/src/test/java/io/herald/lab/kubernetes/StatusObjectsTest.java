@@ -101,7 +101,9 @@ class StatusObjectsTest {
             () ->
                 assertThat(statuses())
                     .singleElement()
-                    .satisfies(one -> assertThat(one.at("/status/node").asText()).isEqualTo(node)));
+                    .satisfies(
+                        objectNode ->
+                            assertThat(objectNode.at("/status/node").asText()).isEqualTo(node)));
   }
 
   @Test
@@ -187,7 +189,7 @@ class StatusObjectsTest {
         .untilAsserted(
             () ->
                 assertThat(statuses())
-                    .extracting(one -> one.at("/metadata/name").asText())
+                    .extracting(node -> node.at("/metadata/name").asText())
                     .containsExactlyInAnyOrder("l2-fits", "somebodys"));
   }
 

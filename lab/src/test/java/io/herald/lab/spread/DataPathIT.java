@@ -7,13 +7,13 @@ import static io.herald.lab.spread.SpreadNetwork.servers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.datapath.DataPath;
+import io.herald.datapath.ConnectionRules;
 import io.herald.datapath.Nft;
 import io.herald.datapath.rules.Ruleset;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Lane;
@@ -53,7 +53,7 @@ class DataPathIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final SpreadNetwork network = new SpreadNetwork();
-  private final Map<String, DataPath> paths = new TreeMap<>();
+  private final Map<String, ConnectionRules> paths = new TreeMap<>();
   private List<SpreadAddress> table = List.of();
   private int marker;
 
@@ -65,13 +65,13 @@ class DataPathIT {
 
   @AfterEach
   void stop() throws Exception {
-    paths.values().forEach(DataPath::close);
+    paths.values().forEach(ConnectionRules::close);
     network.close();
   }
 
   private void startSpeaker(String node) {
-    DataPath path =
-        DataPath.start(
+    ConnectionRules path =
+        ConnectionRules.start(
             node, new Nft(network.node(node).inside(List.of("nft"))), () -> probe -> {}, TIMEOUT);
     path.reports(
         network.names().stream().collect(Collectors.toMap(name -> name, DataPathIT::report)));
@@ -244,7 +244,7 @@ class DataPathIT {
   private void setStatusOfB(NodeStatus status, String... observers) {
     NodeView view =
         new NodeView(
-            Map.of("b", new NodeView.Entry(status, 0, HelloStatus.UNKNOWN, false, false, "")),
+            Map.of("b", new NodeView.Entry(status, 0, HeartbeatStatus.UNKNOWN, false, false, "")),
             Set.of("b"),
             Map.of());
     Stream.of(observers).forEach(node -> paths.get(node).nodes(view));
@@ -297,7 +297,7 @@ class DataPathIT {
 
   private void growToTenNodes() {
     List.of("defghij".split("")).forEach(network::addNode);
-    paths.values().forEach(DataPath::close);
+    paths.values().forEach(ConnectionRules::close);
     network.names().forEach(this::startSpeaker);
   }
 
@@ -355,8 +355,8 @@ class DataPathIT {
   void missingCapability_isReportedWithItsRemedy() {
     List<String> unprivileged =
         List.of("setpriv", "--bounding-set", "-net_admin", "--inh-caps", "-net_admin", "nft");
-    try (DataPath path =
-        DataPath.start(
+    try (ConnectionRules path =
+        ConnectionRules.start(
             "a", new Nft(network.node("a").inside(unprivileged)), () -> probe -> {}, TIMEOUT)) {
       await()
           .atMost(TIMEOUT)

@@ -48,12 +48,12 @@ public record NodeView(
   public record Entry(
       NodeStatus status,
       long since,
-      HelloStatus hello,
+      HeartbeatStatus heartbeat,
       boolean standIn,
       boolean kernelAnswered,
       String host) {
     public static final Entry UNKNOWN =
-        new Entry(NodeStatus.UNKNOWN, 0, HelloStatus.UNKNOWN, false, false, "");
+        new Entry(NodeStatus.UNKNOWN, 0, HeartbeatStatus.UNKNOWN, false, false, "");
   }
 
   public NodeView {
@@ -108,22 +108,22 @@ public record NodeView(
 
   /** Returns the hosts whose hello has stopped. A renamed node has two entries for one host. */
   public Set<String> silentHosts() {
-    Set<String> silent = hosts(HelloStatus::isMissed);
-    silent.removeAll(hosts(HelloStatus::isHeard));
+    Set<String> silent = hosts(HeartbeatStatus::isMissed);
+    silent.removeAll(hosts(HeartbeatStatus::isHeard));
     return silent;
   }
 
   /** Returns the hosts from which the process that joined the cluster sends no more hellos. */
   public Set<String> lostHosts() {
     Set<String> lost = silentHosts();
-    lost.addAll(hosts(HelloStatus.RESTARTED::equals));
-    lost.removeAll(hosts(HelloStatus.HEARD::equals));
+    lost.addAll(hosts(HeartbeatStatus.RESTARTED::equals));
+    lost.removeAll(hosts(HeartbeatStatus.HEARD::equals));
     return lost;
   }
 
-  private Set<String> hosts(Predicate<HelloStatus> wanted) {
+  private Set<String> hosts(Predicate<HeartbeatStatus> wanted) {
     return nodes.values().stream()
-        .filter(entry -> wanted.test(entry.hello()) && !entry.host().isEmpty())
+        .filter(entry -> wanted.test(entry.heartbeat()) && !entry.host().isEmpty())
         .map(Entry::host)
         .collect(Collectors.toCollection(HashSet::new));
   }

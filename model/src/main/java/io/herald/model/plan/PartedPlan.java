@@ -103,11 +103,11 @@ public record PartedPlan(Head head, List<Part> parts) {
 
   /** Drops Service names if they are too long in total. Speakers only display them. */
   private static List<Assignment> withTruncatedNames(List<Assignment> part) {
-    int all = part.stream().mapToInt(each -> lengthOf(each.services())).sum();
+    int all = part.stream().mapToInt(assignment -> lengthOf(assignment.services())).sum();
     int max = MAX_NAME_CHARACTERS / Math.max(1, part.size());
     return all <= MAX_NAME_CHARACTERS
         ? part
-        : part.stream().map(each -> each.withFirstServices(max)).toList();
+        : part.stream().map(assignment -> assignment.withFirstServices(max)).toList();
   }
 
   private static int lengthOf(Collection<ServiceKey> services) {

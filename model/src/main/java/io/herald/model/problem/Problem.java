@@ -74,7 +74,8 @@ public record Problem(String code, Severity severity, String subject, String mes
   public static List<Problem> summarize(Collection<Problem> all) {
     Map<Problem, List<Problem>> byKind =
         new TreeMap<>(Comparator.comparing(Problem::severity).thenComparing(Problem::code));
-    all.forEach(one -> byKind.computeIfAbsent(one, unused -> new ArrayList<>()).add(one));
+    all.forEach(
+        problem -> byKind.computeIfAbsent(problem, unused -> new ArrayList<>()).add(problem));
     List<Problem> listed = new ArrayList<>();
     byKind.forEach(
         (kind, same) -> {

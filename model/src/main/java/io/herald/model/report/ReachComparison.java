@@ -41,7 +41,8 @@ public record ReachComparison(SortedMap<String, Map<IpAddress, PodReach>> byNode
    */
   public Optional<Deficit> brokenNetwork(String node, IpFamily family) {
     Map<IpAddress, PodReach> own = byNode.getOrDefault(node, Map.of());
-    List<IpAddress> probed = own.keySet().stream().filter(one -> one.family() == family).toList();
+    List<IpAddress> probed =
+        own.keySet().stream().filter(ipAddress -> ipAddress.family() == family).toList();
     return probed.stream().map(own::get).anyMatch(PodReach.REMOTE::equals)
         ? Optional.empty()
         : probed.stream()

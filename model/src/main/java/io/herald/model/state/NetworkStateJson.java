@@ -66,7 +66,7 @@ public final class NetworkStateJson {
 
   /** Reads the field {@code leases} of an object. */
   public static List<DhcpLease> leases(JsonObject json) {
-    return Json.objects(json, "leases").stream().flatMap(one -> lease(one).stream()).toList();
+    return Json.objects(json, "leases").stream().flatMap(object -> lease(object).stream()).toList();
   }
 
   private static Optional<DhcpLease> lease(JsonObject json) {

@@ -19,7 +19,7 @@ public final class NodeProblems {
 
   public static List<Problem> ofInterfaces(String node, List<WireFault> faults) {
     return faults.stream()
-        .map(one -> Problem.error("InterfaceProblem", node, one.message(), one.fix()))
+        .map(fault -> Problem.error("InterfaceProblem", node, fault.message(), fault.fix()))
         .toList();
   }
 
@@ -55,12 +55,12 @@ public final class NodeProblems {
       rules
           .failures()
           .forEach(
-              one ->
+              failure ->
                   problems.add(
                       Problem.warning(
                           "RulesFailed",
                           node,
-                          "it cannot " + one.purpose() + ": " + one.error(),
+                          "it cannot " + failure.purpose() + ": " + failure.error(),
                           "give the node the kernel version and the modules that docs/failover.md#the-node-rules lists")));
     }
     for (GatewayStatus one : rules.gateways()) {

@@ -33,7 +33,7 @@ public record PlanEntry(Version version, List<Address> assignments, List<String>
   private static Address entry(Assignment one) {
     List<Node> nodes =
         one.candidates().stream()
-            .map(each -> new Node(each.node(), each.links().toString()))
+            .map(candidate -> new Node(candidate.node(), candidate.links().toString()))
             .toList();
     return new Address(
         one.address().toString(),
@@ -46,7 +46,7 @@ public record PlanEntry(Version version, List<Address> assignments, List<String>
   /** Returns the plan without its pools, and without entries that cannot be read. */
   public Plan toPlan() {
     List<Assignment> readable =
-        assignments.stream().flatMap(one -> assignment(one).stream()).toList();
+        assignments.stream().flatMap(address -> assignment(address).stream()).toList();
     return Plan.of(new PlanVersion(version.term(), version.sequence()), readable, List.of());
   }
 
@@ -58,7 +58,7 @@ public record PlanEntry(Version version, List<Address> assignments, List<String>
             .collect(Collectors.toCollection(TreeSet::new));
     List<Candidate> candidates =
         one.candidates().stream()
-            .map(each -> new Candidate(each.node(), links(each.interfaces())))
+            .map(node -> new Candidate(node.node(), links(node.interfaces())))
             .toList();
     return IpAddress.tryParse(one.address())
         .filter(address -> !services.isEmpty())

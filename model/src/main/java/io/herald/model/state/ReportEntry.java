@@ -82,11 +82,11 @@ public record ReportEntry(
   public CheckReport checks() {
     return new CheckReport(
         Stream.of(Result.values())
-            .filter(one -> one.label().equals(forwarding))
+            .filter(result -> result.label().equals(forwarding))
             .findAny()
             .orElse(Result.NOT_RUN),
         Stream.of(KubeProxy.values())
-            .filter(one -> one.label().equals(kubeProxy))
+            .filter(proxy -> proxy.label().equals(kubeProxy))
             .findAny()
             .orElse(KubeProxy.UNKNOWN),
         Map.of(),

@@ -82,7 +82,7 @@ class FitnessTest {
   }
 
   static Stream<Arguments> pairs() {
-    return all().flatMap(one -> all().map(other -> Arguments.of(one, other)));
+    return all().flatMap(fitness -> all().map(other -> Arguments.of(fitness, other)));
   }
 
   private static Stream<Fitness> all() {

@@ -13,8 +13,8 @@ import java.util.TreeSet;
  * is in a pool, and replies to the forwarding check. It follows the pools rather than the announced
  * addresses, so that a takeover does not have to wait for a new filter.
  *
- * <p>It may pass too much but never too little, as {@code Responder} checks each frame again. An
- * IPv6 range is widened to its common prefix.
+ * <p>It may pass too much but never too little, as {@code ArpNdpResponder} checks each frame again.
+ * An IPv6 range is widened to its common prefix.
  *
  * @param ranges sorted ranges without overlaps; if empty, all ARP and Neighbor Discovery passes
  */

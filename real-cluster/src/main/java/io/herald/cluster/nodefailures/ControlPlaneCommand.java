@@ -140,7 +140,9 @@ public final class ControlPlaneCommand implements Callable<Integer> {
         "Seconds since the node lost power; the leaders that were on it are in parentheses. Each address gets 10 requests a second, with a timeout of 1 s.\n\n"
             + Results.failureTable(all, this::title);
     var data =
-        all.stream().map(each -> Map.of("failure", each, "leaders", failures.get(each))).toList();
+        all.stream()
+            .map(failure -> Map.of("failure", failure, "leaders", failures.get(failure)))
+            .toList();
     return Report.of(NAME, machine, page, data).write();
   }
 

@@ -71,11 +71,11 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
     var counted =
         outcomes.stream()
             .filter(
-                each ->
-                    each.target().policy() == column.policy()
-                        && each.target().spread() == column.spread()
-                        && each.target().ipv6() == column.ipv6())
-            .filter(each -> counts.test(each.greeting()))
+                outcome ->
+                    outcome.target().policy() == column.policy()
+                        && outcome.target().spread() == column.spread()
+                        && outcome.target().ipv6() == column.ipv6())
+            .filter(outcome -> counts.test(outcome.greeting()))
             .toList();
     return Value.none(
         counted.stream().filter(OpenConnections.Outcome::broken).count(), counted.size());

@@ -151,13 +151,13 @@ final class PacketCost {
 
   /** Scales each sample to the reference speed, so that measurements can be compared. */
   private double cost(List<Sample> samples, Runnable state, Target target) {
-    var own = samples.stream().filter(each -> each.target().equals(target)).toList();
+    var own = samples.stream().filter(sample -> sample.target().equals(target)).toList();
     return reference.computeIfAbsent(
             target, unused -> median(own.stream().mapToDouble(Sample::dropped)))
         * median(
             own.stream()
-                .filter(each -> each.state().equals(state))
-                .mapToDouble(each -> each.passed() / each.dropped() - 1));
+                .filter(sample -> sample.state().equals(state))
+                .mapToDouble(sample -> sample.passed() / sample.dropped() - 1));
   }
 
   private static double median(DoubleStream values) {

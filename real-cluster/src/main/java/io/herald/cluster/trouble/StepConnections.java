@@ -200,9 +200,9 @@ final class StepConnections implements AutoCloseable {
     }
     return errors.entrySet().stream()
         .map(
-            each ->
+            entry ->
                 "%d connections through %s broke, although neither it nor its pods failed: %s"
-                    .formatted(each.getValue().size(), each.getKey(), each.getValue().get(0)))
+                    .formatted(entry.getValue().size(), entry.getKey(), entry.getValue().get(0)))
         .toList();
   }
 

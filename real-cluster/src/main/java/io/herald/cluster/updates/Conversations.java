@@ -33,7 +33,7 @@ public final class Conversations {
 
   private Conversations() {}
 
-  /** Opens {@code each} connections from the client to every server. */
+  /** Opens {@code future} connections from the client to every server. */
   public static Conversations open(Host client, List<InetSocketAddress> servers, int each) {
     var sockets = new ArrayList<Socket>();
     for (var server : servers) {
@@ -95,7 +95,7 @@ public final class Conversations {
   /** Sends once more on each connection, and closes them. */
   public Result end() {
     over = true;
-    long cut = survived.stream().filter(each -> !each.join()).count();
+    long cut = survived.stream().filter(future -> !future.join()).count();
     return new Result(survived.size(), cut, Duration.ofNanos(longestNanos.get()));
   }
 }

@@ -104,7 +104,7 @@ final class Guest {
     write(
         "settings",
         settings.entrySet().stream()
-            .map(each -> each.getKey() + "=" + quoted(each.getValue().toString()))
+            .map(entry -> entry.getKey() + "=" + quoted(entry.getValue().toString()))
             .collect(joining("\n")));
   }
 

@@ -155,7 +155,7 @@ class IpvsIT {
             LIMIT,
             () ->
                 api.list(namespace + "/pods").stream()
-                    .filter(each -> Json.text(each, "spec", "nodeName").equals(guest.name()))
+                    .filter(node -> Json.text(node, "spec", "nodeName").equals(guest.name()))
                     .findAny());
     var token =
         kubectl(

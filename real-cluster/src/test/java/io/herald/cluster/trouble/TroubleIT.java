@@ -57,7 +57,11 @@ public class TroubleIT {
       var onLab = beside.submit(() -> play(lab, LAB_STEPS, Trouble::isForLab));
       try {
         // The last release's image is not loaded, and the speakers' clocks cannot be set.
-        assertThat(play(cluster, STEPS, any -> any != Trouble.EARLIER && any != Trouble.CLOCK))
+        assertThat(
+                play(
+                    cluster,
+                    STEPS,
+                    trouble -> trouble != Trouble.EARLIER && trouble != Trouble.CLOCK))
             .as("on the real cluster")
             .isEmpty();
         assertThat(onLab.get()).as("on the lab").isEmpty();
@@ -76,7 +80,7 @@ public class TroubleIT {
     var troubles =
         Stream.of(Trouble.values())
             .filter(possible)
-            .filter(any -> !any.isNodeFailure() && !TESTED_ELSEWHERE.contains(any))
+            .filter(trouble -> !trouble.isNodeFailure() && !TESTED_ELSEWHERE.contains(trouble))
             .toList();
     try (var trial = new Trial(place, LIMIT, "")) {
       var broken = trial.begin().broken();

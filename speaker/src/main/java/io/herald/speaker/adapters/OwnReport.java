@@ -14,7 +14,7 @@ import io.herald.announcer.takeover.DebouncedLinks;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.datapath.features.NodeRules;
 import io.herald.health.NodeChecks;
-import io.herald.health.peers.HelloPort;
+import io.herald.health.peers.HeartbeatPort;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
@@ -45,7 +45,7 @@ public final class OwnReport {
   private final TimerScheduler<Command> timers;
   private final String node;
   private final Settings.Liveness liveness;
-  private final HelloPort hello;
+  private final HeartbeatPort heartbeat;
   private final Optional<NodeRules> dataPath;
   private final ActorRef<Replicas.ReporterCommand> reporter;
   private final DebouncedLinks steadyLinks = new DebouncedLinks();
@@ -58,14 +58,14 @@ public final class OwnReport {
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Settings settings,
-      HelloPort hello,
+      HeartbeatPort heartbeat,
       Optional<NodeRules> dataPath,
       ActorRef<Replicas.ReporterCommand> reporter) {
     this.context = context;
     node = settings.node().name();
     liveness = settings.liveness();
     this.timers = timers;
-    this.hello = hello;
+    this.heartbeat = heartbeat;
     this.dataPath = dataPath;
     this.reporter = reporter;
     ActorRef<Command> self = context.getSelf();
@@ -74,14 +74,15 @@ public final class OwnReport {
 
   public static Behavior<Command> create(
       Settings settings,
-      HelloPort hello,
+      HeartbeatPort heartbeat,
       Optional<NodeRules> dataPath,
       ActorRef<Replicas.ReporterCommand> reporter) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new OwnReport(context, timers, settings, hello, dataPath, reporter).receive()));
+                    new OwnReport(context, timers, settings, heartbeat, dataPath, reporter)
+                        .receive()));
   }
 
   private Behavior<Command> receive() {
@@ -130,7 +131,7 @@ public final class OwnReport {
    * nodes.
    */
   private Duration lossDelay() {
-    IpAddress own = IpAddress.of(hello.local().getAddress());
+    IpAddress own = IpAddress.of(heartbeat.local().getAddress());
     if (links.stream()
         .noneMatch(
             link ->
@@ -141,11 +142,11 @@ public final class OwnReport {
     boolean cutOff = !NodeFeed.of(context.getSystem()).current().awaited().isEmpty();
     return cutOff
         ? Duration.ofDays(1)
-        : liveness.takeoverDelay().plus(liveness.helloDeadline().multipliedBy(2));
+        : liveness.takeoverDelay().plus(liveness.heartbeatDeadline().multipliedBy(2));
   }
 
   private SpeakerReport report(Lane lane, List<Link> reported) {
-    return new SpeakerReport(node, lane, reported, leaving, hello.process())
+    return new SpeakerReport(node, lane, reported, leaving, heartbeat.process())
         .withChecks(checks.failure(), checks.report())
         .withDataPath(dataPath.map(NodeRules::status));
   }

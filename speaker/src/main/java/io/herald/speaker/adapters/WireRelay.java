@@ -43,7 +43,7 @@ public record WireRelay(
   public void conflict(Conflict conflict) {
     IpAddress address = conflict.address();
     if (conflict.speaker()) {
-      controller.tell(new ControllerCommand.RivalSeen(address, conflict.mac()));
+      controller.tell(new ControllerCommand.CompetitorSeen(address, conflict.mac()));
     } else {
       pools.tell(new PoolAgent.Conflict(address));
       allocator.tell(

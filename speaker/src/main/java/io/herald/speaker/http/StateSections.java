@@ -96,7 +96,7 @@ public final class StateSections {
         () ->
             each(
                 new TreeMap<>(cluster.nodes().failures()).entrySet(),
-                one -> FailedNode.of(one.getKey(), one.getValue())));
+                entry -> FailedNode.of(entry.getKey(), entry.getValue())));
     state.section("allocator", () -> AllocatorFormat.write(speaker.allocator()));
     state.section(
         "wire", () -> each(wire.map(Wire::problems).orElse(List.of()), StateSections::problem));
@@ -223,7 +223,7 @@ public final class StateSections {
    */
   private static Set<String> downNodes(NodeView nodes) {
     Set<String> down = new TreeSet<>(nodes.down());
-    down.retainAll(nodes.names(entry -> entry.hello().isMissed() && !entry.kernelAnswered()));
+    down.retainAll(nodes.names(entry -> entry.heartbeat().isMissed() && !entry.kernelAnswered()));
     return down;
   }
 
@@ -241,11 +241,11 @@ public final class StateSections {
     return new Rules(
         status.pinged(),
         status.skippedPods().entrySet().stream()
-            .map(each -> new Skipped(each.getKey().toString(), each.getValue().size()))
+            .map(entry -> new Skipped(entry.getKey().toString(), entry.getValue().size()))
             .toList(),
         status.gateways(),
         status.problems().entrySet().stream()
-            .map(each -> new Failure(each.getKey(), each.getValue()))
+            .map(entry -> new Failure(entry.getKey(), entry.getValue()))
             .toList());
   }
 

@@ -69,9 +69,9 @@ public final class AllocatorMetrics {
                 .sorted(Map.Entry.comparingByKey())
                 .limit(MAX_QUARANTINED)
                 .toList(),
-        one -> 1,
+        entry -> 1,
         Map.Entry::getKey,
-        one -> one.getValue().mac().map(MacAddress::toString).orElse(""));
+        entry -> entry.getValue().mac().map(MacAddress::toString).orElse(""));
   }
 
   /** Counts the problems that keep an earlier configuration active. */

@@ -36,21 +36,24 @@ public final class AnnouncementMetrics {
     registrar.perItem(
         Catalogue.EPOCH,
         speakerState::announced,
-        one -> one.claim().epoch(),
+        address -> address.claim().epoch(),
         AnnouncedAddress::address);
     registrar.value(
         Catalogue.PROVISIONAL,
-        () -> speakerState.announced().stream().filter(one -> one.claim().provisional()).count());
+        () ->
+            speakerState.announced().stream()
+                .filter(address -> address.claim().provisional())
+                .count());
     registrar.perItem(
         Catalogue.ANSWERERS,
         speakerState::announced,
-        one -> 1 + speakerState.rivals(one.address()).size(),
+        address -> 1 + speakerState.competitors(address.address()).size(),
         AnnouncedAddress::address);
     registrar.series(
         Catalogue.CONFLICT,
         series -> {
           for (AnnouncedAddress one : speakerState.announced()) {
-            for (MacAddress mac : speakerState.rivals(one.address())) {
+            for (MacAddress mac : speakerState.competitors(one.address())) {
               series.add(1, one.address().toString(), mac.toString());
             }
           }

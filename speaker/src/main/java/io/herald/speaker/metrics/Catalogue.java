@@ -305,44 +305,45 @@ public final class Catalogue {
       INTERFACES.gauge(
           "herald_link_problems", "Problems that keep this node from announcing; see /state");
 
-  private static final Group HELLO = group("Peers", EVERY_NODE);
+  private static final Group HEARTBEAT = group("Peers", EVERY_NODE);
 
   public static final Metric PEERS =
-      HELLO.gauge(
+      HEARTBEAT.gauge(
           "herald_peers",
           "Monitored speakers, by state: alive, suspected, leaving, unknown",
           "status");
   public static final Metric NODE_CHECK_FAILED =
-      HELLO.gauge(
+      HEARTBEAT.gauge(
           "herald_node_check_failed",
           "1 for each node that this speaker sees failing a check: forwarding or kubelet",
           "failed_node",
           "check");
   public static final Metric NODE_CHECK_UNKNOWN =
-      HELLO.gauge(
+      HEARTBEAT.gauge(
           "herald_node_check_unknown",
           "1 while the forwarding check cannot tell whether this speaker's node forwards traffic");
-  public static final Metric HELLO_SENT =
-      HELLO.counter("herald_hello_sent_total", "Heartbeats sent");
-  public static final Metric HELLO_SEND_ERRORS =
-      HELLO.counter("herald_hello_send_errors_total", "Heartbeats that the kernel refused to send");
-  public static final Metric HELLO_RECEIVED =
-      HELLO.counter("herald_hello_received_total", "Authenticated heartbeats received");
-  public static final Metric HELLO_REJECTED =
-      HELLO.counter("herald_hello_rejected_total", "Datagrams dropped, by reason", "reason");
-  public static final Metric HELLO_REFUSALS =
-      HELLO.counter(
+  public static final Metric HEARTBEAT_SENT =
+      HEARTBEAT.counter("herald_hello_sent_total", "Heartbeats sent");
+  public static final Metric HEARTBEAT_SEND_ERRORS =
+      HEARTBEAT.counter(
+          "herald_hello_send_errors_total", "Heartbeats that the kernel refused to send");
+  public static final Metric HEARTBEAT_RECEIVED =
+      HEARTBEAT.counter("herald_hello_received_total", "Authenticated heartbeats received");
+  public static final Metric HEARTBEAT_REJECTED =
+      HEARTBEAT.counter("herald_hello_rejected_total", "Datagrams dropped, by reason", "reason");
+  public static final Metric HEARTBEAT_REFUSALS =
+      HEARTBEAT.counter(
           "herald_hello_refusals_total",
           "ICMP errors and refused connections from a speaker's port");
-  public static final Metric HELLO_PROBES =
-      HELLO.counter(
+  public static final Metric HEARTBEAT_PROBES =
+      HEARTBEAT.counter(
           "herald_hello_node_probes_total", "TCP probes sent to the nodes of silent speakers");
-  public static final Metric HELLO_PROBES_ANSWERED =
-      HELLO.counter(
+  public static final Metric HEARTBEAT_PROBES_ANSWERED =
+      HEARTBEAT.counter(
           "herald_hello_node_probes_answered_total",
           "Probes that succeeded, which extends the speaker's deadline");
-  public static final Metric HELLO_STALLS =
-      HELLO.counter(
+  public static final Metric HEARTBEAT_STALLS =
+      HEARTBEAT.counter(
           "herald_hello_stalls_total",
           "Pauses of this process, during which it suspended failure detection");
 

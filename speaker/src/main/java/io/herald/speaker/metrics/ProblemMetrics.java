@@ -3,7 +3,7 @@ package io.herald.speaker.metrics;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.herald.kubernetes.access.Tree;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.problem.Problem;
 import io.herald.model.state.ClusterState;
 import io.herald.speaker.status.ClusterProblems;
@@ -86,7 +86,9 @@ public final class ProblemMetrics {
     Set<String> gone =
         cluster
             .nodes()
-            .names(entry -> entry.hello().isMissed() || entry.hello() == HelloStatus.RESTARTED);
+            .names(
+                entry ->
+                    entry.heartbeat().isMissed() || entry.heartbeat() == HeartbeatStatus.RESTARTED);
     return ClusterProblems.seenBy(
         view,
         cluster.speakers().values().stream()

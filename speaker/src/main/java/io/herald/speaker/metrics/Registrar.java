@@ -62,7 +62,7 @@ public final class Registrar {
                         series.add(
                             value.applyAsDouble(item),
                             Stream.of(labels)
-                                .map(each -> String.valueOf(each.apply(item)))
+                                .map(function -> String.valueOf(function.apply(item)))
                                 .toArray(String[]::new))));
   }
 

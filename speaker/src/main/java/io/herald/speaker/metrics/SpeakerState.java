@@ -123,7 +123,7 @@ public final class SpeakerState implements AnnouncerListener {
   }
 
   /** Returns the other hosts that claim an address that this node announces. */
-  Set<MacAddress> rivals(IpAddress address) {
+  Set<MacAddress> competitors(IpAddress address) {
     return conflictingHosts.others(address, nanoTime.getAsLong());
   }
 
@@ -141,7 +141,7 @@ public final class SpeakerState implements AnnouncerListener {
         .map(AnnouncedAddress::address)
         .flatMap(
             address ->
-                rivals(address).stream()
+                competitors(address).stream()
                     .filter(mac -> !speakers.contains(mac))
                     .map(mac -> conflict(node, address.toString(), mac.toString())))
         .toList();

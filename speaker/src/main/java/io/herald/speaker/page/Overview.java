@@ -16,9 +16,9 @@ import io.herald.model.json.Records;
 import io.herald.model.net.Hosts;
 import io.herald.model.plan.Lane;
 import io.herald.speaker.http.StateRegistry;
-import io.herald.speaker.status.Attendance;
 import io.herald.speaker.status.ClusterProblems;
 import io.herald.speaker.status.SpeakerPod;
+import io.herald.speaker.status.SpeakerStatuses;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
 import java.time.Duration;
@@ -150,13 +150,13 @@ final class Overview {
               Json.text(member, "silence")));
     }
     Speakers speakers = new Speakers(views);
-    Attendance attendance = speakers.attendance();
+    SpeakerStatuses verdicts = speakers.statuses();
     JsonObject statuses = new JsonObject();
-    views.forEach(view -> statuses.addProperty(view.node(), attendance.status(view).label()));
-    attendance
+    views.forEach(view -> statuses.addProperty(view.node(), verdicts.status(view).label()));
+    verdicts
         .down()
         .keySet()
-        .forEach(node -> statuses.addProperty(node, Attendance.Status.DOWN.label()));
+        .forEach(node -> statuses.addProperty(node, SpeakerStatuses.Status.DOWN.label()));
     cluster.add("statuses", statuses);
     cluster.add("problems", Records.write(ClusterProblems.of(speakers)));
   }

@@ -9,7 +9,7 @@ import io.herald.announcer.ControllerCommand;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.bootstrap.lifecycle.ShutdownReason;
 import io.herald.bootstrap.settings.Settings;
-import io.herald.health.heartbeat.HelloService;
+import io.herald.health.heartbeat.HeartbeatService;
 import io.herald.kubernetes.pods.StopReason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public record Shutdown(
     ActorSystem<?> system,
     Settings settings,
-    HelloService hello,
+    HeartbeatService heartbeat,
     AddressWire wire,
     ActorRef<ControllerCommand> controller,
     NodeCleanup cleanup,
@@ -43,7 +43,7 @@ public record Shutdown(
         "hand over addresses",
         () -> {
           // This node cannot take over addresses until the next actor system has a plan.
-          hello.setLeaving(true);
+          heartbeat.setLeaving(true);
           return ShutdownReason.STOP.appliesTo(system)
               ? depart()
               : CompletableFuture.completedFuture(Done.getInstance());
@@ -66,7 +66,7 @@ public record Shutdown(
     CompletableFuture<Done> uninstalled = StopCause.whenUninstalled(settings);
     AskPattern.<ControllerCommand, Done>ask(
             controller,
-            replyTo -> new ControllerCommand.StepAside(since, hello::setLeaving, replyTo),
+            replyTo -> new ControllerCommand.StepAside(since, heartbeat::setLeaving, replyTo),
             shutdownTimeout(),
             system.scheduler())
         .whenComplete((gone, failure) -> uninstalled.complete(Done.getInstance()));

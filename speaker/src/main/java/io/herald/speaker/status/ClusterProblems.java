@@ -30,14 +30,14 @@ public final class ClusterProblems {
       "kubectl describe daemonset -A -l app.kubernetes.io/name=herald";
 
   private final Speakers speakers;
-  private final Attendance attendance;
+  private final SpeakerStatuses statuses;
   private final List<Problem> findings = new ArrayList<>();
 
   private final SpeakerUpdate rollout;
 
   private ClusterProblems(Speakers speakers) {
     this.speakers = speakers;
-    attendance = speakers.attendance();
+    statuses = speakers.statuses();
     rollout = new SpeakerUpdate(speakers);
   }
 
@@ -52,7 +52,7 @@ public final class ClusterProblems {
     all.allocator();
     all.clusters();
     all.hardwareAddresses(speakers.reports());
-    all.findings.addAll(all.attendance.unknownFindings());
+    all.findings.addAll(all.statuses.unknownFindings());
     List<Problem> found =
         Stream.concat(all.judged(), speakers.answering().stream().flatMap(all.rollout::problemsOf))
             .toList();
@@ -90,12 +90,12 @@ public final class ClusterProblems {
 
   private void nodes() {
     Map<String, String> down = new TreeMap<>(speakers.deadNodes());
-    down.putAll(attendance.down());
+    down.putAll(statuses.down());
     down.forEach(
         (node, message) ->
             findings.add(Problem.error("NodeDown", node, message, FailedNode.CHECK_NODE)));
     speakers.failedNodes().values().stream()
-        .filter(failed -> !attendance.down().containsKey(failed.node()))
+        .filter(failed -> !statuses.down().containsKey(failed.node()))
         .forEach(
             failed ->
                 findings.add(
@@ -107,7 +107,7 @@ public final class ClusterProblems {
     Map<String, String> absent = DepartingNodes.describeStandIns(speakers);
     absent.keySet().removeIf(this::isBack);
     for (SpeakerView view : speakers.all()) {
-      if (attendance.status(view) == Attendance.Status.SILENT) {
+      if (statuses.status(view) == SpeakerStatuses.Status.SILENT) {
         String what =
             view.pod().notRunningReason().isEmpty()
                 ? "its speaker does not answer: "
@@ -117,7 +117,7 @@ public final class ClusterProblems {
             what + view.error(),
             (standIns, silence) -> standIns + " (" + view.error() + ")");
       }
-      if (view.pod().history().outOfMemory() && !attendance.down().containsKey(view.node())) {
+      if (view.pod().history().outOfMemory() && !statuses.down().containsKey(view.node())) {
         absent.merge(
             view.node(), describeKill(view.pod()), (absence, kill) -> kill + "; " + absence);
       }
@@ -210,7 +210,7 @@ public final class ClusterProblems {
               "no speaker is running",
               "install Herald, or check the nodeSelector, the tolerations and the events of its DaemonSet: "
                   + DESCRIBE_DAEMON_SET));
-    } else if (attendance.lacksAllocator()) {
+    } else if (statuses.lacksAllocator()) {
       findings.add(
           Problem.error(
               "NoAllocator",

@@ -51,7 +51,7 @@ public final class DepartingNodes {
         .forEach(
             (node, others) -> descriptions.put(node, describeStandIns(speakers, node, others)));
     // A speaker stops standing in only when it probes the node, which it may have no reason to do.
-    descriptions.keySet().removeAll(speakers.attendance().down().keySet());
+    descriptions.keySet().removeAll(speakers.statuses().down().keySet());
     return descriptions;
   }
 

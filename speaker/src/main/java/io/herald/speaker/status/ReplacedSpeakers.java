@@ -1,6 +1,6 @@
 package io.herald.speaker.status;
 
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeView;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,13 +30,13 @@ public final class ReplacedSpeakers {
     Set<String> absent =
         next.names(
             entry ->
-                entry.hello() != HelloStatus.HEARD
-                    && (entry.hello() != HelloStatus.UNKNOWN || entry.standIn()));
+                entry.heartbeat() != HeartbeatStatus.HEARD
+                    && (entry.heartbeat() != HeartbeatStatus.UNKNOWN || entry.standIn()));
     absences.keySet().retainAll(absent);
     for (String node : absent) {
       boolean crashed =
-          view.entry(node).hello() == HelloStatus.HEARD
-              && next.entry(node).hello() != HelloStatus.LEAVING;
+          view.entry(node).heartbeat() == HeartbeatStatus.HEARD
+              && next.entry(node).heartbeat() != HeartbeatStatus.LEAVING;
       absences.putIfAbsent(node, new Absence(nanoTime.getAsLong(), crashed));
     }
     view = next;

@@ -35,7 +35,7 @@ public final class SpeakerUpdate {
     if (speakers.answering().isEmpty()) {
       return;
     }
-    Set<String> down = speakers.attendance().down().keySet();
+    Set<String> down = speakers.statuses().down().keySet();
     Set<String> withoutPod = new HashSet<>(speakers.standIns().keySet());
     withoutPod.removeAll(down);
     List<SpeakerPod> pods =

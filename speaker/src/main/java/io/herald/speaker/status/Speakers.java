@@ -58,8 +58,8 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   }
 
   /** Returns which speakers are missing, and why. */
-  public Attendance attendance() {
-    return new Attendance(this);
+  public SpeakerStatuses statuses() {
+    return new SpeakerStatuses(this);
   }
 
   /** Returns a speaker's version. One that does not answer has that of others with its image. */
@@ -138,7 +138,9 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   public SortedMap<String, FailedNode> failedNodes() {
     SortedMap<String, FailedNode> failed = new TreeMap<>();
     for (SpeakerView view : answering()) {
-      view.document().failedNodes().forEach(one -> failed.putIfAbsent(one.node(), one));
+      view.document()
+          .failedNodes()
+          .forEach(failedNode -> failed.putIfAbsent(failedNode.node(), failedNode));
     }
     failed.keySet().removeIf(node -> !exists(node));
     return failed;
@@ -205,9 +207,12 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
     Map<String, SpeakerReport> reports = new TreeMap<>();
     Stream.concat(
             answering().stream()
-                .flatMap(view -> reportsOf(view).filter(one -> one.node().equals(view.node()))),
+                .flatMap(
+                    view ->
+                        reportsOf(view)
+                            .filter(speakerReport -> speakerReport.node().equals(view.node()))),
             allocator().stream().flatMap(Speakers::reportsOf))
-        .forEach(one -> reports.put(one.node(), one));
+        .forEach(speakerReport -> reports.put(speakerReport.node(), speakerReport));
     // Otherwise drain, move and rebalance would choose a node that the allocator rejects.
     failedNodes()
         .forEach(

@@ -131,22 +131,23 @@ class ClusterFormingTest {
 
   /** The second one lists only itself, so nothing but the first one's own check can find it. */
   @Test
-  void start_rivalFormsAtTheSameTime_theFounderFindsItWithoutWaitingForTheInterval() {
+  void start_competitorFormsAtTheSameTime_theFounderFindsItWithoutWaitingForTheInterval() {
     var two = start(2, 2);
     await().until(() -> two.up().size() == 1);
 
     var one =
-        start("akka.discovery.config.class = \"%s\"".formatted(LateRival.class.getName()), 1, 1);
+        start(
+            "akka.discovery.config.class = \"%s\"".formatted(LateCompetitor.class.getName()), 1, 1);
 
     await().until(() -> one.up().size() == 2 && two.up().size() == 2);
   }
 
   /** Lists node 2 only once node 1 has formed its cluster, however slowly either of them starts. */
-  public static final class LateRival extends ServiceDiscovery {
+  public static final class LateCompetitor extends ServiceDiscovery {
     private final ExtendedActorSystem system;
 
     /** Called by Akka Discovery through reflection. */
-    public LateRival(ExtendedActorSystem system) {
+    public LateCompetitor(ExtendedActorSystem system) {
       this.system = system;
     }
 

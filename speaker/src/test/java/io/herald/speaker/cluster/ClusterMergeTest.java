@@ -103,7 +103,7 @@ class ClusterMergeTest {
 
   /** The second speaker knows only itself, so the other speaker has to find it. */
   @Test
-  void clustersFormedApart_helloCannotBeRead_discoveryFindsTheOther() {
+  void clustersFormedApart_heartbeatCannotBeRead_discoveryFindsTheOther() {
     var more = Map.of("HERALD_CLUSTER_OUTSIDER_CHECK_INTERVAL", "500ms");
     speakers.add(new SpeakerThread(network.settings(more, 1, 1, 2)));
     await().until(() -> up(0).size() == 1);

@@ -90,7 +90,7 @@ class EncryptionTest {
     start(3, "");
     await().until(() -> said("cannot join the speakers' cluster"));
     await().during(QUIET).until(() -> one.up().size() == 2);
-    assertThat(sayHello()).as("what is answered to Akka's plain protocol").isEqualTo(-1);
+    assertThat(sendHeartbeat()).as("what is answered to Akka's plain protocol").isEqualTo(-1);
     await().until(() -> said("refused a connection between speakers"));
   }
 
@@ -135,7 +135,7 @@ class EncryptionTest {
   }
 
   /** Returns the first byte of the response, or -1 if the connection is closed. */
-  private int sayHello() throws IOException {
+  private int sendHeartbeat() throws IOException {
     try (var socket = new Socket()) {
       socket.connect(new InetSocketAddress(Loopback.host(1), network.meshPort()));
       socket.setSoTimeout((int) TIMEOUT.toMillis());

@@ -80,7 +80,8 @@ class ReturningNodeTest {
             () ->
                 assertThat(speakers)
                     .allSatisfy(
-                        one -> assertThat(one.process().context().state().notReady()).isEmpty()));
+                        thread ->
+                            assertThat(thread.process().context().state().notReady()).isEmpty()));
   }
 
   private void start(int number) {
@@ -113,7 +114,7 @@ class ReturningNodeTest {
         .until(
             () ->
                 speakers.stream()
-                    .allMatch(one -> one.process().context().state().notReady().isEmpty()));
+                    .allMatch(thread -> thread.process().context().state().notReady().isEmpty()));
   }
 
   private ActorSystem<?> system(int index) {

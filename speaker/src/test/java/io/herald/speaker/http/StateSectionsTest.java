@@ -19,7 +19,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
@@ -179,7 +179,7 @@ class StateSectionsTest {
   @Test
   void standsInFor_listsOnlyNodesThatThisSpeakerAnswersFor() {
     var away =
-        new NodeView.Entry(NodeStatus.SPEAKER_DOWN, 0, HelloStatus.NO_PROCESS, true, true, "");
+        new NodeView.Entry(NodeStatus.SPEAKER_DOWN, 0, HeartbeatStatus.NO_PROCESS, true, true, "");
     speakerState
         .cluster()
         .updateNodes(
@@ -199,8 +199,8 @@ class StateSectionsTest {
     "UP,           HEARD,      false, false",
   })
   void downNodes_omitsNodesThatMayOnlyLackASpeaker(
-      NodeStatus status, HelloStatus hello, boolean kernelAnswered, boolean down) {
-    var entry = new NodeView.Entry(status, 0, hello, false, kernelAnswered, "");
+      NodeStatus status, HeartbeatStatus heartbeat, boolean kernelAnswered, boolean down) {
+    var entry = new NodeView.Entry(status, 0, heartbeat, false, kernelAnswered, "");
     speakerState.cluster().updateNodes(new NodeView(Map.of("n1", entry), Set.of(), Map.of()));
 
     assertThat(section("downNodes")).isEqualTo(down ? "[\"n1\"]" : "[]");

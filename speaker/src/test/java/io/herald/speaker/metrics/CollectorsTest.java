@@ -12,7 +12,7 @@ import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.wire.LinkStats;
 import io.herald.announcer.wire.WireProblem;
 import io.herald.health.heartbeat.ClusterIdentity;
-import io.herald.health.heartbeat.HelloStats;
+import io.herald.health.heartbeat.HeartbeatStats;
 import io.herald.health.heartbeat.PeerStatus;
 import io.herald.health.heartbeat.PeerView;
 import io.herald.health.heartbeat.Rejection;
@@ -321,15 +321,16 @@ class CollectorsTest {
   // ---- hello
 
   @Test
-  void hello_peersAndCounters_areExported() {
-    HelloStats stats = new HelloStats(9, 1, 8, Map.of(Rejection.UNKNOWN_KEY, 4L), 2, 6, 5, 3);
+  void heartbeat_peersAndCounters_areExported() {
+    HeartbeatStats stats =
+        new HeartbeatStats(9, 1, 8, Map.of(Rejection.UNKNOWN_KEY, 4L), 2, 6, 5, 3);
     List<PeerView> peers =
         List.of(
             peer(1, true, PeerStatus.ALIVE),
             peer(2, true, PeerStatus.ALIVE),
             peer(3, true, PeerStatus.DEAD),
             peer(4, false, PeerStatus.UNKNOWN));
-    HelloMetrics.register(registrar, () -> stats, () -> peers);
+    HeartbeatMetrics.register(registrar, () -> stats, () -> peers);
 
     assertThat(scrape().series())
         .containsOnly(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Records;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.report.SpeakerReport;
@@ -67,11 +67,16 @@ class ProblemMetricsTest {
   void missingSpeaker_isAnError_unlessItIsBeingUpdated(
       String states, int seconds, String code, String cause) {
     for (String name : states.split(" ", -1)) {
-      HelloStatus hello = HelloStatus.valueOf(name);
-      boolean down = hello == HelloStatus.SILENT;
+      HeartbeatStatus heartbeat = HeartbeatStatus.valueOf(name);
+      boolean down = heartbeat == HeartbeatStatus.SILENT;
       var entry =
           new NodeView.Entry(
-              down ? NodeStatus.NODE_DOWN : NodeStatus.SPEAKER_DOWN, 0, hello, !down, !down, "");
+              down ? NodeStatus.NODE_DOWN : NodeStatus.SPEAKER_DOWN,
+              0,
+              heartbeat,
+              !down,
+              !down,
+              "");
       NodeView view = new NodeView(Map.of("n2", entry), Set.of("n2"), Map.of());
       replaced.update(view);
       cluster.updateNodes(view);

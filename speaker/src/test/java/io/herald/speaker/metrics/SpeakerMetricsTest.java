@@ -107,7 +107,7 @@ class SpeakerMetricsTest {
   }
 
   @Test
-  void peers_otherSpeaker_isAliveAndHasSentHellos() throws Exception {
+  void peers_otherSpeaker_isAliveAndHasSentHeartbeats() throws Exception {
     await()
         .untilAsserted(
             () ->

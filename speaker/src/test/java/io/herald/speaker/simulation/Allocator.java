@@ -111,7 +111,7 @@ final class Allocator {
   /** Occasionally moves an address to another node, as an operator would. */
   private Assignment moved(Assignment planned) {
     List<Candidate> candidates = new ArrayList<>(planned.candidates());
-    int inSight = (int) candidates.stream().filter(one -> present(one.node())).count();
+    int inSight = (int) candidates.stream().filter(candidate -> present(candidate.node())).count();
     if (world.random.nextDouble() >= world.moves
         || candidates.isEmpty()
         || !present(candidates.get(0).node())) {

@@ -1,8 +1,8 @@
 package io.herald.speaker.simulation;
 
-import static io.herald.health.heartbeat.HelloSettings.DEFAULTS;
+import static io.herald.health.heartbeat.HeartbeatSettings.DEFAULTS;
 
-import io.herald.health.heartbeat.HelloSettings;
+import io.herald.health.heartbeat.HeartbeatSettings;
 import java.time.Duration;
 
 /**
@@ -11,7 +11,7 @@ import java.time.Duration;
  */
 enum Disturbance {
   /** The next hello reaches a closed port, and a second hello confirms it. */
-  KILLED(DEFAULTS.interval().plus(HelloSettings.CONFIRM_TIMEOUT)),
+  KILLED(DEFAULTS.interval().plus(HeartbeatSettings.CONFIRM_TIMEOUT)),
   /** The first hello of the new process reveals the restart. */
   RESTARTED(Duration.ZERO),
   /** Detected by missing hellos. */

@@ -27,7 +27,7 @@ final class Machine {
   Speaker speaker;
 
   /** The process's hello, which outlives an actor system. */
-  SimulatedHello peers;
+  SimulatedHeartbeat peers;
 
   /** The process's wire, which also outlives an actor system. */
   SimulatedWire wire;
@@ -87,7 +87,7 @@ final class Machine {
     backlog.clear();
     incarnation = world.random.nextLong(1, Long.MAX_VALUE);
     wire = new SimulatedWire(this);
-    peers = new SimulatedHello(this);
+    peers = new SimulatedHeartbeat(this);
     join();
     if (earlier != null) {
       speaker.restore(earlier);

@@ -24,7 +24,7 @@ class PlantedBugTest {
     "Reconciliation, stop",
     "Reconciliation, applyProbeResult",
     "Claims, onClaim",
-    "Announcer, onStopAnswering"
+    "AnnouncerActor, onStopAnswering"
   })
   void emptyMethod_isFoundWithin200Seeds(String type, String method) throws Exception {
     var simulation =

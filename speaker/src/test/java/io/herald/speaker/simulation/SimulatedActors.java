@@ -5,7 +5,7 @@ import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
 import io.herald.announcer.AnnouncementCore;
-import io.herald.announcer.Announcer;
+import io.herald.announcer.AnnouncerActor;
 import io.herald.announcer.AnnouncerContext;
 import io.herald.announcer.AnnouncerListener;
 import io.herald.announcer.ControllerCommand;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 
 /**
  * Delivers the messages of one actor system to the real {@link AnnouncementCore} and {@link
- * Announcer}s.
+ * AnnouncerActor}s.
  */
 final class SimulatedActors implements SpeakerOutput {
 
@@ -37,7 +37,7 @@ final class SimulatedActors implements SpeakerOutput {
   private final Machine machine;
   private final World world;
   private final AnnouncerContext context;
-  private final Map<IpAddress, Announcer> announcers = new HashMap<>();
+  private final Map<IpAddress, AnnouncerActor> announcers = new HashMap<>();
   private final Map<ControllerCommand, Long> timers = new HashMap<>();
 
   /** The claims of other nodes that have caused the message that is being handled. */
@@ -118,19 +118,19 @@ final class SimulatedActors implements SpeakerOutput {
     }
   }
 
-  private Announcer start(IpAddress address) {
-    AtomicReference<Announcer> announcer = new AtomicReference<>();
+  private AnnouncerActor start(IpAddress address) {
+    AtomicReference<AnnouncerActor> announcer = new AtomicReference<>();
     Consumer<AnnouncerCommand> mailbox =
         message ->
             deliver(
                 message instanceof HandOverDone done ? List.of(done.claim()) : List.of(),
                 () -> handle(address, announcer.get(), message));
-    announcer.set(new Announcer(new Mailbox<>(machine.host(), mailbox), context, address));
+    announcer.set(new AnnouncerActor(new Mailbox<>(machine.host(), mailbox), context, address));
     return announcer.get();
   }
 
   /** A message to an announcer that has stopped is lost. */
-  private void handle(IpAddress address, Announcer announcer, AnnouncerCommand message) {
+  private void handle(IpAddress address, AnnouncerActor announcer, AnnouncerCommand message) {
     if (announcers.get(address) == announcer && !announcer.handle(message)) {
       announcers.remove(address);
     }

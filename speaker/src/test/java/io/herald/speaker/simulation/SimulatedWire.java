@@ -112,12 +112,13 @@ final class SimulatedWire implements AddressWire {
    * Reports each node that announces one of this node's addresses. The real wire takes about a
    * second.
    */
-  void reportRivals(Consumer<ControllerCommand> controller) {
+  void reportCompetitors(Consumer<ControllerCommand> controller) {
     if (world.bug != Bug.OWNER_ONLY_REPLIES) {
       for (IpAddress address : announced.keySet()) {
         holders(address)
             .filter(peer -> peer.wire.isAnnouncing(address))
-            .forEach(peer -> controller.accept(new ControllerCommand.RivalSeen(address, peer.mac)));
+            .forEach(
+                peer -> controller.accept(new ControllerCommand.CompetitorSeen(address, peer.mac)));
       }
     }
   }

@@ -223,7 +223,7 @@ class SimulationTest {
           .answerers()
           .forEach(
               (address, names) -> {
-                List<String> all = seen.computeIfAbsent(address, any -> new ArrayList<>());
+                List<String> all = seen.computeIfAbsent(address, ipAddress -> new ArrayList<>());
                 if (all.isEmpty() || !all.get(all.size() - 1).equals(names)) {
                   all.add(names);
                 }
@@ -482,7 +482,8 @@ class SimulationTest {
         .isNotEmpty()
         .noneMatch(owner::greets)
         .allMatch(
-            address -> world.machines.stream().filter(one -> one.greets(address)).count() == 1);
+            address ->
+                world.machines.stream().filter(machine -> machine.greets(address)).count() == 1);
     world.lease.apiUp = false;
     world.machines.subList(1, 3).forEach(Machine::powerOff);
     world.run(1_000 * World.MS);

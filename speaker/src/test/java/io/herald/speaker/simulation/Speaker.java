@@ -12,7 +12,7 @@ import io.herald.health.liveness.Kubelet;
 import io.herald.health.liveness.NodeStates;
 import io.herald.health.probe.KubeletProbes;
 import io.herald.model.net.IpAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Claim;
@@ -139,7 +139,7 @@ final class Speaker implements KubeletProbes {
       tell(new ClaimsHeard(List.copyOf(lastHeard.values()), false));
     }
     tell(ControllerCommand.Signal.TICK);
-    machine.wire.reportRivals(this::tell);
+    machine.wire.reportCompetitors(this::tell);
   }
 
   // ---- health
@@ -149,7 +149,7 @@ final class Speaker implements KubeletProbes {
   }
 
   /** Forwards the hello's observation of a peer, once a report identifies that peer. */
-  void helloChanged(Machine peer) {
+  void heartbeatChanged(Machine peer) {
     if (known.containsKey(peer.name)) {
       machine.peers.tell(health, peer.name);
     }
@@ -186,7 +186,7 @@ final class Speaker implements KubeletProbes {
         entries.put(
             node,
             new NodeView.Entry(
-                wrong, view.entry(node).since(), HelloStatus.SILENT, false, false, ""));
+                wrong, view.entry(node).since(), HeartbeatStatus.SILENT, false, false, ""));
       }
     }
     return new NodeHealthView(
@@ -226,7 +226,7 @@ final class Speaker implements KubeletProbes {
       reports = next;
       health.record(new NodeEvidence.Reports(next));
       tell(new ControllerCommand.ReportsChanged(next));
-      others().forEach(this::helloChanged);
+      others().forEach(this::heartbeatChanged);
     }
   }
 
@@ -279,9 +279,9 @@ final class Speaker implements KubeletProbes {
 
   // ---- claims
 
-  void hear(List<Claim> claims, boolean viaHello) {
+  void hear(List<Claim> claims, boolean viaHeartbeat) {
     claims.forEach(claim -> lastHeard.put(claim.address(), claim));
-    tell(new ClaimsHeard(claims, viaHello));
+    tell(new ClaimsHeard(claims, viaHeartbeat));
   }
 
   /** Checks the epochs if this node is about to give up an address to another node's claim. */

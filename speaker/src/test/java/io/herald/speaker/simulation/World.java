@@ -1,7 +1,7 @@
 package io.herald.speaker.simulation;
 
-import io.herald.health.heartbeat.Hello;
-import io.herald.health.heartbeat.HelloSettings;
+import io.herald.health.heartbeat.Heartbeat;
+import io.herald.health.heartbeat.HeartbeatSettings;
 import io.herald.model.net.IpAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,7 +32,7 @@ final class World {
   final List<Machine> machines = new ArrayList<>();
   final List<IpAddress> addresses = new ArrayList<>();
   final Services services;
-  final HelloSettings settings = HelloSettings.DEFAULTS;
+  final HeartbeatSettings settings = HeartbeatSettings.DEFAULTS;
   final Lease lease = new Lease(this);
   final Epochs epochs = new Epochs(this);
   final boolean[][] cut;
@@ -163,7 +163,7 @@ final class World {
     return share(one, other) && cut[one.index][other.index] && cut[other.index][one.index];
   }
 
-  void hello(Machine from, InetSocketAddress to, Hello hello) {
+  void heartbeat(Machine from, InetSocketAddress to, Heartbeat heartbeat) {
     Machine target = machine(to);
     if (lost(from, target)) {
       return;
@@ -175,7 +175,7 @@ final class World {
             return;
           }
           if (target.running) {
-            target.whenAwake(() -> target.peers.received(from.address, hello));
+            target.whenAwake(() -> target.peers.received(from.address, heartbeat));
           } else if (!lost(target, from)) {
             after(
                 delay(),

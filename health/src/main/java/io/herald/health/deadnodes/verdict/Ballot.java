@@ -16,9 +16,9 @@ record Ballot(int seats, int asked, Set<String> silentTo, boolean otherHostAnswe
     this(seats, asked, Set.of(), false);
   }
 
-  Ballot withVote(String witness) {
+  Ballot withVote(String voter) {
     Set<String> next = new TreeSet<>(silentTo);
-    next.add(witness);
+    next.add(voter);
     return new Ballot(seats, asked, next, otherHostAnswers);
   }
 

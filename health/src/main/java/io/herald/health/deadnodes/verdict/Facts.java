@@ -1,6 +1,6 @@
 package io.herald.health.deadnodes.verdict;
 
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.nodes.SpeakerlessNode;
@@ -27,13 +27,13 @@ public record Facts(String self, Map<String, SpeakerReport> reports, NodeList li
 
   /** Returns whether the node's hellos are watched and arrive. */
   public boolean hears(String node) {
-    return view.watched().contains(node) && view.entry(node).hello().isHeard();
+    return view.watched().contains(node) && view.entry(node).heartbeat().isHeard();
   }
 
   /** Returns whether the node is this one, or currently shows this speaker that it works. */
   public boolean isAlive(String node) {
     return node.equals(self)
-        || view.entry(node).hello().isHeard()
+        || view.entry(node).heartbeat().isHeard()
         || (speakerless(node).filter(found -> found.watched() && found.answers()).isPresent()
             && !failsKubeletCheck(node));
   }
@@ -63,7 +63,7 @@ public record Facts(String self, Map<String, SpeakerReport> reports, NodeList li
   boolean kernelAnswers(String node) {
     NodeView.Entry entry = view.entry(node);
     return !isSpeakerless(node)
-        && (entry.kernelAnswered() || entry.hello() == HelloStatus.NO_PROCESS);
+        && (entry.kernelAnswered() || entry.heartbeat() == HeartbeatStatus.NO_PROCESS);
   }
 
   boolean failsKubeletCheck(String node) {

@@ -23,11 +23,11 @@ public final class SharedVerdicts {
   }
 
   /** The condemned nodes, except this one and those whose heartbeats it receives. */
-  public Set<String> condemned(String self, NodeView view, long now) {
+  public Set<String> declaredDead(String self, NodeView view, long now) {
     bySpeaker.values().removeIf(heard -> now - heard.at() >= LIFETIME.toNanos());
     return bySpeaker.values().stream()
         .flatMap(heard -> heard.nodes().stream())
-        .filter(node -> !node.equals(self) && !view.entry(node).hello().isHeard())
+        .filter(node -> !node.equals(self) && !view.entry(node).heartbeat().isHeard())
         .collect(Collectors.toSet());
   }
 }

@@ -3,8 +3,8 @@ package io.herald.health.deadnodes.verdict;
 import io.herald.health.deadnodes.verdict.VerdictAction.Abandon;
 import io.herald.health.deadnodes.verdict.VerdictAction.Acquit;
 import io.herald.health.deadnodes.verdict.VerdictAction.AnnounceReturn;
-import io.herald.health.deadnodes.verdict.VerdictAction.AskWitnesses;
-import io.herald.health.deadnodes.verdict.VerdictAction.Condemn;
+import io.herald.health.deadnodes.verdict.VerdictAction.AskVoters;
+import io.herald.health.deadnodes.verdict.VerdictAction.DeclareDead;
 import io.herald.health.deadnodes.verdict.VerdictAction.LogVerdict;
 import io.herald.health.deadnodes.verdict.VerdictAction.Prepare;
 import io.herald.health.deadnodes.verdict.VerdictAction.Probe;
@@ -19,7 +19,7 @@ import io.herald.health.deadnodes.verdict.VerdictEvent.TimerFired;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteAgain;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteCast;
 import io.herald.health.liveness.SpeakerlessNodes;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -72,7 +72,7 @@ final class Suspect {
   private record Voting(Ballot ballot, boolean overdue) implements State {}
 
   /** The node is dead, and this speaker is acting on that. */
-  private record Condemned() implements State {}
+  private record DeclaredDead() implements State {}
 
   /** The node has been handled, or is left to Kubernetes. */
   private record Closed() implements State {}
@@ -108,11 +108,11 @@ final class Suspect {
       onVote(vote, step);
     } else if (event instanceof LanProbed lan && state instanceof Voting voting) {
       count(voting.ballot().withOtherHost(lan.otherHostAnswers()), voting.overdue(), step);
-    } else if (event instanceof VoteAgain again && state instanceof Condemned) {
+    } else if (event instanceof VoteAgain again && state instanceof DeclaredDead) {
       probeAfter(again.delay(), step);
-    } else if (event instanceof Handled && state instanceof Condemned) {
+    } else if (event instanceof Handled && state instanceof DeclaredDead) {
       state = new Closed();
-    } else if (event instanceof HandledElsewhere && !(state instanceof Condemned)) {
+    } else if (event instanceof HandledElsewhere && !(state instanceof DeclaredDead)) {
       standing = VoteResult.DEAD;
       state = new Closed();
       step.emit(new Abandon(node));
@@ -191,7 +191,7 @@ final class Suspect {
     if (lastVote.isEmpty() || lastVote.get() == VoteResult.DEAD) {
       step.emit(new Prepare(node));
     }
-    step.emit(new AskWitnesses(node, kubelet, witnesses));
+    step.emit(new AskVoters(node, kubelet, witnesses));
     if (kubelet) {
       ballot = ballot.withVote(step.facts().self());
     } else {
@@ -209,7 +209,7 @@ final class Suspect {
       if (vote.alive()) {
         conclude(VoteResult.ALIVE, voting.ballot().silentTo(), step);
       } else {
-        count(voting.ballot().withVote(vote.witness()), voting.overdue(), step);
+        count(voting.ballot().withVote(vote.voter()), voting.overdue(), step);
       }
     } else if (vote.alive()) {
       standing = VoteResult.ALIVE;
@@ -236,17 +236,17 @@ final class Suspect {
       step.emit(new Abandon(node));
     }
     switch (verdict) {
-      case DEAD -> condemn(step);
+      case DEAD -> declareDead(step);
       case ALIVE -> keepProbing(step);
       case UNSURE -> backOff(step);
     }
   }
 
-  private void condemn(Transition step) {
+  private void declareDead(Transition step) {
     standing = VoteResult.DEAD;
-    state = new Condemned();
+    state = new DeclaredDead();
     long retryUntil = silentSince.orElseThrow() + Voters.MAX_SILENCE.toNanos();
-    step.emit(new Condemn(node, step.failing(), retryUntil));
+    step.emit(new DeclareDead(node, step.failing(), retryUntil));
   }
 
   /** Only the node's speaker is down, but the node may still fail before the speaker returns. */
@@ -289,7 +289,7 @@ final class Suspect {
         : step.facts().target(node).map(target -> step.voters().turn(target.host())).orElse(0);
   }
 
-  boolean isCondemned() {
+  boolean isDeclaredDead() {
     return standing == VoteResult.DEAD;
   }
 
@@ -300,9 +300,9 @@ final class Suspect {
   }
 
   /** Returns whether the node may have rebooted, now that its speaker is heard again. */
-  Reboot rebootBeforeHello(Facts facts) {
+  Reboot rebootBeforeHeartbeat(Facts facts) {
     boolean same =
-        facts.view().entry(node).hello() != HelloStatus.RESTARTED
+        facts.view().entry(node).heartbeat() != HeartbeatStatus.RESTARTED
             && process.isPresent()
             && process.equals(facts.process(node));
     return same ? Reboot.RULED_OUT : Reboot.POSSIBLE;

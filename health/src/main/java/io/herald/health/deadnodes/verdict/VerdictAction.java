@@ -12,7 +12,7 @@ public sealed interface VerdictAction {
   record Probe(SilentNode target) implements VerdictAction {}
 
   /** Asks the speakers at these addresses to vote on the node's kernel or kubelet. */
-  record AskWitnesses(String node, boolean kubelet, Set<String> hosts) implements VerdictAction {}
+  record AskVoters(String node, boolean kubelet, Set<String> hosts) implements VerdictAction {}
 
   /** Probes the node thoroughly for this speaker's own vote. */
   record ProbeForVote(SilentNode target) implements VerdictAction {}
@@ -45,7 +45,7 @@ public sealed interface VerdictAction {
    * The node is dead. Pods on the {@code failing} nodes do not count as serving. At the time {@code
    * retryUntil}, Kubernetes will have noticed by itself.
    */
-  record Condemn(String node, Set<String> failing, long retryUntil) implements OnPods {}
+  record DeclareDead(String node, Set<String> failing, long retryUntil) implements OnPods {}
 
   /** The node is back or deleted, so whatever was done about it has to be undone. */
   record Acquit(String node, Reboot reboot) implements OnPods {}

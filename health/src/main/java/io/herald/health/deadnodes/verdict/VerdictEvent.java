@@ -20,7 +20,7 @@ public sealed interface VerdictEvent {
   record Probed(String node, boolean alive) implements OfNode {}
 
   /** A speaker, which may be this one, has voted or has seen the node return. */
-  record VoteCast(String node, String witness, boolean alive) implements OfNode {}
+  record VoteCast(String node, String voter, boolean alive) implements OfNode {}
 
   /** The result of {@link VerdictAction.ProbeLan}. */
   record LanProbed(String node, boolean otherHostAnswers) implements OfNode {}

@@ -3,7 +3,7 @@ package io.herald.health.deadnodes.verdict;
 import io.herald.health.deadnodes.verdict.VerdictAction.RecordAlive;
 import io.herald.health.deadnodes.verdict.VerdictEvent.NodesChanged;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteCast;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.nodes.SpeakerlessNode;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ public final class Verdicts {
     /** It starts votes, and answers those of others. */
     INITIATOR,
     /** It only answers the votes of others. */
-    WITNESS
+    VOTER
   }
 
   private final Role role;
@@ -42,7 +42,7 @@ public final class Verdicts {
       step.emit(new RecordAlive(vote.node()));
     }
     if (event instanceof NodesChanged changed) {
-      followHellos(changed.before(), step);
+      followHeartbeats(changed.before(), step);
       followSpeakerless(changed.before(), step);
       followKubelets(changed.before(), step);
     } else if (event instanceof VerdictEvent.OfNode one && suspects.containsKey(one.node())) {
@@ -56,9 +56,9 @@ public final class Verdicts {
    * speaker's verdict counts only for a node that this one misses too, so that a lost message
    * cannot keep a node condemned.
    */
-  public Set<String> condemned() {
+  public Set<String> declaredDead() {
     return suspects.keySet().stream()
-        .filter(node -> suspects.get(node).isCondemned())
+        .filter(node -> suspects.get(node).isDeclaredDead())
         .collect(Collectors.toUnmodifiableSet());
   }
 
@@ -70,14 +70,14 @@ public final class Verdicts {
     return facts.voters(suspects.keySet());
   }
 
-  private void followHellos(NodeView before, Transition step) {
+  private void followHeartbeats(NodeView before, Transition step) {
     Facts facts = step.facts();
     for (String node : new TreeSet<>(facts.view().nodes().keySet())) {
-      HelloStatus hello = facts.view().entry(node).hello();
-      if (hello.isMissed() && (!facts.isSpeakerless(node) || facts.failsKubeletCheck(node))) {
+      HeartbeatStatus heartbeat = facts.view().entry(node).heartbeat();
+      if (heartbeat.isMissed() && (!facts.isSpeakerless(node) || facts.failsKubeletCheck(node))) {
         suspect(node, step);
-      } else if (hello.isHeard() && !before.entry(node).hello().isHeard()) {
-        acquit(node, suspect -> suspect.rebootBeforeHello(facts), step);
+      } else if (heartbeat.isHeard() && !before.entry(node).heartbeat().isHeard()) {
+        acquit(node, suspect -> suspect.rebootBeforeHeartbeat(facts), step);
       }
     }
     for (String node : new TreeSet<>(before.nodes().keySet())) {
@@ -97,7 +97,7 @@ public final class Verdicts {
       }
     }
     for (String node : facts.view().speakerless(SpeakerlessNode::isSilent)) {
-      if (!facts.view().entry(node).hello().isHeard()) {
+      if (!facts.view().entry(node).heartbeat().isHeard()) {
         suspect(node, step);
       }
     }

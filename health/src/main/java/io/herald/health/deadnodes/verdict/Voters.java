@@ -54,7 +54,7 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
     reports.forEach(
         (name, report) -> {
           String host = report.lane().host();
-          if (name.equals(self) || view.entry(name).hello().isHeard()) {
+          if (name.equals(self) || view.entry(name).heartbeat().isHeard()) {
             heard.add(host);
             ring.add(host);
           } else if (!list.isGone(name) && !speakerless.contains(name)) {

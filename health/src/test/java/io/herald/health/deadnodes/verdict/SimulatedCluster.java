@@ -2,8 +2,8 @@ package io.herald.health.deadnodes.verdict;
 
 import io.herald.health.deadnodes.verdict.VerdictAction.Acquit;
 import io.herald.health.deadnodes.verdict.VerdictAction.AnnounceReturn;
-import io.herald.health.deadnodes.verdict.VerdictAction.AskWitnesses;
-import io.herald.health.deadnodes.verdict.VerdictAction.Condemn;
+import io.herald.health.deadnodes.verdict.VerdictAction.AskVoters;
+import io.herald.health.deadnodes.verdict.VerdictAction.DeclareDead;
 import io.herald.health.deadnodes.verdict.VerdictAction.Probe;
 import io.herald.health.deadnodes.verdict.VerdictAction.ProbeForVote;
 import io.herald.health.deadnodes.verdict.VerdictAction.ProbeLan;
@@ -18,7 +18,7 @@ import io.herald.health.deadnodes.verdict.VerdictEvent.VoteAgain;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteCast;
 import io.herald.health.liveness.SpeakerlessNodes;
 import io.herald.model.net.IpAddress;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
@@ -47,12 +47,12 @@ import java.util.function.ToIntFunction;
  */
 final class SimulatedCluster {
   /** A verdict, with the number of speakers and nodes on the side that reached it. */
-  record Condemnation(
+  record DeadVerdict(
       String node, String by, int speakers, int nodes, boolean hasRouter, long millisAfterSplit) {}
 
   private record Task(long at, long order, Runnable work) {}
 
-  final List<Condemnation> condemnations = new ArrayList<>();
+  final List<DeadVerdict> deadVerdicts = new ArrayList<>();
   private final Map<List<String>, List<Long>> probeTimes = new HashMap<>();
   private final Random random;
   private final Queue<Task> tasks =
@@ -101,7 +101,7 @@ final class SimulatedCluster {
     splitAt = millis;
     for (Speaker speaker : speakers) {
       for (Speaker other : speaker.others()) {
-        schedule(150 + random.nextInt(100), () -> speaker.updateHello(other.name));
+        schedule(150 + random.nextInt(100), () -> speaker.updateHeartbeat(other.name));
       }
     }
   }
@@ -124,10 +124,10 @@ final class SimulatedCluster {
    * Returns the nodes that any speaker considers dead, or has declared dead without revoking the
    * verdict.
    */
-  Set<String> condemned() {
+  Set<String> declaredDead() {
     Set<String> all = new TreeSet<>();
     for (Speaker speaker : speakers) {
-      all.addAll(speaker.verdicts.condemned());
+      all.addAll(speaker.verdicts.declaredDead());
       all.addAll(speaker.marked);
     }
     return all;
@@ -174,10 +174,10 @@ final class SimulatedCluster {
       return new Facts(name, reports, list, view);
     }
 
-    void updateHello(String node) {
-      HelloStatus hello = reaches(node) ? HelloStatus.HEARD : HelloStatus.SILENT;
+    void updateHeartbeat(String node) {
+      HeartbeatStatus heartbeat = reaches(node) ? HeartbeatStatus.HEARD : HeartbeatStatus.SILENT;
       Map<String, NodeView.Entry> entries = new HashMap<>(view.nodes());
-      entries.put(node, new NodeView.Entry(NodeStatus.UNKNOWN, 0, hello, false, false, node));
+      entries.put(node, new NodeView.Entry(NodeStatus.UNKNOWN, 0, heartbeat, false, false, node));
       publish(new NodeView(entries, entries.keySet(), Map.of(), view.speakerless(), Set.of()));
     }
 
@@ -220,13 +220,13 @@ final class SimulatedCluster {
         applyAfter(250, vote(probe.target().node()));
       } else if (action instanceof ProbeLan probe) {
         applyAfter(random.nextInt(250), new LanProbed(probe.target().node(), hasRouter()));
-      } else if (action instanceof AskWitnesses ask) {
+      } else if (action instanceof AskVoters ask) {
         others().stream()
             .filter(other -> ask.hosts().contains(other.name))
             .forEach(other -> send(other, () -> other.answer(ask.node(), this)));
       } else if (action instanceof AnnounceReturn back) {
         broadcast(new VoteCast(back.node(), name, true));
-      } else if (action instanceof Condemn verdict) {
+      } else if (action instanceof DeclareDead verdict) {
         act(verdict);
       } else if (action instanceof Acquit acquit) {
         marked.remove(acquit.node());
@@ -248,11 +248,11 @@ final class SimulatedCluster {
       schedule(vote.alive() ? 1 : 250, () -> send(asker, () -> asker.apply(vote)));
     }
 
-    void act(Condemn verdict) {
+    void act(DeclareDead verdict) {
       String node = verdict.node();
       marked.add(node);
-      condemnations.add(
-          new Condemnation(
+      deadVerdicts.add(
+          new DeadVerdict(
               node,
               name,
               countReached(reports.keySet()),

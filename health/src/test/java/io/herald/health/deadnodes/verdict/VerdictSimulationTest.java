@@ -2,7 +2,7 @@ package io.herald.health.deadnodes.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.health.deadnodes.verdict.SimulatedCluster.Condemnation;
+import io.herald.health.deadnodes.verdict.SimulatedCluster.DeadVerdict;
 import io.herald.health.liveness.SpeakerlessNodes;
 import java.util.Random;
 import java.util.function.Predicate;
@@ -22,7 +22,7 @@ class VerdictSimulationTest {
   /** Partitions end during the vote, soon after it, or after the speakers have given up. */
   private static final int[] MAX_PARTITION_MILLIS = {1_000, 10_000, 150_000};
 
-  private static void checkPartitions(int speakers, int workers, Predicate<Condemnation> allowed) {
+  private static void checkPartitions(int speakers, int workers, Predicate<DeadVerdict> allowed) {
     int verdicts = 0;
     for (int seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);
@@ -33,10 +33,10 @@ class VerdictSimulationTest {
         cluster.run(random.nextInt(max));
         cluster.heal();
         cluster.run(8_000);
-        assertThat(cluster.condemned()).as("still condemned, seed %d", seed).isEmpty();
+        assertThat(cluster.declaredDead()).as("still condemned, seed %d", seed).isEmpty();
       }
-      assertThat(cluster.condemnations).as("seed %d", seed).allMatch(allowed);
-      verdicts += cluster.condemnations.size();
+      assertThat(cluster.deadVerdicts).as("seed %d", seed).allMatch(allowed);
+      verdicts += cluster.deadVerdicts.size();
     }
     assertThat(verdicts).isPositive();
   }
@@ -50,7 +50,7 @@ class VerdictSimulationTest {
 
   @Test
   void twoNodes_onlyOneThatReachesTheRouterDeclaresTheOtherDead() {
-    checkPartitions(2, 0, Condemnation::hasRouter);
+    checkPartitions(2, 0, DeadVerdict::hasRouter);
   }
 
   @ParameterizedTest
@@ -74,7 +74,7 @@ class VerdictSimulationTest {
       cluster.split(node -> node.equals(lost) ? 1 : 0);
       cluster.run(millis);
 
-      assertThat(cluster.condemned()).as("seed %d", seed).containsExactly(lost);
+      assertThat(cluster.declaredDead()).as("seed %d", seed).containsExactly(lost);
     }
   }
 }

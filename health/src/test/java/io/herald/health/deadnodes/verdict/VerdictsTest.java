@@ -6,7 +6,7 @@ import io.herald.health.deadnodes.verdict.VerdictEvent.NodesChanged;
 import io.herald.health.deadnodes.verdict.VerdictEvent.Probed;
 import io.herald.health.deadnodes.verdict.VerdictEvent.TimerFired;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteCast;
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
@@ -34,32 +34,32 @@ class VerdictsTest {
   }
 
   @Test
-  void noWitnessObjects_nodeIsCondemned() {
+  void noVoterObjects_nodeIsDeclaredDead() {
     vote("a", "c", "d", "e");
 
-    assertThat(verdicts.condemned()).containsExactly("b");
+    assertThat(verdicts.declaredDead()).containsExactly("b");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "c", "d", "e"})
-  void oneWitnessObjects_outweighsTheMajority(String objector) {
-    for (String witness : List.of("a", "c", "d", "e")) {
-      handle(new VoteCast("b", witness, witness.equals(objector)));
+  void oneVoterObjects_outweighsTheMajority(String objector) {
+    for (String voter : List.of("a", "c", "d", "e")) {
+      handle(new VoteCast("b", voter, voter.equals(objector)));
     }
     handle(new TimerFired("b"));
 
-    assertThat(verdicts.condemned()).isEmpty();
+    assertThat(verdicts.declaredDead()).isEmpty();
   }
 
   @Test
   void voteAfterTheTimeout_stillCounts() {
     vote("a", "c");
     handle(new TimerFired("b"));
-    assertThat(verdicts.condemned()).isEmpty();
+    assertThat(verdicts.declaredDead()).isEmpty();
 
     vote("d");
 
-    assertThat(verdicts.condemned()).containsExactly("b");
+    assertThat(verdicts.declaredDead()).containsExactly("b");
   }
 
   @Test
@@ -69,12 +69,12 @@ class VerdictsTest {
     Facts without = new Facts("a", Map.of(), NodeList.NONE, NodeView.EMPTY);
     verdicts.handle(new NodesChanged(facts.view()), without, 0);
 
-    assertThat(verdicts.condemned()).isEmpty();
+    assertThat(verdicts.declaredDead()).isEmpty();
   }
 
   private void vote(String... silentTo) {
-    for (String witness : silentTo) {
-      handle(new VoteCast("b", witness, false));
+    for (String voter : silentTo) {
+      handle(new VoteCast("b", voter, false));
     }
   }
 
@@ -89,7 +89,8 @@ class VerdictsTest {
       reports.put(node, new SpeakerReport(node, lane, List.of(), false, 1));
     }
     var silent =
-        new NodeView.Entry(NodeStatus.NODE_DOWN, 0, HelloStatus.SILENT, false, false, "192.0.2.2");
+        new NodeView.Entry(
+            NodeStatus.NODE_DOWN, 0, HeartbeatStatus.SILENT, false, false, "192.0.2.2");
     return new Facts(
         "a", reports, NodeList.NONE, new NodeView(Map.of("b", silent), Set.of("b"), Map.of()));
   }

@@ -2,7 +2,7 @@ package io.herald.health.deadnodes.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.model.nodes.HelloStatus;
+import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
@@ -45,10 +45,11 @@ class VotersTest {
     for (String speaker : speakers.split(" ", -1)) {
       String name = speaker.substring(0, 1);
       String host = "10.0.0." + speaker.substring(2).replace("-", "");
-      HelloStatus hello = speaker.endsWith("-") ? HelloStatus.SILENT : HelloStatus.HEARD;
+      HeartbeatStatus heartbeat =
+          speaker.endsWith("-") ? HeartbeatStatus.SILENT : HeartbeatStatus.HEARD;
       reports.put(name, new SpeakerReport(name, new Lane(host + ":7946#1"), List.of(), false));
-      entries.put(name, new NodeView.Entry(NodeStatus.UNKNOWN, 0, hello, false, false, host));
-      if (hello.isMissed()) {
+      entries.put(name, new NodeView.Entry(NodeStatus.UNKNOWN, 0, heartbeat, false, false, host));
+      if (heartbeat.isMissed()) {
         missed.add(name);
       }
     }

@@ -157,7 +157,9 @@ public final class HttpFrontend implements AutoCloseable {
     request.getUri().query().toList().forEach(p -> query.putIfAbsent(p.first(), p.second()));
     String type = request.entity().getContentType().mediaType().toString();
     Map<String, String> headers = new HashMap<>();
-    request.getHeaders().forEach(one -> headers.putIfAbsent(one.lowercaseName(), one.value()));
+    request
+        .getHeaders()
+        .forEach(header -> headers.putIfAbsent(header.lowercaseName(), header.value()));
     return new ApiRequest(
         request.method().value(),
         request.getUri().toRelative().toString(),

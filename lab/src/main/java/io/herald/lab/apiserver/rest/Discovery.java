@@ -58,10 +58,10 @@ final class Discovery {
     }
     var groups = new TreeMap<String, ObjectNode>();
     versions.forEach(
-        (name, each) -> {
+        (name, set) -> {
           var group = Json.object().put("name", name);
           var list = group.putArray("versions");
-          each.forEach(v -> list.addObject().put("groupVersion", name + "/" + v).put("version", v));
+          set.forEach(v -> list.addObject().put("groupVersion", name + "/" + v).put("version", v));
           group.set("preferredVersion", list.get(0));
           groups.put(name, group);
         });

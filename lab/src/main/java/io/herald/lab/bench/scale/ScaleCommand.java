@@ -24,7 +24,7 @@ public final class ScaleCommand extends Benchmark {
   private static final int MAX_NODES = 250;
 
   private final List<AddressCost> costs = new ArrayList<>();
-  private final List<HelloCost> hellos = new ArrayList<>();
+  private final List<HeartbeatCost> heartbeats = new ArrayList<>();
 
   @Option(
       names = "--addresses",
@@ -65,21 +65,21 @@ public final class ScaleCommand extends Benchmark {
       throw new LabException("--nodes: each must be 0 or from 2 to " + MAX_NODES);
     }
     ClassArchive.make();
-    measureHello(nodes.stream().filter(n -> n > 0).toList());
+    measureHeartbeat(nodes.stream().filter(n -> n > 0).toList());
     measureAddresses(addresses.stream().filter(n -> n > 0).toList());
     return page();
   }
 
-  private void measureHello(List<Integer> sizes) {
+  private void measureHeartbeat(List<Integer> sizes) {
     if (sizes.isEmpty()) {
       return;
     }
     try (var lab = Lab.start(LabOptions.defaults().withoutSpeakers().withoutClient())) {
       var where = lab.nodes().get(0).namespace();
-      var scale = new HelloScale(where, Duration.ofSeconds(windowSeconds));
+      var scale = new HeartbeatScale(where, Duration.ofSeconds(windowSeconds));
       for (int size : sizes) {
-        hellos.add(scale.measure(size, true));
-        hellos.add(scale.measure(size, false));
+        heartbeats.add(scale.measure(size, true));
+        heartbeats.add(scale.measure(size, false));
         System.err.println("hello with " + size + " nodes measured");
       }
     }
@@ -101,6 +101,6 @@ public final class ScaleCommand extends Benchmark {
   }
 
   private ReportPage page() {
-    return new ScalePage(List.copyOf(costs), List.copyOf(hellos));
+    return new ScalePage(List.copyOf(costs), List.copyOf(heartbeats));
   }
 }

@@ -8,12 +8,13 @@ import java.util.Locale;
 import java.util.Map;
 
 /** The measurements, as a human-readable page and as data. */
-record ScalePage(List<AddressCost> addresses, List<HelloCost> hellos) implements ReportPage {
+record ScalePage(List<AddressCost> addresses, List<HeartbeatCost> heartbeats)
+    implements ReportPage {
 
   @Override
   public String markdown() {
     return (addresses.isEmpty() ? "" : addressTable() + "\n")
-        + (hellos.isEmpty() ? "" : helloTable());
+        + (heartbeats.isEmpty() ? "" : heartbeatTable());
   }
 
   private String addressTable() {
@@ -53,7 +54,7 @@ record ScalePage(List<AddressCost> addresses, List<HelloCost> hellos) implements
         + table;
   }
 
-  private String helloTable() {
+  private String heartbeatTable() {
     var table =
         new MarkdownTable(
             "nodes",
@@ -64,7 +65,7 @@ record ScalePage(List<AddressCost> addresses, List<HelloCost> hellos) implements
             "received/s",
             "CPU of a core",
             "suspected falsely");
-    for (var each : hellos) {
+    for (var each : heartbeats) {
       table.row(
           each.nodes(),
           each.everyone() ? "everyone" : "by plan",
@@ -95,6 +96,6 @@ record ScalePage(List<AddressCost> addresses, List<HelloCost> hellos) implements
 
   @Override
   public Map<String, Object> data() {
-    return Map.of("addresses", addresses, "hello", hellos);
+    return Map.of("addresses", addresses, "hello", heartbeats);
   }
 }

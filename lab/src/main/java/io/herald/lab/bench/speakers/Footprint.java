@@ -109,18 +109,18 @@ record Footprint(
             "kB/s sent");
     for (var all : measurements) {
       for (boolean allocator : List.of(false, true)) {
-        var some = all.stream().filter(one -> one.allocator() == allocator).toList();
+        var some = all.stream().filter(footprint -> footprint.allocator() == allocator).toList();
         if (!some.isEmpty()) {
           table.row(
               all.size(),
               some.get(0).addresses(),
               allocator ? "the allocator's" : "median of the others",
-              median("%.1f", some, one -> 100 * one.cpuShare()),
-              median("%.0f", some, one -> one.memory().privateMb()),
-              median("%.0f", some, one -> one.memory().rss() / 1024.0),
+              median("%.1f", some, footprint -> 100 * footprint.cpuShare()),
+              median("%.0f", some, footprint -> footprint.memory().privateMb()),
+              median("%.0f", some, footprint -> footprint.memory().rss() / 1024.0),
               median("%.0f", some, Footprint::threads),
               median("%.0f", some, Footprint::packetsPerSecond),
-              median("%.0f", some, one -> one.bytesPerSecond() / 1000));
+              median("%.0f", some, footprint -> footprint.bytesPerSecond() / 1000));
         }
       }
     }

@@ -1,0 +1,200 @@
+package io.herald.bootstrap.merge;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.Cluster;
+import akka.cluster.typed.SelfUp;
+import akka.cluster.typed.Subscribe;
+import akka.discovery.Discovery;
+import akka.discovery.Lookup;
+import akka.discovery.ServiceDiscovery;
+import akka.discovery.ServiceDiscovery.Resolved;
+import io.herald.bootstrap.forming.AkkaConfig;
+import io.herald.bootstrap.settings.Settings;
+import io.herald.health.probe.TcpProbe;
+import io.herald.model.problem.Problem;
+import io.herald.model.threads.Threads;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds clusters that formed separately, as in a cold start during a partition. Heartbeats cannot
+ * find them, because they go only to known speakers. The oldest reachable member periodically runs
+ * discovery and records non-members in the {@link ClusterView}. A founder also does so soon after
+ * forming its cluster. Speakers that stay outside are reported in an event with the blocked port.
+ */
+public final class NonMemberWatch {
+  private static final Logger log = LoggerFactory.getLogger(NonMemberWatch.class);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
+
+  /** Messages that this actor sends itself. */
+  public sealed interface Command {}
+
+  private enum Tick implements Command {
+    CHECK,
+    UP
+  }
+
+  private record Found(@Nullable Resolved speakers, @Nullable Throwable failure)
+      implements Command {}
+
+  private record Probed(Map<String, BlockedPorts.Open> nonMembers) implements Command {}
+
+  private final ActorContext<Command> context;
+  private final Settings settings;
+  private final Consumer<String> warn;
+  private final Consumer<List<Problem>> problems;
+  private final BlockedPorts blocked;
+  private final ClusterView clusterView;
+  private final Cluster cluster;
+  private final ServiceDiscovery discovery;
+  private final Lookup lookup = Lookup.create(AkkaConfig.SYSTEM).withProtocol("tcp");
+  private boolean failing;
+
+  private NonMemberWatch(
+      ActorContext<Command> context,
+      Settings settings,
+      ClusterView clusterView,
+      Consumer<String> warn,
+      Consumer<List<Problem>> problems) {
+    this.context = context;
+    this.settings = settings;
+    this.warn = warn;
+    this.problems = problems;
+    var network = settings.network();
+    this.blocked = new BlockedPorts(network.managementPort(), network.meshPort());
+    this.clusterView = clusterView;
+    this.cluster = Cluster.get(context.getSystem());
+    this.discovery = Discovery.get(context.getSystem()).discovery();
+  }
+
+  /** Creates the actor. {@code warn} gets the text of each event, and must not block. */
+  public static Behavior<Command> create(
+      Settings settings,
+      ClusterView clusterView,
+      Consumer<String> warn,
+      Consumer<List<Problem>> problems) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> start(context, timers, settings, clusterView, warn, problems)));
+  }
+
+  private static Behavior<Command> start(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Settings settings,
+      ClusterView clusterView,
+      Consumer<String> warn,
+      Consumer<List<Problem>> problems) {
+    timers.startTimerWithFixedDelay(Tick.CHECK, settings.cluster().nonMemberCheckInterval());
+    var watch = new NonMemberWatch(context, settings, clusterView, warn, problems);
+    akka.cluster.typed.Cluster.get(context.getSystem())
+        .subscriptions()
+        .tell(Subscribe.create(context.messageAdapter(SelfUp.class, up -> Tick.UP), SelfUp.class));
+    return Behaviors.receive(Command.class)
+        .onMessageEquals(Tick.CHECK, watch::onCheck)
+        .onMessageEquals(
+            Tick.UP,
+            () -> {
+              timers.startSingleTimer(Tick.UP, Tick.CHECK, settings.cluster().mergeAfter());
+              return Behaviors.same();
+            })
+        .onMessage(Found.class, watch::onFound)
+        .onMessage(Probed.class, watch::onProbed)
+        .build();
+  }
+
+  private Behavior<Command> onCheck() {
+    if (membership().isOldestReachable()) {
+      context.pipeToSelf(discovery.lookup(lookup, LOOKUP_TIMEOUT), Found::new);
+    } else {
+      problems.accept(List.of());
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Command> onFound(Found found) {
+    logFailure(found.failure());
+    if (found.speakers() == null) {
+      return Behaviors.same();
+    }
+    var members = membership().hosts();
+    var listed = new HashSet<String>();
+    var nonMembers = new HashSet<String>();
+    for (var target : found.speakers().getAddresses()) {
+      var host = target.getAddress().map(InetAddress::getHostAddress).orElse(target.host());
+      listed.add(Membership.normalize(host));
+      if (!members.contains(Membership.normalize(host)) && !members.contains(target.host())) {
+        clusterView.foreign(host);
+        nonMembers.add(Membership.normalize(host));
+      }
+    }
+    blocked.members(listed, members);
+    if (nonMembers.isEmpty()) {
+      return onProbed(new Probed(Map.of()));
+    }
+    var self = context.getSelf();
+    Threads.start("herald-outsiders", () -> self.tell(probe(nonMembers)));
+    return Behaviors.same();
+  }
+
+  /** Blocks for about a second. */
+  private Probed probe(Set<String> hosts) {
+    var network = settings.network();
+    var management =
+        TcpProbe.listening(hosts, host -> new InetSocketAddress(host, network.managementPort()));
+    var mesh = TcpProbe.listening(hosts, host -> new InetSocketAddress(host, network.meshPort()));
+    var open = new HashMap<String, BlockedPorts.Open>();
+    hosts.forEach(
+        host ->
+            open.put(host, new BlockedPorts.Open(management.contains(host), mesh.contains(host))));
+    return new Probed(open);
+  }
+
+  private Behavior<Command> onProbed(Probed probed) {
+    for (String message : blocked.update(probed.nonMembers(), System.nanoTime())) {
+      log.warn(message);
+      warn.accept(message);
+    }
+    problems.accept(blocked.problems());
+    return Behaviors.same();
+  }
+
+  /** Logs only when discovery starts or stops failing, because an outage may be long. */
+  private void logFailure(@Nullable Throwable failure) {
+    boolean fails = failure != null;
+    if (fails != failing) {
+      failing = fails;
+      if (fails) {
+        log.atWarn()
+            .addKeyValue("reason", reason(failure))
+            .log("discovery fails: cannot look for separately formed clusters");
+      } else {
+        log.info("discovery works again");
+      }
+    }
+  }
+
+  private static String reason(Throwable failure) {
+    var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return String.valueOf(cause == null ? failure : cause);
+  }
+
+  private Membership membership() {
+    return Membership.of(cluster.selfUniqueAddress(), cluster.state());
+  }
+}

@@ -1,0 +1,443 @@
+package io.herald.health.heartbeat;
+
+import io.herald.health.probe.TcpProbe;
+import io.herald.model.threads.Progress;
+import io.herald.model.threads.ThrottledErrorLog;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.PortUnreachableException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedSelectorException;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectionKey;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the heartbeat (hello) protocol: an I/O loop around {@link PeerTable}. A single thread
+ * receives, sends and checks deadlines, so no peer is suspected while its datagrams are unread.
+ *
+ * <p>All methods may be called from any thread, and only {@link #close} blocks. They take effect in
+ * order on the service's thread. The listener is called on that thread and must not block.
+ */
+public final class HeartbeatService implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(HeartbeatService.class);
+
+  /** The maximum size of a note's content. */
+  public static final int MAX_NOTE_BYTES = NoteCodec.MAX_CONTENT;
+
+  /** The most datagrams read from one socket per round, so that a flood starves no other socket. */
+  private static final int MAX_READS_PER_ROUND = 64;
+
+  /** The pause after a failed round, which keeps a persistent fault from spinning the thread. */
+  private static final long PAUSE_NANOS = 10_000_000;
+
+  /** Far longer than a round, which takes at most one interval of up to five seconds. */
+  private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final long MAX_BACKOFF_NANOS = 5_000_000_000L;
+  private static final long RECONNECT_NANOS = 1_000_000_000;
+
+  private final HeartbeatSockets sockets;
+  private final HostProbes probes;
+  private final PeerTable table;
+  private final Consumer<Observation> listener;
+  private final long origin = System.nanoTime();
+  private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
+  private final Queue<InetSocketAddress> refusedOnSend = new ArrayDeque<>();
+  private final ByteBuffer out = ByteBuffer.allocateDirect(NoteCodec.MAX_LENGTH);
+  private final ByteBuffer in = ByteBuffer.allocateDirect(NoteCodec.MAX_LENGTH + 1);
+  private final Consumer<SelectionKey> reader = this::read;
+  private final Thread thread;
+  private final HeartbeatCounters counters = new HeartbeatCounters();
+  private final ThrottledErrorLog errorLog = new ThrottledErrorLog(log);
+  private HeartbeatCodec codec;
+  private NoteCodec notes;
+  private PeerSet peers = PeerSet.EMPTY;
+  private long reconnectAt = Long.MAX_VALUE;
+  private boolean failed;
+  private final Progress progress;
+  private volatile Runnable everyRound = () -> {};
+  private volatile boolean running = true;
+
+  private HeartbeatService(
+      HeartbeatSockets sockets,
+      InetSocketAddress local,
+      long incarnation,
+      MeshKeys keys,
+      HeartbeatSettings settings,
+      Consumer<Observation> listener) {
+    this.sockets = sockets;
+    this.probes = new HostProbes(local, sockets::selector);
+    this.listener = listener;
+    this.codec = new HeartbeatCodec(keys);
+    this.notes = new NoteCodec(keys);
+    this.table = new PeerTable(local, incarnation, settings, 0, new TableOutput());
+    this.thread = new Thread(this::run, "herald-hello");
+    this.thread.setDaemon(true);
+    this.progress = new Progress(thread);
+  }
+
+  /**
+   * Binds the port and starts the thread. There are no peers until {@link #updatePeers} is called.
+   *
+   * @param local this node's address and port as the peers know them, not a wildcard address
+   * @param incarnation a random number, not 0, that identifies this process
+   * @throws IOException if the port cannot be bound; the message names the fix
+   * @throws IllegalArgumentException if {@code local} is not a single address
+   */
+  public static HeartbeatService start(
+      InetSocketAddress local,
+      long incarnation,
+      MeshKeys keys,
+      HeartbeatSettings settings,
+      Consumer<Observation> listener)
+      throws IOException {
+    if (local.isUnresolved() || local.getAddress().isAnyLocalAddress() || local.getPort() == 0) {
+      throw new IllegalArgumentException(
+          "hello address %s must be one address of this node, with a port".formatted(local));
+    }
+    return start(new HeartbeatSockets(local), local, incarnation, keys, settings, listener);
+  }
+
+  static HeartbeatService start(
+      HeartbeatSockets sockets,
+      InetSocketAddress local,
+      long incarnation,
+      MeshKeys keys,
+      HeartbeatSettings settings,
+      Consumer<Observation> listener) {
+    HeartbeatService service =
+        new HeartbeatService(sockets, local, incarnation, keys, settings, listener);
+    service.thread.start();
+    return service;
+  }
+
+  public void updatePeers(PeerSet next) {
+    command(
+        () -> {
+          peers = next;
+          connect();
+          table.peersChanged(next, now());
+        });
+  }
+
+  private void connect() {
+    boolean all = sockets.connectTo(peers.watched());
+    reconnectAt = all ? Long.MAX_VALUE : now() + RECONNECT_NANOS;
+  }
+
+  public void updateKeys(MeshKeys keys) {
+    command(
+        () -> {
+          codec = new HeartbeatCodec(keys);
+          notes = new NoteCodec(keys);
+        });
+  }
+
+  public void updateCluster(ClusterIdentity cluster) {
+    command(() -> table.cluster(cluster, now()));
+  }
+
+  /** Tells all peers, now and in every later hello, whether this node is about to stop. */
+  public void setLeaving(boolean leaving) {
+    command(() -> table.setLeaving(leaving, now()));
+  }
+
+  /**
+   * Runs {@code beat} on the service's thread at the start of each round, at least once an
+   * interval. If it runs on time, hellos are sent on time. It is skipped after a failed round, when
+   * the peers may not hear this node. It must not block.
+   */
+  public void everyRound(Runnable beat) {
+    everyRound = beat;
+  }
+
+  /**
+   * Sends an authenticated, replay-protected note, which the peer reports as {@link
+   * Observation.Noted}. The note is dropped silently if no process has been verified at {@code
+   * peer}, and the network may lose it, so a sender that needs an answer must repeat it.
+   *
+   * @param content at most {@link #MAX_NOTE_BYTES} bytes, which must not be changed afterwards
+   */
+  public void tell(InetSocketAddress peer, byte[] content) {
+    if (content.length > MAX_NOTE_BYTES) {
+      throw new IllegalArgumentException(
+          "a note of %d bytes is too long".formatted(content.length));
+    }
+    command(() -> table.noteFor(peer, content, now()).ifPresent(note -> send(peer, note)));
+  }
+
+  private void send(InetSocketAddress peer, Note note) {
+    out.clear();
+    notes.encode(note, out);
+    out.flip();
+    transmit(peer);
+  }
+
+  /** Returns a snapshot of all peers. The stage never completes once the service is closed. */
+  public CompletionStage<List<PeerView>> peers() {
+    CompletableFuture<List<PeerView>> answer = new CompletableFuture<>();
+    show(answer::complete);
+    return answer;
+  }
+
+  /** Passes all peers to {@code viewer} on the service's thread, in order with observations. */
+  public void show(Consumer<List<PeerView>> viewer) {
+    command(() -> viewer.accept(table.peers(now())));
+  }
+
+  /** Returns whether hellos still arrive. Only a listener or a viewer may call this. */
+  public boolean hearsAnyPeer() {
+    return table.hearsAnyPeer(now());
+  }
+
+  public HeartbeatStats stats() {
+    return counters.stats(probes);
+  }
+
+  /** Returns why the thread has stopped working, or an empty string while it works. */
+  public String stuck() {
+    return progress.problem(STUCK_TIMEOUT);
+  }
+
+  /** Stops the thread and waits until the sockets are closed. Peers then get ICMP errors. */
+  @Override
+  public void close() {
+    running = false;
+    sockets.selector().wakeup();
+    LockSupport.unpark(thread);
+    boolean interrupted = false;
+    while (thread.isAlive() && !interrupted) {
+      try {
+        thread.join();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        interrupted = true;
+      }
+    }
+  }
+
+  private void command(Runnable command) {
+    commands.add(command);
+    sockets.selector().wakeup();
+  }
+
+  private long now() {
+    return System.nanoTime() - origin;
+  }
+
+  private void run() {
+    try {
+      while (running) {
+        attemptRound();
+      }
+    } finally {
+      probes.close();
+      sockets.close();
+    }
+  }
+
+  /** A failure in one round must not prevent the next. */
+  private void attemptRound() {
+    try {
+      progress.markBusy();
+      round();
+      failed = false;
+      progress.recordSuccess();
+    } catch (IOException | ClosedSelectorException e) {
+      failed = true;
+      progress.recordFailure(e);
+      errorLog.error("hello lost its sockets, reopening them", e, now());
+      reopen();
+    } catch (RuntimeException e) {
+      failed = true;
+      progress.recordFailure(e);
+      errorLog.error("hello round failed", e, now());
+      pause(PAUSE_NANOS);
+    }
+  }
+
+  private void reopen() {
+    for (long wait = PAUSE_NANOS; running; wait = Math.min(2 * wait, MAX_BACKOFF_NANOS)) {
+      pause(wait);
+      try {
+        probes.close();
+        sockets.reopen();
+        connect();
+        return;
+      } catch (IOException | RuntimeException e) {
+        errorLog.error("hello cannot open its sockets: nobody hears this node", e, now());
+      }
+    }
+  }
+
+  private void pause(long nanos) {
+    if (running) {
+      LockSupport.parkNanos(this, nanos);
+    }
+  }
+
+  /**
+   * Waits until something is due, reads all pending datagrams, and then checks the deadlines
+   * against the time from before the reads.
+   */
+  private void round() throws IOException {
+    if (!failed) {
+      attempt(everyRound);
+    }
+    long asOf = now();
+    long wait = table.wakeAt() - asOf;
+    if (wait > 0 && commands.isEmpty() && refusedOnSend.isEmpty()) {
+      sockets.selector().select(reader, (wait + 999_999) / 1_000_000);
+      return;
+    }
+    sockets.selector().selectNow(reader);
+    for (Runnable next = commands.poll(); next != null; next = commands.poll()) {
+      attempt(next);
+    }
+    for (InetSocketAddress peer = refusedOnSend.poll(); peer != null; peer = refusedOnSend.poll()) {
+      table.unreachable(peer, now());
+    }
+    if (asOf >= reconnectAt) {
+      connect();
+    }
+    if (asOf >= table.wakeAt()) {
+      long before = table.stalls();
+      table.wake(asOf);
+      counters.stalls.add(table.stalls() - before);
+    }
+  }
+
+  private void attempt(Runnable command) {
+    try {
+      command.run();
+    } catch (RuntimeException e) {
+      errorLog.error("hello command failed", e, now());
+    }
+  }
+
+  /** A failure on one socket must not stop the other reads, or the sending. */
+  private void read(SelectionKey key) {
+    try {
+      readAll(key);
+    } catch (RuntimeException e) {
+      errorLog.error("hello could not read", e, now());
+    }
+  }
+
+  private void readAll(SelectionKey key) {
+    if (key.attachment() instanceof HostProbes.Attempt attempt) {
+      onProbeResult(attempt.peer(), probes.end(attempt));
+      return;
+    }
+    DatagramChannel channel = (DatagramChannel) key.channel();
+    for (int i = 0; i < MAX_READS_PER_ROUND; i++) {
+      if (!readOne(channel, (InetSocketAddress) key.attachment())) {
+        return;
+      }
+    }
+  }
+
+  private void onProbeResult(InetSocketAddress peer, TcpProbe.Result answer) {
+    if (answer == TcpProbe.Result.ACCEPTED) {
+      table.hostAnswered(peer, now());
+    } else if (answer == TcpProbe.Result.REFUSED) {
+      counters.refusals.increment();
+      table.unreachable(peer, now());
+    }
+  }
+
+  /** Returns whether there may be more to read. */
+  private boolean readOne(DatagramChannel channel, InetSocketAddress peer) {
+    in.clear();
+    try {
+      InetSocketAddress from = peer;
+      if (peer == null) {
+        from = (InetSocketAddress) channel.receive(in);
+        if (from == null) {
+          return false;
+        }
+      } else if (channel.read(in) == 0) {
+        return false;
+      }
+      in.flip();
+      received(from);
+      return true;
+    } catch (PortUnreachableException e) {
+      counters.refusals.increment();
+      table.unreachable(peer, now());
+      return true;
+    } catch (IOException e) {
+      log.debug("hello could not read from {}", peer, e);
+      return false;
+    }
+  }
+
+  private void received(InetSocketAddress from) {
+    Decoded decoded = NoteCodec.isNote(in) ? notes.decode(in) : codec.decode(in);
+    if (decoded instanceof Heartbeat heartbeat) {
+      decoded = table.received(from, heartbeat, now());
+    } else if (decoded instanceof Note note) {
+      decoded = table.received(from, note);
+    }
+    if (decoded instanceof Rejection reason) {
+      counters.rejected(reason);
+    } else {
+      counters.received.increment();
+    }
+  }
+
+  /** Sends what is in {@link #out}. */
+  private void transmit(InetSocketAddress peer) {
+    DatagramChannel channel = sockets.channelTo(peer);
+    try {
+      int bytes = sockets.isOpen(channel) ? channel.send(out, peer) : channel.write(out);
+      (bytes > 0 ? counters.sent : counters.sendErrors).increment();
+    } catch (PortUnreachableException e) {
+      // The error belongs to the previous datagram. This one was not sent.
+      counters.refusals.increment();
+      refusedOnSend.add(peer);
+    } catch (IOException e) {
+      // A missing route or an interface that is down is this node's fault, not the peer's.
+      counters.sendErrors.increment();
+    }
+  }
+
+  /** Carries out the table's output. */
+  private final class TableOutput implements PeerTable.Output {
+    @Override
+    public void send(InetSocketAddress peer, Heartbeat heartbeat) {
+      out.clear();
+      codec.encode(heartbeat, out);
+      out.flip();
+      transmit(peer);
+    }
+
+    @Override
+    public void probe(InetSocketAddress peer) {
+      TcpProbe.Result answer = probes.begin(peer, now());
+      if (answer != TcpProbe.Result.NONE) {
+        command(() -> onProbeResult(peer, answer));
+      }
+    }
+
+    @Override
+    public void observed(Observation observation) {
+      try {
+        listener.accept(observation);
+      } catch (RuntimeException e) {
+        errorLog.error("hello listener failed on " + observation, e, now());
+      }
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package io.herald.health.heartbeat;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The heartbeat sockets of one speaker, all on one port: an unconnected socket that receives from
+ * anyone, and a connected socket for each watched peer. The kernel delivers a datagram to the best
+ * match, so a watched peer's hellos and ICMP errors arrive at its own socket. An unconnected socket
+ * gets no ICMP errors.
+ *
+ * <p>SO_REUSEADDR lets them share the port. The unconnected socket gets the option only after it is
+ * bound, so that the bind fails if another process has the port. SO_REUSEPORT would also work, but
+ * older kernels misdeliver datagrams when some sockets of a group are connected. Between bind and
+ * connect a new socket may receive another peer's hello, which is then lost.
+ *
+ * <p>Only {@link #selector} may be called from other threads than the service's.
+ */
+class HeartbeatSockets implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(HeartbeatSockets.class);
+
+  private final InetSocketAddress local;
+  private final Map<InetSocketAddress, DatagramChannel> connected = new HashMap<>();
+  private volatile Selector selector;
+  private DatagramChannel open;
+
+  HeartbeatSockets(InetSocketAddress local) throws IOException {
+    this.local = local;
+    selector = Selector.open();
+    open = DatagramChannel.open();
+    bind();
+  }
+
+  /** Closes every socket and reopens the unconnected one; {@link #connectTo} opens the others. */
+  void reopen() throws IOException {
+    close();
+    connected.clear();
+    selector = Selector.open();
+    open = DatagramChannel.open();
+    bind();
+  }
+
+  private void bind() throws IOException {
+    try {
+      open.bind(local);
+      open.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+      open.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+    } catch (IOException e) {
+      close();
+      throw explained(e);
+    }
+  }
+
+  private IOException explained(IOException e) {
+    String address = local.getAddress().getHostAddress();
+    // The JDK has one type for EADDRINUSE and EADDRNOTAVAIL, so only the text tells them apart.
+    String fix =
+        e instanceof BindException && String.valueOf(e.getMessage()).contains("in use")
+            ? "another process (a second speaker, or MetalLB) has UDP port %d; stop it"
+                .formatted(local.getPort())
+            : "%s must be an address of this node".formatted(address);
+    return new IOException(
+        "hello cannot bind UDP %s:%d: %s".formatted(address, local.getPort(), fix), e);
+  }
+
+  /** Returns the current selector, which {@link #reopen} replaces. */
+  Selector selector() {
+    return selector;
+  }
+
+  DatagramChannel channelTo(InetSocketAddress peer) {
+    return connected.getOrDefault(peer, open);
+  }
+
+  boolean isOpen(DatagramChannel channel) {
+    return channel == open;
+  }
+
+  /**
+   * Gives exactly these peers a socket of their own. A peer that cannot have one, for example
+   * because there is no route, is reached through the unconnected socket, without ICMP errors.
+   *
+   * @return whether every peer has one
+   */
+  boolean connectTo(Set<InetSocketAddress> peers) {
+    connected
+        .entrySet()
+        .removeIf(
+            entry -> {
+              if (!peers.contains(entry.getKey())) {
+                closeQuietly(entry.getValue());
+                return true;
+              }
+              return false;
+            });
+    peers.stream().filter(peer -> !connected.containsKey(peer)).forEach(this::connect);
+    return connected.size() == peers.size();
+  }
+
+  private void connect(InetSocketAddress peer) {
+    DatagramChannel channel = null;
+    try {
+      channel = DatagramChannel.open();
+      channel.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+      channel.bind(local).connect(peer);
+      channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, peer);
+      connected.put(peer, channel);
+    } catch (IOException | RuntimeException e) {
+      log.debug("hello cannot connect to {}", peer, e);
+      if (channel != null) {
+        closeQuietly(channel);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    connected.values().forEach(HeartbeatSockets::closeQuietly);
+    closeQuietly(open);
+    closeQuietly(selector);
+  }
+
+  private static void closeQuietly(AutoCloseable closeable) {
+    try {
+      closeable.close();
+    } catch (Exception e) {
+      // Nothing can be done about a socket that fails to close.
+    }
+  }
+}
