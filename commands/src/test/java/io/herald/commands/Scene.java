@@ -14,6 +14,7 @@ import io.herald.model.json.Records;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.state.StateDocument;
 import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
@@ -97,7 +98,7 @@ public final class Scene {
 
   /** A speaker that answers, but has not joined the cluster and therefore has no report. */
   public Scene outsider(String node) {
-    speakers.add(new SpeakerView(pod(node, ""), Tree.parse("{\"speakers\": []}"), ""));
+    speakers.add(answered(pod(node, ""), "{\"speakers\": []}"));
     return this;
   }
 
@@ -110,7 +111,12 @@ public final class Scene {
            "subnets": ["%2$s/24"]}]}]%4$s}
         """
             .formatted(node, host, node.substring(1), state.isEmpty() ? "" : ", " + state);
-    return new SpeakerView(pod(node, ""), Tree.parse(own), "");
+    return answered(pod(node, ""), own);
+  }
+
+  /** Returns a speaker that has responded with this JSON text as its {@code /state}. */
+  public static SpeakerView answered(SpeakerPod pod, String state) {
+    return SpeakerView.answered(pod, StateDocument.read(Tree.parse(state).fields()));
   }
 
   public static SpeakerPod pod(String node, String finding) {

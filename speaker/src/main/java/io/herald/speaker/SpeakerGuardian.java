@@ -35,6 +35,8 @@ import io.herald.health.probe.KubeletClient;
 import io.herald.kubernetes.endpoints.ApiPodWithdrawal;
 import io.herald.model.api.PodWithdrawal;
 import io.herald.model.json.Json;
+import io.herald.model.json.Records;
+import io.herald.model.state.StateDocument.UnreachableMember;
 import io.herald.model.threads.Threads;
 import io.herald.packets.capture.PolledCaptures;
 import io.herald.speaker.adapters.LabWire;
@@ -313,7 +315,7 @@ public final class SpeakerGuardian {
             () ->
                 Json.array(
                     cluster.state().getUnreachable(),
-                    member -> Json.object(Json.field("node", member.address()))));
+                    member -> Records.write(new UnreachableMember(member.address().toString()))));
     children.spawn(MembershipRelay.create(), "membership");
     children.spawn(
         ClusterMerge.create(settings, speaker.cluster(), speaker.keys(), speaker.control()),

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -45,9 +46,10 @@ public final class Bundle {
       throws IOException {
     Bundle bundle = new Bundle(client);
     progress.accept("reading the speakers' state");
+    Map<SpeakerPod, Tree> states = new ConcurrentHashMap<>();
     // Logs and objects are useful even without the permission to query the speakers.
-    Speakers speakers = client.speakersEvenIfForbidden();
-    bundle.speakers(speakers);
+    Speakers speakers = client.speakersEvenIfForbidden(states::put);
+    bundle.speakers(speakers, states);
     progress.accept("reading objects");
     bundle.objects();
     for (SpeakerView view : speakers.all()) {
@@ -57,7 +59,7 @@ public final class Bundle {
     return bundle.files;
   }
 
-  private void speakers(Speakers speakers) throws IOException {
+  private void speakers(Speakers speakers, Map<SpeakerPod, Tree> states) throws IOException {
     Map<String, Metrics> metrics = client.metrics(speakers);
     Map<String, Tree> members = client.members(speakers);
     for (SpeakerView view : speakers.all()) {
@@ -66,7 +68,8 @@ public final class Bundle {
         files.put(folder + "silent.txt", redaction.text(view.error()) + "\n");
         continue;
       }
-      add(folder + "state.json", TreeWriter.json(redaction.state(view.state())));
+      Tree state = states.getOrDefault(view.pod(), Tree.EMPTY);
+      add(folder + "state.json", TreeWriter.json(redaction.state(state)));
       if (members.get(view.node()) != null) {
         add(folder + "members.json", TreeWriter.json(redaction.state(members.get(view.node()))));
       }

@@ -15,6 +15,7 @@ import io.herald.kubernetes.documents.LiveCluster;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.state.StateDocument;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
 import java.io.IOException;
@@ -112,7 +113,7 @@ public final class AllocatorClient {
     } catch (AccessException e) {
       // A speaker before 0.4.0 has neither the route nor the section "problems".
       return new Reply<>(
-          Optional.empty(), e.isNotFound() && allocator.get().state().has("problems"));
+          Optional.empty(), e.isNotFound() && allocator.get().document().problems().isPresent());
     } catch (IllegalArgumentException e) {
       return new Reply<>(Optional.empty(), false);
     }
@@ -121,9 +122,8 @@ public final class AllocatorClient {
   private DecisionPass estimate() throws IOException {
     note.accept(
         "the allocator's decisions are estimated, because it has made none yet, cannot be reached, or is older than 0.4.0");
-    Tree own = speakers.settings();
-    String configMap =
-        own.text("configMap").isEmpty() ? ConfigurationReader.CONFIG_MAP : own.text("configMap");
+    StateDocument.SpeakerInfo own = speakers.settings();
+    String configMap = own.configMap().isEmpty() ? ConfigurationReader.CONFIG_MAP : own.configMap();
     return new AllocatorDecisions(
             new AllocatorDecisions.Facts(
                 new ClusterReading(namespace, configMap)
@@ -134,9 +134,9 @@ public final class AllocatorClient {
                 speakers.quarantined(),
                 Optional.of(speakers.routers()),
                 new PreviewSettings(
-                    Optional.of(own.text("loadBalancerClass")).filter(text -> !text.isEmpty()),
-                    own.flag("ignoreExcludeLabel"),
-                    own.flag("honourExcludeLabelStrictly"))))
+                    Optional.of(own.loadBalancerClass()).filter(text -> !text.isEmpty()),
+                    own.ignoreExcludeLabel(),
+                    own.honourExcludeLabelStrictly())))
         .pass();
   }
 }

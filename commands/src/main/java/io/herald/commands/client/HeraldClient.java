@@ -5,6 +5,7 @@ import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.model.problem.Problem;
+import io.herald.model.state.StateDocument;
 import io.herald.model.threads.Threads;
 import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.SpeakerStatuses;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -230,7 +232,7 @@ public final class HeraldClient implements AutoCloseable {
    * @throws IOException if the user lacks the permission, which must not look like an outage
    */
   public Speakers speakers() throws IOException {
-    Speakers speakers = speakersEvenIfForbidden();
+    Speakers speakers = speakersEvenIfForbidden((pod, state) -> {});
     Optional<String> refusal =
         speakers.all().stream().filter(SpeakerView::denied).map(SpeakerView::error).findFirst();
     // A single speaker that rejects a token which the others accept is a fault of that speaker.
@@ -261,8 +263,13 @@ public final class HeraldClient implements AutoCloseable {
     return ApiRecords.read(cluster, namespace, client.leaseName(namespace));
   }
 
-  /** Works like {@link #speakers}, but treats a forbidden request as no response. */
-  public Speakers speakersEvenIfForbidden() throws IOException {
+  /**
+   * Works like {@link #speakers}, but treats a forbidden request as no response.
+   *
+   * @param onState receives each speaker's complete {@code /state}, including the fields that this
+   *     release does not know. Several threads call it concurrently.
+   */
+  public Speakers speakersEvenIfForbidden(BiConsumer<SpeakerPod, Tree> onState) throws IOException {
     List<SpeakerPod> pods =
         discoveredPods.isEmpty()
             ? pods()
@@ -272,7 +279,9 @@ public final class HeraldClient implements AutoCloseable {
     if (pods.stream().anyMatch(pod -> pod.notRunningReason().isEmpty())) {
       client.loadToken(namespace);
     }
-    return asSpeakers(pods, scatterGather.ask(pods, this::view, views -> expectsMore(pods, views)));
+    return asSpeakers(
+        pods,
+        scatterGather.ask(pods, pod -> view(pod, onState), views -> expectsMore(pods, views)));
   }
 
   /**
@@ -289,7 +298,7 @@ public final class HeraldClient implements AutoCloseable {
   private static Speakers asSpeakers(List<SpeakerPod> pods, Map<SpeakerPod, SpeakerView> views) {
     return new Speakers(
         pods.stream()
-            .map(pod -> views.getOrDefault(pod, new SpeakerView(pod, Tree.EMPTY, TIMED_OUT)))
+            .map(pod -> views.getOrDefault(pod, SpeakerView.failed(pod, TIMED_OUT)))
             .toList());
   }
 
@@ -307,15 +316,21 @@ public final class HeraldClient implements AutoCloseable {
 
   /** Requests one speaker's state. */
   public SpeakerView view(SpeakerPod pod) {
+    return view(pod, (unused, state) -> {});
+  }
+
+  private SpeakerView view(SpeakerPod pod, BiConsumer<SpeakerPod, Tree> onState) {
     if (!pod.notRunningReason().isEmpty()) {
-      return new SpeakerView(pod, Tree.EMPTY, pod.notRunningReason());
+      return SpeakerView.failed(pod, pod.notRunningReason());
     }
     try {
-      return new SpeakerView(pod, client.state(pod), "");
+      Tree state = client.state(pod);
+      onState.accept(pod, state);
+      return SpeakerView.answered(pod, StateDocument.read(state.fields()));
     } catch (AccessException e) {
-      return new SpeakerView(pod, Tree.EMPTY, describeError(e.reason()), e.isDenied());
+      return new SpeakerView(pod, StateDocument.EMPTY, describeError(e.reason()), e.isDenied());
     } catch (IllegalArgumentException e) {
-      return new SpeakerView(pod, Tree.EMPTY, "its answer is " + e.getMessage());
+      return SpeakerView.failed(pod, "its answer is " + e.getMessage());
     }
   }
 

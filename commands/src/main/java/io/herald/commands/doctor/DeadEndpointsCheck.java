@@ -69,7 +69,7 @@ public final class DeadEndpointsCheck {
   /** Returns whether the feature is enabled on any speaker. */
   public static boolean isEnabled(Speakers speakers) {
     return speakers.answering().stream()
-        .anyMatch(view -> view.state().at("speaker").flag("withdrawDeadEndpoints"));
+        .anyMatch(view -> view.document().speaker().withdrawDeadEndpoints());
   }
 
   /** Checks that disabling the feature has not left the permission without its policy. */

@@ -82,7 +82,7 @@ public final class DoctorCommand extends ClusterSubcommand {
                 : DeadEndpointsCheck::leftover)
         .ifPresent(findings::add);
     findings.addAll(CiliumPools.findings(client.cluster(), progress));
-    if (speakers.allocator().filter(view -> view.state().has("problems")).isEmpty()) {
+    if (speakers.allocator().flatMap(view -> view.document().problems()).isEmpty()) {
       findings.addAll(
           Problem.summarize(
               list(client, progress, "/api/v1/services").stream()

@@ -3,8 +3,8 @@ package io.herald.commands.explain;
 import io.herald.commands.client.HeraldClient;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.state.AllocatorSection;
 import io.herald.speaker.status.Speakers;
 import java.util.Comparator;
 import java.util.Optional;
@@ -23,15 +23,13 @@ public record AddressHistory(String since, String from, String reason) {
   public static AddressHistory of(
       String address, ServiceKey service, HeraldClient client, Speakers speakers)
       throws AccessException {
-    Optional<Tree> move =
-        speakers.allocation().objects("moves").stream()
-            .filter(one -> one.text("address").equals(address))
+    Optional<AllocatorSection.LastMove> move =
+        speakers.allocation().moves().stream()
+            .filter(last -> last.address().equals(address))
             .findFirst();
     return move.isPresent()
         ? new AddressHistory(
-            move.get().text("at").replaceAll("\\.\\d+Z$", "Z"),
-            move.get().text("from"),
-            move.get().text("reason"))
+            move.get().at().replaceAll("\\.\\d+Z$", "Z"), move.get().from(), move.get().reason())
         : announced(service, client.cluster(), client.namespace());
   }
 

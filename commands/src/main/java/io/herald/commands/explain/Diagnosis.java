@@ -70,8 +70,7 @@ public record Diagnosis(String cause, String message, String fix) {
     if (!decision.ours()) {
       return otherClass(
           service,
-          Optional.of(speakers.settings().text("loadBalancerClass"))
-              .filter(text -> !text.isEmpty()));
+          Optional.of(speakers.settings().loadBalancerClass()).filter(text -> !text.isEmpty()));
     }
     return announced(service, decision, speakers);
   }
@@ -189,7 +188,7 @@ public record Diagnosis(String cause, String message, String fix) {
     if (reported.isPresent()) {
       return new Diagnosis("Unassigned", about + reported.get(), "");
     }
-    return speakers.allocation().flag("apiReachable")
+    return speakers.allocation().apiReachable()
         ? new Diagnosis(
             "Pending",
             about + "allocation is pending",

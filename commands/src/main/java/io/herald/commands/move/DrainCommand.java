@@ -111,7 +111,7 @@ public final class DrainCommand extends ClusterSubcommand {
       return SUCCESS;
     }
     Speakers before = client.speakers();
-    if (before.settings().flag("ignoreExcludeLabel")) {
+    if (before.settings().ignoreExcludeLabel()) {
       printLine(
           "The label has no effect in this cluster: herald.services.ignore-exclude-label is set."
               + " Cordon the node and delete its speaker's pod instead: the speaker then hands its addresses over.");

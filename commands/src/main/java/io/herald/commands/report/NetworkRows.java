@@ -1,9 +1,11 @@
 package io.herald.commands.report;
 
 import io.herald.commands.cli.Output;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Records;
 import io.herald.model.snapshot.Service;
+import io.herald.model.state.AllocatorSection;
+import io.herald.model.state.AllocatorSection.Lease;
+import io.herald.model.state.AllocatorSection.PoolEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -11,11 +13,11 @@ import java.util.stream.Stream;
 
 /** The rows that {@code status} and {@code explain} show for pools that follow the network. */
 public final class NetworkRows {
-  private final List<Tree> pools;
+  private final List<PoolEntry> pools;
 
   /** Reads the pools from the allocator's section of {@code /state}. */
-  public NetworkRows(Tree allocator) {
-    pools = allocator.objects("pools");
+  public NetworkRows(AllocatorSection allocator) {
+    pools = allocator.pools();
   }
 
   public List<Map<String, Object>> leases() {
@@ -27,37 +29,34 @@ public final class NetworkRows {
     List<String> addresses = Records.texts(service.ingress());
     return leases(
         lease ->
-            lease.text("service").equals(service.key().toString())
-                || addresses.contains(lease.text("address")));
+            lease.service().equals(service.key().toString())
+                || addresses.contains(lease.address()));
   }
 
-  private List<Map<String, Object>> leases(Predicate<Tree> wanted) {
+  private List<Map<String, Object>> leases(Predicate<Lease> wanted) {
     return pools.stream()
         .flatMap(pool -> leasesOf(pool).filter(wanted).map(lease -> row(pool, lease)))
         .toList();
   }
 
-  private static Map<String, Object> row(Tree pool, Tree lease) {
+  private static Map<String, Object> row(PoolEntry pool, Lease lease) {
     return Output.row(
-        "leaseFor", lease.text("service"),
-        "pool", pool.text("pool"),
-        "address", lease.text("address"),
-        "mac", lease.text("mac"),
-        "server", lease.text("server"),
-        "expires", lease.text("expires"));
+        "leaseFor", lease.service(),
+        "pool", pool.pool(),
+        "address", lease.address(),
+        "mac", lease.mac(),
+        "server", lease.server(),
+        "expires", lease.expires());
   }
 
   public List<Map<String, Object>> prefixes() {
     return pools.stream()
-        .filter(pool -> !pool.at("network").text("ipv6Prefix").isEmpty())
-        .map(
-            pool ->
-                Output.row(
-                    "pool", pool.text("pool"), "ipv6Prefix", pool.at("network").text("ipv6Prefix")))
+        .filter(pool -> !pool.network().ipv6Prefix().isEmpty())
+        .map(pool -> Output.row("pool", pool.pool(), "ipv6Prefix", pool.network().ipv6Prefix()))
         .toList();
   }
 
-  private static Stream<Tree> leasesOf(Tree pool) {
-    return pool.at("network").objects("leases").stream();
+  private static Stream<Lease> leasesOf(PoolEntry pool) {
+    return pool.network().leases().stream();
   }
 }

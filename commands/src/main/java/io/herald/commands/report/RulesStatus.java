@@ -73,7 +73,8 @@ public final class RulesStatus {
   private static boolean areOff(Speakers speakers) {
     return speakers.answering().size() > 1
         && speakers.answering().stream()
-            .noneMatch(view -> view.document().rings().enabled() || view.state().has("spread"));
+            .noneMatch(
+                view -> view.document().rings().enabled() || view.document().spread().isPresent());
   }
 
   /**
@@ -81,7 +82,7 @@ public final class RulesStatus {
    */
   private static boolean lacksOptionalRules(SpeakerView view) {
     return !view.document().rings().problem().isEmpty()
-        && view.document().spread().problem().isEmpty();
+        && view.document().spreadProblem().isEmpty();
   }
 
   private static List<String> withoutKubeProxy(Speakers speakers) {

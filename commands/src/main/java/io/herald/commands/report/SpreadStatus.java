@@ -19,7 +19,8 @@ public final class SpreadStatus {
 
   /** Returns the spread addresses for which the speaker's node may have connections. */
   public static List<Share> shares(SpeakerView view) {
-    return view.document().spread().addresses().stream()
+    return view.document().spread().stream()
+        .flatMap(spread -> spread.addresses().stream())
         .map(
             share ->
                 new Share(

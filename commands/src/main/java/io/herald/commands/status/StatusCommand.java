@@ -11,9 +11,9 @@ import io.herald.commands.report.NetworkRows;
 import io.herald.commands.report.ProblemOutput;
 import io.herald.commands.report.Recorded;
 import io.herald.commands.report.Strictness;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.plan.Plan;
 import io.herald.model.problem.Problem;
+import io.herald.model.state.AllocatorSection;
 import io.herald.model.state.FailedNode;
 import io.herald.speaker.status.ClusterProblems;
 import io.herald.speaker.status.DepartingNodes;
@@ -67,7 +67,7 @@ public final class StatusCommand extends ClusterSubcommand {
             .map(view -> node(view, speakers, statuses.status(view), problems))
             .toList();
     List<Map<String, Object>> pools =
-        speakers.allocation().objects("pools").stream().map(StatusCommand::pool).toList();
+        speakers.allocation().pools().stream().map(StatusCommand::pool).toList();
     List<Map<String, Object>> retiring =
         DepartingNodes.retiring(speakers).stream().map(StatusCommand::retiring).toList();
     ReportedChecks checks = new ReportedChecks(speakers);
@@ -184,12 +184,12 @@ public final class StatusCommand extends ClusterSubcommand {
         "newClientsGoTo", String.join(", ", one.successors()));
   }
 
-  private static Map<String, Object> pool(Tree pool) {
+  private static Map<String, Object> pool(AllocatorSection.PoolEntry pool) {
     return Output.row(
-        "pool", pool.text("pool"),
-        "ipv4InUse", pool.number("assignedIPv4"),
-        "ipv4Free", pool.number("availableIPv4"),
-        "ipv6InUse", pool.number("assignedIPv6"),
-        "ipv6Free", pool.number("availableIPv6"));
+        "pool", pool.pool(),
+        "ipv4InUse", pool.assignedIPv4(),
+        "ipv4Free", pool.availableIPv4(),
+        "ipv6InUse", pool.assignedIPv6(),
+        "ipv6Free", pool.availableIPv6());
   }
 }

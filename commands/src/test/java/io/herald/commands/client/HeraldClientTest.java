@@ -3,7 +3,6 @@ package io.herald.commands.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.commands.Scene;
-import io.herald.kubernetes.access.Tree;
 import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.SpeakerView;
 import java.util.List;
@@ -30,7 +29,7 @@ class HeraldClientTest {
 
   @Test
   void refusedRequest_endsTheWaitOnlyForThatSpeaker() {
-    var refused = new SpeakerView(N2, Tree.EMPTY, "connection refused");
+    var refused = SpeakerView.failed(N2, "connection refused");
 
     assertThat(HeraldClient.expectsMore(PODS, Map.of(N2, refused))).isTrue();
     assertThat(HeraldClient.expectsMore(PODS, Map.of(N1, reportsN2As("alive"), N2, refused)))

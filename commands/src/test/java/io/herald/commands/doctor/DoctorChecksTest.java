@@ -55,17 +55,15 @@ public class DoctorChecksTest {
 
   static List<Arguments> findings() {
     SpeakerView crashing =
-        new SpeakerView(Scene.pod("n2", "CrashLoopBackOff"), Tree.EMPTY, "CrashLoopBackOff");
-    SpeakerView silent = new SpeakerView(Scene.pod("n2", ""), Tree.EMPTY, "502 refused");
+        SpeakerView.failed(Scene.pod("n2", "CrashLoopBackOff"), "CrashLoopBackOff");
+    SpeakerView silent = SpeakerView.failed(Scene.pod("n2", ""), "502 refused");
     SpeakerView twin =
-        new SpeakerView(
+        Scene.answered(
             Scene.pod("n2", ""),
-            Tree.parse(
-                """
+            """
                 {"speakers": [{"node": "n2", "lane": "192.168.1.2:7946#1", "interfaces": [
                   {"name": "eth0", "mac": "02:00:00:00:00:01"}]}]}
-                """),
-            "");
+                """);
     SpeakerPod old =
         new SpeakerPod(
             Scene.NAMESPACE, "p", "n2", 8558, true, "", "registry:5000/herald:0.9", false);
@@ -111,7 +109,7 @@ public class DoctorChecksTest {
             "7946"),
         Arguments.of(evidence(N1, twin), "same hardware address 02:00:00:00:00:01", "its own"),
         Arguments.of(
-            evidence(N1, new SpeakerView(old, N2.state(), "")),
+            evidence(N1, SpeakerView.answered(old, N2.document())),
             "several versions: 0.9 on n2; 1.0 on n1",
             "kubectl -n herald-system rollout"),
         Arguments.of(
@@ -150,7 +148,7 @@ public class DoctorChecksTest {
     List<SpeakerView> views =
         names.stream()
             .limit(speakers)
-            .map(name -> new SpeakerView(Scene.pod(name, ""), Tree.EMPTY, ""))
+            .map(name -> Scene.answered(Scene.pod(name, ""), "{}"))
             .toList();
     DoctorChecks.Evidence evidence =
         new DoctorChecks.Evidence(new Speakers(views), Set.copyOf(names), Map.of(), List.of());
@@ -169,13 +167,12 @@ public class DoctorChecksTest {
        {"name": "%2$s", "mac": "02:00:00:00:00:0%1$d", "carrier": true, "arp": true,
         "subnets": ["%3$s", "fe80::%1$d/64"]}]}]}
      """;
-    var bridge = Tree.parse(report.formatted(1, "br0", "172.18.0.1/16"));
-    var lan = Tree.parse(report.formatted(2, "eth0", "192.168.1.2/24"));
+    var bridge = Scene.answered(N1.pod(), report.formatted(1, "br0", "172.18.0.1/16"));
+    var lan = Scene.answered(N2.pod(), report.formatted(2, "eth0", "192.168.1.2/24"));
     String frames = "herald_link_received_frames_total{interface=\"%s\"} %d";
     var evidence =
         new DoctorChecks.Evidence(
-            new Speakers(
-                List.of(new SpeakerView(N1.pod(), bridge, ""), new SpeakerView(N2.pod(), lan, ""))),
+            new Speakers(List.of(bridge, lan)),
             Set.of("n1", "n2"),
             Map.of(
                 "n1",
@@ -200,10 +197,8 @@ public class DoctorChecksTest {
         IntStream.of(1, 2)
             .mapToObj(
                 i ->
-                    new SpeakerView(
-                        SpeakerPod.running("n" + i, 9000, true),
-                        Tree.parse(state.formatted(i, 3 - i)),
-                        ""))
+                    Scene.answered(
+                        SpeakerPod.running("n" + i, 9000, true), state.formatted(i, 3 - i)))
             .toList();
 
     assertThat(

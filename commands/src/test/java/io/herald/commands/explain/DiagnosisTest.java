@@ -257,7 +257,7 @@ class DiagnosisTest {
   /** Without a response no address is known, so none may be reported as nonexistent. */
   @Test
   void speakersThatDoNotRespond_areReportedWithTheReason() throws Exception {
-    SpeakerView silent = new SpeakerView(Scene.pod("n1", ""), Tree.EMPTY, "connection refused");
+    SpeakerView silent = SpeakerView.failed(Scene.pod("n1", ""), "connection refused");
 
     assertThatThrownBy(() -> new Speakers(List.of(silent)).requireAnswer())
         .hasMessage("no speaker answers; n1: connection refused");
@@ -271,11 +271,9 @@ class DiagnosisTest {
   @Test
   void speakersOfOtherReleases_breakNothing() {
     SpeakerView odd =
-        new SpeakerView(
+        Scene.answered(
             Scene.pod("n1", ""),
-            Tree.parse(
-                "{\"plan\": [], \"speakers\": {\"a\": 1}, \"allocator\": null, \"wire\": 7}"),
-            "");
+            "{\"plan\": [], \"speakers\": {\"a\": 1}, \"allocator\": null, \"wire\": 7}");
     Speakers speakers = new Speakers(List.of(odd));
 
     assertThat(speakers.plan().assignments()).isEmpty();

@@ -172,10 +172,7 @@ class ProblemListTest {
                 """
                     .formatted(Instant.now().minusSeconds(age), restarts, reason)));
 
-    assertThat(
-            list(
-                Scene.view("n1", "\"standsInFor\": [\"n2\"]"),
-                new SpeakerView(pod, Tree.EMPTY, reason)))
+    assertThat(list(Scene.view("n1", "\"standsInFor\": [\"n2\"]"), SpeakerView.failed(pod, reason)))
         .isEqualTo(
             severity.isEmpty()
                 ? List.of()
@@ -189,7 +186,7 @@ class ProblemListTest {
     String state =
         "{%s, \"standsInFor\": [\"n2\"], \"replacedSpeakers\": [\"%s\"]}"
             .formatted(ALLOCATES, replaced);
-    SpeakerView view = new SpeakerView(SpeakerPod.running("n1", 8558, true), Tree.parse(state), "");
+    SpeakerView view = Scene.answered(SpeakerPod.running("n1", 8558, true), state);
 
     assertThat(String.join(", ", list(view))).isEqualTo(expected);
   }

@@ -3,7 +3,6 @@ package io.herald.commands.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.commands.Scene;
-import io.herald.kubernetes.access.Tree;
 import io.herald.speaker.status.SpeakerStatuses;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
@@ -47,10 +46,10 @@ class SpeakerStatusesTest {
     "kubelet,         Error,   True,    DOWN",
   })
   void status(String says, String notRunning, String ready, SpeakerStatuses.Status expected) {
-    SpeakerView n1 = new SpeakerView(Scene.pod("n1", notRunning), Tree.EMPTY, "no answer");
+    SpeakerView n1 = SpeakerView.failed(Scene.pod("n1", notRunning), "no answer");
     SpeakerView n2 =
         says.equals("unreachable")
-            ? new SpeakerView(Scene.pod("n2", ""), Tree.EMPTY, "no answer")
+            ? SpeakerView.failed(Scene.pod("n2", ""), "no answer")
             : view("n2", says);
     Speakers speakers = new Speakers(List.of(n1, n2), Map.of("n1", ready, "n2", "True"));
 

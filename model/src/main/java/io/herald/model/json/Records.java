@@ -8,13 +8,17 @@ import java.lang.reflect.Type;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Maps records to JSON and back, by the names of their components. A component is a string, a long,
- * a boolean, an enum, a list or another record. A missing or wrongly typed field reads as empty, so
- * documents of other releases can be read.
+ * a boolean, an enum, a list or another record. A missing or wrongly typed field reads as an empty
+ * value, or as an enum's first constant, so that documents of other releases can be read.
+ *
+ * <p>A record that is only read may wrap a component in {@link Optional} to tell a missing field
+ * from an empty one. The {@code Optional} is empty only if the field is missing or null.
  */
 public final class Records {
 
@@ -27,7 +31,7 @@ public final class Records {
     return GSON.toJsonTree(value);
   }
 
-  /** Returns the text of each element. */
+  /** Returns the result of {@code toString} for each element. */
   public static List<String> texts(Collection<?> elements) {
     return elements.stream().map(Object::toString).toList();
   }
@@ -38,9 +42,13 @@ public final class Records {
   }
 
   private static Object bind(@Nullable Object json, Type type) {
-    if (type instanceof ParameterizedType list) {
-      List<?> elements = json instanceof List<?> some ? some : List.of();
-      return elements.stream().map(each -> bind(each, list.getActualTypeArguments()[0])).toList();
+    if (type instanceof ParameterizedType container) {
+      Type content = container.getActualTypeArguments()[0];
+      if (container.getRawType() == Optional.class) {
+        return Optional.ofNullable(json).map(value -> bind(value, content));
+      }
+      List<?> elements = json instanceof List<?> list ? list : List.of();
+      return elements.stream().map(element -> bind(element, content)).toList();
     } else if (type == String.class) {
       return json instanceof String text ? text : "";
     } else if (type == long.class) {

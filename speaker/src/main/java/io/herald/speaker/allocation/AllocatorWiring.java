@@ -3,7 +3,6 @@ package io.herald.speaker.allocation;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.ActorContext;
-import com.google.gson.JsonElement;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.allocator.AllocatorHealth;
 import io.herald.allocator.AllocatorPorts;
@@ -18,7 +17,8 @@ import io.herald.kubernetes.KubernetesConnection;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.model.api.KubernetesApi;
 import io.herald.model.api.WriteProblem;
-import io.herald.model.json.Json;
+import io.herald.model.json.Records;
+import io.herald.model.state.StateDocument.WriteFault;
 import io.herald.model.threads.Threads;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.metrics.ApiTraffic;
@@ -52,7 +52,10 @@ public final class AllocatorWiring {
     if (!settings.kubernetes().enabled()) {
       return system.ignoreRef();
     }
-    state.section("apiWrites", () -> describe(traffic.writeProblem()));
+    state.section(
+        "apiWrites",
+        () ->
+            Records.write(traffic.writeProblem().map(AllocatorWiring::toEntry).stream().toList()));
     state.problems("api", traffic::problems);
     KubernetesSettings kubernetes = kubernetesSettings(settings);
     ActorRef<Elector.Command> elector =
@@ -83,15 +86,9 @@ public final class AllocatorWiring {
     return allocator;
   }
 
-  /** Returns a list, which is empty if there is no problem. */
-  private static JsonElement describe(Optional<WriteProblem> found) {
-    return Json.array(
-        found.stream().toList(),
-        problem ->
-            Json.object(
-                Json.field("refused", problem.kind() == WriteProblem.Kind.REFUSED),
-                Json.field("message", problem.message()),
-                Json.field("fix", problem.fix())));
+  private static WriteFault toEntry(WriteProblem problem) {
+    return new WriteFault(
+        problem.kind() == WriteProblem.Kind.REFUSED, problem.message(), problem.fix());
   }
 
   static AllocatorSettings allocatorSettings(Settings settings) {

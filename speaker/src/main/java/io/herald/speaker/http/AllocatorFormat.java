@@ -8,17 +8,20 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.herald.allocator.AllocatorStatus;
 import io.herald.allocator.allocation.PoolUsage;
-import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.plan.Move;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.config.NetworkState;
-import io.herald.model.net.IpAddress;
+import io.herald.model.json.Records;
+import io.herald.model.state.AllocatorSection.LastMove;
+import io.herald.model.state.AllocatorSection.ObjectProblem;
+import io.herald.model.state.AllocatorSection.UnannouncedAddress;
+import io.herald.model.state.AllocatorSection.UnassignedService;
 import io.herald.model.state.NetworkStateJson;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** Writes the {@link AllocatorStatus} as JSON. The address plan has its own section. */
 final class AllocatorFormat {
@@ -37,31 +40,31 @@ final class AllocatorFormat {
       state.addProperty("configured", status.configured());
       state.add("problems", array(status.problems(), AllocatorFormat::problem));
       state.add("pools", array(status.pools(), AllocatorFormat::pool));
-      state.add("unassigned", reasons("service", status.unassigned(), reason -> reason));
-      state.add("unannounced", reasons("address", status.unannounced(), Unannounced::message));
+      state.add("unassigned", entries(status.unassigned(), UnassignedService::new));
+      state.add(
+          "unannounced",
+          entries(
+              status.unannounced(),
+              (address, why) -> new UnannouncedAddress(address, why.message())));
       state.add(
           "quarantined", array(new TreeSet<>(status.quarantined().keySet()), address -> address));
-      state.add("moves", array(new TreeMap<>(status.moves()).entrySet(), AllocatorFormat::move));
+      state.add("moves", entries(status.moves(), AllocatorFormat::move));
     }
     return state;
   }
 
-  private static JsonElement move(Map.Entry<IpAddress, Move> move) {
-    return object(
-        field("address", move.getKey()),
-        field("from", move.getValue().from()),
-        field("to", move.getValue().to()),
-        field("at", move.getValue().at()),
-        field("reason", move.getValue().reason()));
+  private static LastMove move(String address, Move move) {
+    return new LastMove(address, move.from(), move.to(), move.at().toString(), move.reason());
   }
 
   private static JsonElement problem(ConfigurationProblem problem) {
-    return object(
-        field("severity", problem.severity().name().toLowerCase(Locale.ROOT)),
-        field("object", problem.object()),
-        field("field", problem.field()),
-        field("message", problem.message()),
-        field("fix", problem.fix()));
+    return Records.write(
+        new ObjectProblem(
+            problem.severity().name().toLowerCase(Locale.ROOT),
+            problem.object().toString(),
+            problem.field(),
+            problem.message(),
+            problem.fix()));
   }
 
   private static JsonElement pool(PoolUsage usage) {
@@ -78,12 +81,11 @@ final class AllocatorFormat {
     return pool;
   }
 
-  private static <K extends Comparable<K>, V> JsonElement reasons(
-      String subject, Map<K, V> reasons, Function<V, String> describe) {
+  /** Returns a JSON array with one object for each entry of the map, sorted by key. */
+  private static <K extends Comparable<K>, V> JsonElement entries(
+      Map<K, V> map, BiFunction<String, V, Record> toRecord) {
     return array(
-        new TreeMap<>(reasons).entrySet(),
-        entry ->
-            object(
-                field(subject, entry.getKey()), field("reason", describe.apply(entry.getValue()))));
+        new TreeMap<>(map).entrySet(),
+        entry -> Records.write(toRecord.apply(entry.getKey().toString(), entry.getValue())));
   }
 }

@@ -1,6 +1,5 @@
 package io.herald.speaker.http;
 
-import static io.herald.model.json.Json.field;
 import static io.herald.model.json.Json.object;
 import static io.herald.model.json.Records.write;
 
@@ -161,14 +160,15 @@ public final class StateSections {
   public static void register(StateRegistry state, Settings settings) {
     String version = StateSections.class.getPackage().getImplementationVersion();
     JsonElement speaker =
-        object(
-            field("node", settings.node().name()),
-            field("version", version == null ? "" : version),
-            field("loadBalancerClass", settings.services().loadBalancerClass()),
-            field("ignoreExcludeLabel", settings.services().ignoreExcludeLabel()),
-            field("honourExcludeLabelStrictly", settings.services().honourExcludeLabelStrictly()),
-            field("configMap", settings.services().configMap()),
-            field("withdrawDeadEndpoints", settings.kubernetes().withdrawDeadEndpoints()));
+        write(
+            new StateDocument.SpeakerInfo(
+                settings.node().name(),
+                version == null ? "" : version,
+                settings.services().loadBalancerClass(),
+                settings.services().ignoreExcludeLabel(),
+                settings.services().honourExcludeLabelStrictly(),
+                settings.services().configMap(),
+                settings.kubernetes().withdrawDeadEndpoints()));
     state.section("speaker", () -> speaker);
   }
 

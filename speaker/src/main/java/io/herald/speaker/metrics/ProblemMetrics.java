@@ -6,6 +6,7 @@ import io.herald.kubernetes.access.Tree;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.problem.Problem;
 import io.herald.model.state.ClusterState;
+import io.herald.model.state.StateDocument;
 import io.herald.speaker.status.ClusterProblems;
 import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.SpeakerView;
@@ -79,7 +80,8 @@ public final class ProblemMetrics {
   private SpeakerView ownView() {
     JsonObject sections = new JsonObject();
     state.apply(SECTIONS).forEach(sections::add);
-    return new SpeakerView(SpeakerPod.running(node, 0, true), Tree.of(sections), "");
+    return SpeakerView.answered(
+        SpeakerPod.running(node, 0, true), StateDocument.read(Tree.of(sections).fields()));
   }
 
   private List<Problem> ofNodes(SpeakerView view) {

@@ -15,6 +15,7 @@ import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.net.Hosts;
 import io.herald.model.plan.Lane;
+import io.herald.model.state.StateDocument;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.status.ClusterProblems;
 import io.herald.speaker.status.SpeakerPod;
@@ -147,7 +148,8 @@ final class Overview {
           new SpeakerView(
               SpeakerPod.running(node, managementPort, !Json.text(state, "ready").equals("false")),
               abridge(state, cluster),
-              Json.text(member, "silence")));
+              Json.text(member, "silence"),
+              false));
     }
     Speakers speakers = new Speakers(views);
     SpeakerStatuses verdicts = speakers.statuses();
@@ -164,7 +166,7 @@ final class Overview {
   /**
    * Leaves out the lists that grow with the number of Services, because a speaker's heap is small.
    */
-  private static Tree abridge(JsonObject state, JsonObject cluster) {
+  private static StateDocument abridge(JsonObject state, JsonObject cluster) {
     JsonObject abridged = new JsonObject();
     abridged.asMap().putAll(state.asMap());
     abridged.add("speakers", cluster.get("speakers"));
@@ -177,7 +179,7 @@ final class Overview {
       abridged.remove("bgp");
       abridged.remove("spread");
     }
-    return Tree.of(abridged);
+    return StateDocument.read(Tree.of(abridged).fields());
   }
 
   private Set<String> hosts() {

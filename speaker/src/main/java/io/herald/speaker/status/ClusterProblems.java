@@ -183,8 +183,8 @@ public final class ClusterProblems {
   private void unreachableMembers() {
     Map<String, Set<String>> witnesses = new TreeMap<>();
     for (SpeakerView view : speakers.answering()) {
-      view.state().objects("unreachable").stream()
-          .map(one -> nodeAt(one.text("node")))
+      view.document().unreachable().stream()
+          .map(member -> nodeAt(member.node()))
           .filter(node -> speakers.on(node).filter(SpeakerView::answers).isPresent())
           .forEach(
               node -> witnesses.computeIfAbsent(node, unused -> new TreeSet<>()).add(view.node()));
@@ -223,7 +223,7 @@ public final class ClusterProblems {
   private void clusters() {
     Map<String, Set<String>> clusters = new TreeMap<>();
     for (SpeakerView view : speakers.answering()) {
-      String identity = view.state().at("cluster").text("identity");
+      String identity = view.document().cluster().identity();
       if (!identity.isEmpty()) {
         clusters.computeIfAbsent(identity, unused -> new TreeSet<>()).add(view.node());
       }

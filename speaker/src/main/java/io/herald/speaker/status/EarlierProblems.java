@@ -2,9 +2,10 @@ package io.herald.speaker.status;
 
 import io.herald.allocator.explain.AllocatorProblems;
 import io.herald.bgp.node.RouterProblems;
-import io.herald.kubernetes.access.Tree;
 import io.herald.model.api.WriteProblem;
+import io.herald.model.json.Records;
 import io.herald.model.problem.Problem;
+import io.herald.model.state.AllocatorSection;
 import io.herald.model.state.NetworkStateJson;
 import io.herald.model.state.NodeProblems;
 import io.herald.model.state.StateDocument;
@@ -21,36 +22,35 @@ final class EarlierProblems {
     String node = view.node();
     StateDocument state = view.document();
     List<Problem> all = new ArrayList<>(NodeProblems.ofInterfaces(node, state.wire()));
-    all.addAll(NodeProblems.ofRules(node, state.rules(), state.rings(), state.spread().problem()));
-    RouterProblems.routerFailed(node, view.state().at("bgp").text("problem")).ifPresent(all::add);
-    for (Tree one : view.state().objects("apiWrites")) {
-      all.add(
-          WriteProblem.problem(one.flag("refused"), node, one.text("message"), one.text("fix")));
+    all.addAll(NodeProblems.ofRules(node, state.rules(), state.rings(), state.spreadProblem()));
+    state
+        .bgp()
+        .flatMap(bgp -> RouterProblems.routerFailed(node, bgp.problem()))
+        .ifPresent(all::add);
+    for (var fault : state.apiWrites()) {
+      all.add(WriteProblem.problem(fault.refused(), node, fault.message(), fault.fix()));
     }
-    Tree allocator = view.state().at("allocator");
-    for (Tree one : allocator.objects("problems")) {
+    AllocatorSection allocator = state.allocator();
+    for (var problem : allocator.problems()) {
       String message =
-          (one.text("field").isEmpty() ? "" : one.text("field") + ": ") + one.text("message");
+          (problem.field().isEmpty() ? "" : problem.field() + ": ") + problem.message();
       all.add(
-          Set.of("error", "refused").contains(one.text("severity"))
-              ? Problem.error("InvalidConfiguration", one.text("object"), message, one.text("fix"))
-              : Problem.warning(
-                  "ConfigurationWarning", one.text("object"), message, one.text("fix")));
+          Set.of("error", "refused").contains(problem.severity())
+              ? Problem.error("InvalidConfiguration", problem.object(), message, problem.fix())
+              : Problem.warning("ConfigurationWarning", problem.object(), message, problem.fix()));
     }
-    for (Tree one : allocator.objects("unassigned")) {
+    for (var entry : allocator.unassigned()) {
       all.add(
           Problem.error(
-              "NoAddress",
-              "Service " + one.text("service"),
-              "no address: " + one.text("reason"),
-              ""));
+              "NoAddress", "Service " + entry.service(), "no address: " + entry.reason(), ""));
     }
-    for (Tree one : allocator.objects("unannounced")) {
-      all.add(Problem.error("NotAnnounced", one.text("address"), one.text("reason"), ""));
+    for (var entry : allocator.unannounced()) {
+      all.add(Problem.error("NotAnnounced", entry.address(), entry.reason(), ""));
     }
-    for (Tree pool : allocator.objects("pools")) {
-      AllocatorProblems.ofLeases(NetworkStateJson.read(pool.at("network").json()))
-          .forEach(all::add);
+    for (var pool : allocator.pools()) {
+      // Convert the leases through JSON, because only NetworkStateJson validates their fields.
+      var network = NetworkStateJson.read(Records.write(pool.network()).getAsJsonObject());
+      AllocatorProblems.ofLeases(network).forEach(all::add);
     }
     return Problem.summarize(all);
   }

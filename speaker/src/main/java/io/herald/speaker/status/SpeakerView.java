@@ -1,29 +1,25 @@
 package io.herald.speaker.status;
 
-import io.herald.kubernetes.access.Tree;
-import io.herald.model.json.Records;
 import io.herald.model.problem.Problem;
 import io.herald.model.state.StateDocument;
 import java.util.List;
 import java.util.Set;
 
 /**
- * A speaker and its response.
+ * A speaker's pod, and the outcome of a request for that speaker's {@code /state}.
  *
- * @param state the content of {@code /state}; empty if the request failed
- * @param document the typed sections of {@code state}
+ * @param document the response, which is empty if the request failed
  * @param error why the request failed, or an empty string
  * @param denied whether the API server or the speaker responded with 403
  */
-public record SpeakerView(
-    SpeakerPod pod, Tree state, StateDocument document, String error, boolean denied) {
+public record SpeakerView(SpeakerPod pod, StateDocument document, String error, boolean denied) {
 
-  public SpeakerView(SpeakerPod pod, Tree state, String error) {
-    this(pod, state, error, false);
+  public static SpeakerView answered(SpeakerPod pod, StateDocument document) {
+    return new SpeakerView(pod, document, "", false);
   }
 
-  public SpeakerView(SpeakerPod pod, Tree state, String error, boolean denied) {
-    this(pod, state, Records.read(state.fields(), StateDocument.class), error, denied);
+  public static SpeakerView failed(SpeakerPod pod, String error) {
+    return new SpeakerView(pod, StateDocument.EMPTY, error, false);
   }
 
   public boolean answers() {
@@ -36,18 +32,18 @@ public record SpeakerView(
 
   /** Returns the reported version, or else the image tag. */
   public String version() {
-    String version = state.at("speaker").text("version");
+    String version = document.speaker().version();
     return version.isEmpty() ? pod.tag() : version;
   }
 
   /** Returns whether the speaker's allocator holds the Lease. */
   public boolean allocates() {
-    return state.at("allocator").flag("holding");
+    return document.allocator().holding();
   }
 
   /** Returns whether the speaker's allocator places addresses, with or without the Lease. */
   boolean plans() {
-    return allocates() || state.at("allocator").flag("planning");
+    return allocates() || document.allocator().planning();
   }
 
   /** Returns the addresses that the node announces at layer 2. */
@@ -57,12 +53,15 @@ public record SpeakerView(
 
   /** Returns the prefixes that the node announces over BGP. */
   public List<String> routes() {
-    return state.at("bgp").objects("routes").stream().map(one -> one.text("prefix")).toList();
+    return document.bgp().stream()
+        .flatMap(bgp -> bgp.routes().stream())
+        .map(StateDocument.BgpRoute::prefix)
+        .toList();
   }
 
   /** Returns the problems that the speaker's parts report. */
   public List<Problem> problems() {
-    return state.has("problems") ? document.problems() : EarlierProblems.of(this);
+    return document.problems().orElseGet(() -> EarlierProblems.of(this));
   }
 
   /** Returns whether this speaker receives a node's heartbeats. */

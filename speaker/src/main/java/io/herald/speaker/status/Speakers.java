@@ -5,7 +5,9 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.state.AllocatorSection;
 import io.herald.model.state.FailedNode;
+import io.herald.model.state.StateDocument;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -97,20 +99,21 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   public Optional<SpeakerView> allocator() {
     return answering().stream()
         .filter(SpeakerView::plans)
-        .max(Comparator.comparingLong(view -> view.state().at("allocator").number("term")));
+        .max(Comparator.comparingLong(view -> view.document().allocator().term()));
   }
 
   /** Returns the settings that the allocator reports, or else another speaker. */
-  public Tree settings() {
+  public StateDocument.SpeakerInfo settings() {
     return allocator()
         .or(() -> answering().stream().findFirst())
-        .map(view -> view.state().at("speaker"))
-        .orElse(Tree.EMPTY);
+        .map(SpeakerView::document)
+        .orElse(StateDocument.EMPTY)
+        .speaker();
   }
 
   /** Returns the allocator's section of the state, which is empty if there is no allocator. */
-  public Tree allocation() {
-    return allocator().map(view -> view.state().at("allocator")).orElse(Tree.EMPTY);
+  public AllocatorSection allocation() {
+    return allocator().map(SpeakerView::document).orElse(StateDocument.EMPTY).allocator();
   }
 
   /**
@@ -162,9 +165,9 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
 
   /** Returns the allocator's reason why a Service has no address. */
   public Optional<String> unassigned(ServiceKey service) {
-    return allocation().objects("unassigned").stream()
-        .filter(one -> one.text("service").equals(service.toString()))
-        .map(one -> one.text("reason"))
+    return allocation().unassigned().stream()
+        .filter(entry -> entry.service().equals(service.toString()))
+        .map(AllocatorSection.UnassignedService::reason)
         .findFirst();
   }
 
@@ -182,14 +185,14 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   /** Returns the nodes that have a BGP router. */
   public Set<String> routers() {
     return answering().stream()
-        .filter(view -> view.state().has("bgp"))
+        .filter(view -> view.document().bgp().isPresent())
         .map(SpeakerView::node)
         .collect(Collectors.toSet());
   }
 
   /** Returns the addresses that other hosts on the network use. */
   public Set<IpAddress> quarantined() {
-    return allocation().texts("quarantined").stream()
+    return allocation().quarantined().stream()
         .flatMap(text -> IpAddress.tryParse(text).stream())
         .collect(Collectors.toSet());
   }

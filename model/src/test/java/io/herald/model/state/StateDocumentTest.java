@@ -1,0 +1,31 @@
+package io.herald.model.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class StateDocumentTest {
+
+  @Test
+  void read_missingSections_areAbsentIfOptionalAndOtherwiseEmpty() {
+    StateDocument document = StateDocument.read(Map.of());
+
+    assertThat(document.problems()).isEmpty();
+    assertThat(document.bgp()).isEmpty();
+    assertThat(document.spread()).isEmpty();
+    assertThat(document.allocator().pools()).isEmpty();
+    assertThat(document.speaker().version()).isEmpty();
+  }
+
+  @Test
+  void read_emptyOrWronglyTypedOptionalSections_arePresent() {
+    StateDocument document =
+        StateDocument.read(Map.of("problems", List.of(), "bgp", Map.of(), "spread", 7));
+
+    assertThat(document.problems()).contains(List.of());
+    assertThat(document.bgp()).contains(new StateDocument.Bgp("", List.of()));
+    assertThat(document.spread()).contains(new StateDocument.Spread("", List.of()));
+  }
+}
