@@ -85,38 +85,40 @@ public final class SpeakerGuardian {
   private final ActorSystem<?> system;
   private final EssentialChildren children;
   private final SpeakerContext speaker;
-  private final ProcessParts parts;
+  private final ProcessParts components;
   private final Settings settings;
   private final String node;
 
   private SpeakerGuardian(
-      ActorContext<Command> context, SpeakerContext speaker, ProcessParts parts) {
+      ActorContext<Command> context, SpeakerContext speaker, ProcessParts components) {
     this.context = context;
     this.system = context.getSystem();
     this.children = new EssentialChildren(context);
     this.speaker = speaker;
-    this.parts = parts;
+    this.components = components;
     this.settings = speaker.settings();
     this.node = settings.node().name();
   }
 
   /** Creates the guardian. If it fails, {@code failed} gets the cause before the system stops. */
   public static Behavior<Command> create(
-      SpeakerContext speaker, ProcessParts parts, Consumer<Throwable> failed) {
+      SpeakerContext speaker, ProcessParts components, Consumer<Throwable> failed) {
     return Behaviors.intercept(
         () -> new FailureInterceptor<>(Command.class, failed),
-        Behaviors.setup(context -> new SpeakerGuardian(context, speaker, parts).start()));
+        Behaviors.setup(context -> new SpeakerGuardian(context, speaker, components).start()));
   }
 
   private Behavior<Command> start() {
-    var readiness = new StandbyReadiness(parts.clusterState, node, () -> OwnReport.lane(system));
+    var readiness =
+        new StandbyReadiness(components.clusterState, node, () -> OwnReport.lane(system));
     readiness.register(speaker.state());
-    var claimSender = new ClaimSender(parts.heartbeat());
+    var claimSender = new ClaimSender(components.heartbeat());
     var health = startHealthMonitor(claimSender);
     startAnnouncing(startAllocator(), health, claimSender, readiness);
     children.spawn(deadNodes(health), "dead-nodes", URGENT);
     children.spawn(
-        QuarantineProber.create(parts.addresses(), lan(), parts.clusterState), "quarantine-prober");
+        QuarantineProber.create(components.addresses(), lan(), components.clusterState),
+        "quarantine-prober");
     startMembership();
     return Behaviors.receive(Command.class)
         .onMessage(Ping.class, SpeakerGuardian::onPing)
@@ -135,9 +137,9 @@ public final class SpeakerGuardian {
         settings,
         speaker.state(),
         speaker.cluster(),
-        parts.speakerState,
-        parts.allocatorHealth,
-        parts.apiTraffic);
+        components.speakerState,
+        components.allocatorHealth,
+        components.apiTraffic);
   }
 
   private void startAnnouncing(
@@ -149,7 +151,7 @@ public final class SpeakerGuardian {
     var reporter = children.spawn(Replicas.reporter(node), "reporter");
     var ownReport =
         children.spawn(
-            OwnReport.create(settings, parts.heartbeat(), parts.dataPath(), reporter),
+            OwnReport.create(settings, components.heartbeat(), components.nodeRules(), reporter),
             "own-report");
     var receivers =
         new AnnouncementController.Receivers(allocator, evidenceTo(health), claimSender::tell);
@@ -158,7 +160,7 @@ public final class SpeakerGuardian {
         new HealthMonitor.Listen(
             next -> {
               controller.tell(new ControllerCommand.HealthChanged(next));
-              parts.updateNodes(next.view());
+              components.updateNodes(next.view());
             },
             claims -> controller.tell(new ControllerCommand.ClaimsHeard(claims, true))));
     var checks = startChecks(health, ownReport);
@@ -169,9 +171,9 @@ public final class SpeakerGuardian {
             reporter,
             speaker.cluster(),
             speaker.knownSpeakers(),
-            parts.dataPath())
-        .follow(parts.clusterState);
-    var pools = parts.wire().map(this::startPoolAgent).orElseGet(system::ignoreRef);
+            components.nodeRules())
+        .follow(components.clusterState);
+    var pools = components.wire().map(this::startPoolAgent).orElseGet(system::ignoreRef);
     connectWire(new WireRelay(node, controller, evidenceTo(health), allocator, ownReport, pools));
     startReplication(readiness, takeover, health);
     prepareShutdown(controller, () -> ownReport.tell(OwnReport.Event.HANDED_OVER));
@@ -181,7 +183,8 @@ public final class SpeakerGuardian {
   private TakeoverGate takeoverGate() {
     var shutdown = CoordinatedShutdown.get(system);
     return new TakeoverGate(
-        () -> parts.heartbeat().service().setLeaving(shutdown.getShutdownReason().isPresent()));
+        () ->
+            components.heartbeat().service().setLeaving(shutdown.getShutdownReason().isPresent()));
   }
 
   private ActorRef<ControllerCommand> startController(
@@ -195,20 +198,20 @@ public final class SpeakerGuardian {
         };
     return children.spawn(
         AnnouncementController.create(
-            node, parts.addresses(), receivers, parts.speakerState, onLaneStarted),
+            node, components.addresses(), receivers, components.speakerState, onLaneStarted),
         "announcers");
   }
 
   private ActorRef<NodeChecks.Command> startChecks(
       ActorRef<HealthMonitor.Command> health, ActorRef<OwnReport.Command> ownReport) {
-    if (parts.wire().isEmpty() || !settings.liveness().checkForwarding()) {
+    if (components.wire().isEmpty() || !settings.liveness().checkForwarding()) {
       return system.ignoreRef();
     }
     return children.spawn(
         NodeChecks.create(
             node,
-            parts.wire().orElseThrow().probeWire(),
-            KubeProxyHealth.onNode(parts.heartbeat().local().getAddress())::check,
+            components.wire().orElseThrow().probeWire(),
+            KubeProxyHealth.onNode(components.heartbeat().local().getAddress())::check,
             evidenceTo(health),
             outcome -> ownReport.tell(new OwnReport.Checked(outcome)),
             StateSections.registerPodProbes(speaker.state())),
@@ -218,16 +221,19 @@ public final class SpeakerGuardian {
   private ActorRef<HealthMonitor.Command> startHealthMonitor(ClaimSender claimSender) {
     var setup =
         new HealthMonitor.Setup(
-            parts.heartbeat(),
+            components.heartbeat(),
             claimSender,
             new HeartbeatKeys(speaker.keys()::forHeartbeat),
-            new KubeletClient(parts.heartbeat().local().getAddress()),
+            new KubeletClient(components.heartbeat().local().getAddress()),
             lan(),
             speaker.cluster()::foreign);
     var health =
         children.spawn(
             HealthMonitor.create(
-                node, parts.addresses().canStandIn(), settings.liveness().takeoverDelay(), setup),
+                node,
+                components.addresses().canStandIn(),
+                settings.liveness().takeoverDelay(),
+                setup),
             "health",
             URGENT);
     speaker.keys().listen(() -> health.tell(new HealthMonitor.KeysChanged()));
@@ -235,7 +241,7 @@ public final class SpeakerGuardian {
   }
 
   private LanProbes lan() {
-    return parts.wire().map(LanProbes.class::cast).orElse(LanProbes.NONE);
+    return components.wire().map(LanProbes.class::cast).orElse(LanProbes.NONE);
   }
 
   private static Consumer<NodeEvidence> evidenceTo(ActorRef<HealthMonitor.Command> health) {
@@ -243,28 +249,34 @@ public final class SpeakerGuardian {
   }
 
   private void connectWire(WireRelay relay) {
-    parts.wireEvents.listen(relay);
-    relay.linksChanged(parts.wire().map(Wire::links).orElse(LabWire.LINKS));
+    components.wireEvents.listen(relay);
+    relay.linksChanged(components.wire().map(Wire::links).orElse(LabWire.LINKS));
   }
 
   private void startReplication(
       StandbyReadiness readiness, TakeoverGate takeover, ActorRef<HealthMonitor.Command> health) {
     children.spawn(Replicas.hurryPlan(), "plan-notices");
     children.spawn(
-        ReplicatedReports.SPEAKERS.follow(parts.clusterState::updateSpeakers), "reports");
+        ReplicatedReports.SPEAKERS.follow(components.clusterState::updateSpeakers), "reports");
     var receivers =
         new ReplicaStartup.Receivers(
-            node, parts.clusterState, readiness, takeover, health, parts.bgp(), parts.dataPath());
+            node,
+            components.clusterState,
+            readiness,
+            takeover,
+            health,
+            components.bgp(),
+            components.nodeRules());
     children.spawn(ReplicaStartup.create(speaker.keys(), receivers), "replicas");
   }
 
   private void prepareShutdown(ActorRef<ControllerCommand> controller, Runnable handedOver) {
-    var cleanup = new NodeCleanup(parts.bgp(), parts.dataPath(), settings);
+    var cleanup = new NodeCleanup(components.bgp(), components.nodeRules(), settings);
     new Shutdown(
             system,
             settings,
-            parts.heartbeat().service(),
-            parts.addresses(),
+            components.heartbeat().service(),
+            components.addresses(),
             controller,
             cleanup,
             handedOver)
@@ -279,12 +291,14 @@ public final class SpeakerGuardian {
         new DeadNodes.Setup(
             node,
             marks || skips ? Verdicts.Role.INITIATOR : Verdicts.Role.VOTER,
-            parts.clusterState,
-            parts.deadNodes,
+            components.clusterState,
+            components.withdrawnPods,
             declaredDead ->
-                parts.dataPath().ifPresent(rules -> rules.served().updateDeadNodes(declaredDead)),
+                components
+                    .nodeRules()
+                    .ifPresent(rules -> rules.served().updateDeadNodes(declaredDead)),
             evidenceTo(health)),
-        parts.heartbeat().local(),
+        components.heartbeat().local(),
         lan(),
         marks ? Optional.of(podWithdrawal()) : Optional.empty());
   }
@@ -301,8 +315,8 @@ public final class SpeakerGuardian {
         new PoolAgent.Setup(
             node,
             new PoolWireAdapter(wire, new PolledCaptures()),
-            address -> parts.clusterState.plan().assignment(address).isPresent(),
-            parts.dhcpMetrics::update);
+            address -> components.clusterState.plan().assignment(address).isPresent(),
+            components.dhcpMetrics::update);
     return children.spawn(PoolAgent.create(setup), "pools", OWN_THREAD);
   }
 

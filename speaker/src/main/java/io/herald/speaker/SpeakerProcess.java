@@ -123,9 +123,10 @@ public final class SpeakerProcess implements SpeakerControl {
     context.keys().open(this::isStopping);
     PodDiscovery.listEarly(context.settings(), context.knownSpeakers());
     UpdateTrial.start(context.settings(), context.state());
-    try (var parts = ProcessParts.open(context)) {
+    try (var components = ProcessParts.open(context)) {
+      StatusRegistration.register(context, components);
       boolean first = true;
-      while (startNext(parts, first)) {
+      while (startNext(components, first)) {
         first = false;
         awaitTermination();
       }
@@ -189,14 +190,14 @@ public final class SpeakerProcess implements SpeakerControl {
   }
 
   /** Starts the next actor system, or returns false if the process is stopping. */
-  private boolean startNext(ProcessParts parts, boolean first) {
+  private boolean startNext(ProcessParts components, boolean first) {
     while (true) {
       try {
         synchronized (lock) {
           if (stopping) {
             return false;
           }
-          system = start(parts);
+          system = start(components);
           join(system, takeSeeds());
           return true;
         }
@@ -218,7 +219,7 @@ public final class SpeakerProcess implements SpeakerControl {
         : new StartException(ExitCode.SOFTWARE, "cannot start: " + cause.getMessage(), cause);
   }
 
-  private ActorSystem<SpeakerGuardian.Command> start(ProcessParts parts) {
+  private ActorSystem<SpeakerGuardian.Command> start(ProcessParts components) {
     AkkaInternals.requireCheckedVersion();
     var settings = context.settings();
     var setup =
@@ -246,7 +247,9 @@ public final class SpeakerProcess implements SpeakerControl {
     failure = null;
     overdue = new CompletableFuture<>();
     return ActorSystem.create(
-        SpeakerGuardian.create(context, parts, cause -> failure = cause), AkkaConfig.SYSTEM, setup);
+        SpeakerGuardian.create(context, components, cause -> failure = cause),
+        AkkaConfig.SYSTEM,
+        setup);
   }
 
   private void join(ActorSystem<?> system, Set<Address> seeds) {

@@ -30,10 +30,11 @@ class ProcessPartsTest {
   @Test
   void heartbeatThread_hasEnded_isNotAlive() {
     var context = new SpeakerProcess(new Loopback().settings(1, 1)).context();
-    try (var parts = ProcessParts.open(context)) {
+    try (var components = ProcessParts.open(context)) {
+      StatusRegistration.register(context, components);
       assertThat(context.state().notAlive()).isEmpty();
 
-      parts.heartbeat().close();
+      components.heartbeat().close();
 
       assertThat(context.state().notAlive()).containsEntry("hello", "herald-hello has ended");
     }

@@ -46,7 +46,7 @@ public final class OwnReport {
   private final String node;
   private final Settings.Liveness liveness;
   private final HeartbeatPort heartbeat;
-  private final Optional<NodeRules> dataPath;
+  private final Optional<NodeRules> nodeRules;
   private final ActorRef<Replicas.ReporterCommand> reporter;
   private final DebouncedLinks steadyLinks = new DebouncedLinks();
   private List<Link> links = List.of();
@@ -59,29 +59,29 @@ public final class OwnReport {
       TimerScheduler<Command> timers,
       Settings settings,
       HeartbeatPort heartbeat,
-      Optional<NodeRules> dataPath,
+      Optional<NodeRules> nodeRules,
       ActorRef<Replicas.ReporterCommand> reporter) {
     this.context = context;
     node = settings.node().name();
     liveness = settings.liveness();
     this.timers = timers;
     this.heartbeat = heartbeat;
-    this.dataPath = dataPath;
+    this.nodeRules = nodeRules;
     this.reporter = reporter;
     ActorRef<Command> self = context.getSelf();
-    dataPath.ifPresent(path -> path.listen(() -> self.tell(Event.REFRESH)));
+    nodeRules.ifPresent(rules -> rules.listen(() -> self.tell(Event.REFRESH)));
   }
 
   public static Behavior<Command> create(
       Settings settings,
       HeartbeatPort heartbeat,
-      Optional<NodeRules> dataPath,
+      Optional<NodeRules> nodeRules,
       ActorRef<Replicas.ReporterCommand> reporter) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new OwnReport(context, timers, settings, heartbeat, dataPath, reporter)
+                    new OwnReport(context, timers, settings, heartbeat, nodeRules, reporter)
                         .receive()));
   }
 
@@ -148,7 +148,7 @@ public final class OwnReport {
   private SpeakerReport report(Lane lane, List<Link> reported) {
     return new SpeakerReport(node, lane, reported, leaving, heartbeat.process())
         .withChecks(checks.failure(), checks.report())
-        .withDataPath(dataPath.map(NodeRules::status));
+        .withDataPath(nodeRules.map(NodeRules::status));
   }
 
   public static Lane lane(ActorSystem<?> system) {

@@ -26,7 +26,7 @@ public record ReplicaRelay(
     ActorRef<Replicas.ReporterCommand> reporter,
     ClusterView cluster,
     KnownSpeakers knownSpeakers,
-    Optional<NodeRules> dataPath) {
+    Optional<NodeRules> nodeRules) {
 
   /** Passes on what an earlier actor system of this process knew, and then every change. */
   public void follow(ClusterState state) {
@@ -38,7 +38,7 @@ public record ReplicaRelay(
     controller.tell(new ControllerCommand.PlanChanged(newest));
     health.tell(new HealthMonitor.PlanChanged(newest));
     checks.tell(new NodeChecks.PlanChanged(newest));
-    dataPath.ifPresent(rules -> rules.spreading().plan(newest));
+    nodeRules.ifPresent(rules -> rules.spreading().plan(newest));
   }
 
   private void onReports(Map<String, SpeakerReport> reports) {
@@ -49,6 +49,6 @@ public record ReplicaRelay(
     controller.tell(new ControllerCommand.ReportsChanged(reports));
     health.tell(new HealthMonitor.ReportsChanged(reports));
     checks.tell(new NodeChecks.ReportsChanged(reports));
-    dataPath.ifPresent(path -> path.updateReports(reports));
+    nodeRules.ifPresent(rules -> rules.updateReports(reports));
   }
 }

@@ -11,7 +11,6 @@ import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.wire.Wire;
 import io.herald.announcer.wire.WireProblem;
-import io.herald.bgp.node.NodeBgp;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.datapath.RingStatus;
 import io.herald.datapath.Shares;
@@ -135,8 +134,16 @@ public final class StateSections {
                         node, open.problems().stream().map(StateSections::problem).toList())));
   }
 
-  public static void registerProblems(
+  /**
+   * Registers the sections {@code rings} and {@code rules}, which describe the node rules, and the
+   * problems that follow from them.
+   *
+   * @param spreadProblem returns why this node cannot spread addresses, or an empty string
+   */
+  public static void registerNodeRules(
       StateRegistry state, String node, NodeRules rules, Supplier<String> spreadProblem) {
+    state.section("rings", () -> write(rings(rules.spreading().rings())));
+    state.section("rules", () -> write(rules(rules.served().status())));
     state.problems(
         "rules",
         () ->
@@ -149,15 +156,15 @@ public final class StateSections {
         "rings", () -> NodeProblems.ofBlockedRings(node, rules.spreading().rings().blocked()));
   }
 
-  public static void register(StateRegistry state, ReplacedSpeakers replaced) {
+  public static void registerReplacedSpeakers(StateRegistry state, ReplacedSpeakers replaced) {
     state.section("replacedSpeakers", () -> write(replaced.nodes()));
   }
 
-  public static void register(StateRegistry state, WithdrawnPods withdrawnPods) {
+  public static void registerDeadNodes(StateRegistry state, WithdrawnPods withdrawnPods) {
     state.section("deadNodes", () -> each(withdrawnPods.dead(), StateSections::deadNode));
   }
 
-  public static void register(StateRegistry state, Settings settings) {
+  public static void registerSpeakerInfo(StateRegistry state, Settings settings) {
     String version = StateSections.class.getPackage().getImplementationVersion();
     JsonElement speaker =
         write(
@@ -172,12 +179,8 @@ public final class StateSections {
     state.section("speaker", () -> speaker);
   }
 
-  public static void register(StateRegistry state, NodeBgp bgp) {
-    state.section("bgp", () -> BgpFormat.write(bgp));
-  }
-
   /** Registers {@code spread}. */
-  public static void register(
+  public static void registerSpread(
       StateRegistry state, Supplier<List<Shares.Share>> shares, Supplier<String> problem) {
     state.section(
         "spread",
@@ -194,11 +197,6 @@ public final class StateSections {
     return probes::set;
   }
 
-  /** Registers {@code rings}. */
-  public static void registerRings(StateRegistry state, Supplier<RingStatus> status) {
-    state.section("rings", () -> write(rings(status.get())));
-  }
-
   private static StateDocument.Rings rings(RingStatus status) {
     return new StateDocument.Rings(
         true,
@@ -207,11 +205,6 @@ public final class StateSections {
             .map(
                 ring -> new StateDocument.Ring(ring.link(), ring.family().toString(), ring.nodes()))
             .toList());
-  }
-
-  /** Registers {@code rules}. */
-  public static void registerRules(StateRegistry state, Supplier<AddressRules.Status> status) {
-    state.section("rules", () -> write(rules(status.get())));
   }
 
   private static <E> JsonElement each(Collection<E> elements, Function<E, Record> entry) {

@@ -24,7 +24,8 @@ public final class SpreadMetrics {
   }
 
   /** Registers the metrics of the rules for all announced addresses. */
-  public static void register(Registrar registrar, Supplier<AddressRules.Status> status) {
+  public static void registerAddressRules(
+      Registrar registrar, Supplier<AddressRules.Status> status) {
     registrar.value(
         Catalogue.SKIPPED_PODS,
         () -> status.get().skippedPods().values().stream().flatMap(Set::stream).distinct().count());

@@ -18,11 +18,11 @@ import org.slf4j.LoggerFactory;
  * If no speaker follows, its routes and nftables rules are removed. The rules are also removed if
  * the next speaker runs without them. Otherwise everything stays.
  */
-public record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> dataPath, Settings settings) {
+public record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> nodeRules, Settings settings) {
   private static final Logger log = LoggerFactory.getLogger(NodeCleanup.class);
 
   CompletionStage<Done> run(CompletionStage<StopReason> reason) {
-    if (bgp.isEmpty() && dataPath.isEmpty()) {
+    if (bgp.isEmpty() && nodeRules.isEmpty()) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
     // The two lookups run in parallel, because FRR's containers stop a few seconds later.
@@ -44,10 +44,10 @@ public record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> dataPath, S
             .addKeyValue("node", settings.node().name())
             .log("no speaker follows on this node: removing its routes and rules");
         bgp.ifPresent(NodeBgp::leave);
-        dataPath.ifPresent(NodeRules::leave);
-      } else if (dataPath.isPresent() && StopCause.turnsNodeRulesOff(settings)) {
+        nodeRules.ifPresent(NodeRules::leave);
+      } else if (nodeRules.isPresent() && StopCause.turnsNodeRulesOff(settings)) {
         log.info("the next speaker runs without the node rules: removing them");
-        dataPath.get().leave();
+        nodeRules.get().leave();
       }
     } catch (IOException e) {
       log.info(

@@ -52,7 +52,7 @@ public final class ReplicaStartup {
       TakeoverGate takeover,
       ActorRef<HealthMonitor.Command> health,
       Optional<NodeBgp> bgp,
-      Optional<NodeRules> dataPath) {
+      Optional<NodeRules> nodeRules) {
 
     void acceptPlan(Plan plan) {
       takeover.recordPlan(plan.version());
@@ -138,20 +138,20 @@ public final class ReplicaStartup {
     receivers.readiness().planIs(read.version());
     children.spawn(PlanParts.follow(receivers::acceptPlan), "plan");
     children.spawn(RoutingFollower.create(receivers.node(), receivers.bgp()), "routing");
-    receivers.dataPath().ifPresent(this::followRuleTables);
+    receivers.nodeRules().ifPresent(this::followRuleTables);
     return Behaviors.same();
   }
 
-  private void followRuleTables(NodeRules path) {
+  private void followRuleTables(NodeRules rules) {
     children.spawn(
         TableReplica.SPREAD.followRefreshed(
             table -> {
-              path.spreading().table(table.entries());
+              rules.spreading().table(table.entries());
               receivers.health().tell(new HealthMonitor.SpreadChanged(table.entries()));
             }),
         "spread");
     children.spawn(
-        TableReplica.SERVED.followRefreshed(table -> path.served().updateTable(table.entries())),
+        TableReplica.SERVED.followRefreshed(table -> rules.served().updateTable(table.entries())),
         "served");
   }
 

@@ -40,7 +40,7 @@ class ProblemMetricsTest {
   void register() {
     StateRegistry state = new StateRegistry();
     StateSections.register(state, new SpeakerState(cluster), Optional.empty(), List::of);
-    StateSections.register(state, replaced);
+    StateSections.registerReplacedSpeakers(state, replaced);
     new ProblemMetrics("n1", state::problems, state::state, cluster)
         .register(new Registrar(registry));
   }
