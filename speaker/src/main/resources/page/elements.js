@@ -1,8 +1,8 @@
-// Builds elements. To prevent injection, data from the cluster is only ever inserted as text.
+// Helpers that build DOM elements. To prevent injection, data from the cluster is only ever inserted as text.
 
 const MAX_ROWS = 300;
 
-/** Each child is an element, or a string that becomes text. Empty ones are left out. */
+/** Creates an element. Each child is an element, or a string that becomes text. Falsy children are left out. */
 function element(name, className, ...children) {
   const created = document.createElement(name);
   if (className) {
@@ -12,7 +12,7 @@ function element(name, className, ...children) {
   return created;
 }
 
-/** Replaces only the children that differ, so that the focus and selected text survive a poll. */
+/** Gives `parent` these children. Only those that differ are replaced, so the focus and selected text survive a poll. */
 function update(parent, children) {
   const old = [...parent.children];
   children.forEach((child, i) => {
@@ -32,7 +32,7 @@ function setText(selector, text) {
   }
 }
 
-/** Fills a section's table. `cells` returns the strings or elements of an item's row. */
+/** Fills the table in the section `id` with one row per item. `cells` returns the strings or elements of a row. */
 function fill(id, items, cells) {
   const labels = [...document.querySelectorAll(`#${id} th`)].map(th => th.textContent);
   update(document.querySelector(`#${id} tbody`), items.slice(0, MAX_ROWS).map(item =>
@@ -46,7 +46,7 @@ function fill(id, items, cells) {
     : items.length === 0 ? 'None.' : '');
 }
 
-/** The text beside a bar gives its value, so screen readers skip it. */
+/** Creates a progress bar. It is hidden from screen readers, because the text beside it gives the same value. */
 function bar(value, max, className) {
   const created = element('progress', className);
   created.max = max;
@@ -63,7 +63,7 @@ function countAddresses(number) {
   return count(number, 'address', 'addresses');
 }
 
-/** Returns text whose words do not break at their hyphens, as node names would. */
+/** Splits text into children for `element`, so that no line breaks inside a hyphenated word such as a node name. */
 function unbroken(text) {
   return text.split(/( )/).map(word => word.includes('-') ? element('span', 'name', word) : word);
 }

@@ -1,6 +1,6 @@
 'use strict';
 
-// Turns the speakers' answers into nodes and addresses. It does not touch the document.
+// Turns the speakers' states into the lists of nodes and addresses that the page shows. It does not use the DOM.
 
 function list(value) {
   return Array.isArray(value) ? value : [];
@@ -37,7 +37,7 @@ function hasStatus(all, name, status) {
   return all.some(node => node.name === name && node.status === status);
 }
 
-/** A speaker that cannot be asked may be the allocator. */
+/** Returns whether a speaker did not respond but may be running. That speaker may be the allocator. */
 function anyUnknown(all) {
   return all.some(node => node.status === 'unknown');
 }
@@ -49,8 +49,9 @@ function sortable(address) {
 }
 
 /**
- * Returns all addresses in order. `announcers` say that they announce one. If nobody does, `presumed`
- * is the planned owner that probably still serves it, and `presumption` says why.
+ * Returns one row for each address, sorted by address. `announcers` are the nodes that report announcing
+ * it. If there are none, `presumed` is the owner in the plan if that node probably still gets the traffic,
+ * and `presumption` is the text that says why.
  */
 function addresses(cluster, all) {
   const rows = new Map();
@@ -79,7 +80,8 @@ function addresses(cluster, all) {
     one.owners = one.presumed ? [one.presumed] : one.announcers;
     one.standbys = one.candidates.filter(name => !one.owners.includes(name));
     one.liveStandbys = one.standbys.filter(name => !hasStatus(all, name, 'down'));
-    // A spread address without candidates can be part of an aggregated BGP route.
+    // Mark the address if no node announces it. A spread address without an owner or standbys in the plan
+    // is not marked, because an aggregated BGP route can cover it.
     one.unserved = one.owners.length + one.routers.length === 0
       && (one.candidates.length > 0 || one.shares.length === 0);
     evenOut(one.shares);
@@ -99,7 +101,10 @@ function presumeOwner(row, all) {
   }
 }
 
-/** Each speaker rounds its own share. This removes the error of the sum, as `herald explain` does. */
+/**
+ * Adjusts the largest shares of a spread address by 1% each so that all add up to 100%, as `herald explain`
+ * does. Each speaker rounds its own share, so three equal shares would otherwise add up to 99%.
+ */
 function evenOut(shares) {
   const excess = shares.reduce((sum, share) => sum + share.percent, 0) - 100;
   const largest = shares.filter(share => share.percent > 0).sort((a, b) => b.percent - a.percent);
@@ -122,7 +127,10 @@ function describeCluster(cluster) {
   };
 }
 
-/** A complete address or node name matches only itself, so 10.0.0.1 does not find 10.0.0.10. */
+/**
+ * Returns the rows whose address, nodes or Services contain the query. A complete address or node name
+ * matches only itself, so 10.0.0.1 does not find 10.0.0.10.
+ */
 function search(rows, query) {
   const names = row => [row.address, ...row.owners, ...row.standbys, ...row.routers];
   const exact = rows.filter(row => names(row).includes(query));

@@ -1,4 +1,4 @@
-// Remembers the moves of addresses, and draws their timeline.
+// Records the moves of addresses, and draws their timeline.
 
 const RECENT_MILLIS = 60000;
 const SAME_EVENT_MILLIS = 10000;
@@ -7,8 +7,9 @@ const MAX_EVENTS = 30;
 const MAX_REASONS = 2;
 
 /**
- * The allocator knows why an address moved. But it keeps only the last move, and it may have died
- * with the node. So the page also notes the moves that it sees, until the allocator explains them.
+ * The moves of addresses between nodes. The allocator reports why an address moved, but it keeps only the
+ * last move of each, and it may have died with the node. The page therefore also records each change of
+ * the announcing node that it observes, and adds the reason when the allocator reports that move.
  */
 class MoveLog {
   moves = [];
@@ -41,7 +42,8 @@ class MoveLog {
     if (last?.observed && last.to === to) {
       Object.assign(last, {time: Math.min(time, last.time), reason, observed: false});
     } else {
-      // The clocks of the browser and the cluster may differ, so a move that is seen live counts from now.
+      // Time the highlight of a move by the browser's clock if the move happened since the last poll,
+      // because the cluster's clock may differ.
       const live = this.owners?.get(address) === from;
       this.add({address, from, to, time, reason, seen: live ? now : Math.min(time, now)});
     }
@@ -52,13 +54,13 @@ class MoveLog {
     this.latest.set(move.address, move);
   }
 
-  /** Returns the last move of each address that has just moved. */
+  /** Returns the last move of each address that has moved in the last minute. */
   recent(now) {
     return [...this.latest.values()].filter(move => now - move.seen < RECENT_MILLIS);
   }
 }
 
-/** Joins the moves that left one node at one time. The newest event comes first. */
+/** Groups the moves away from one node within 10 s into one event. Returns the events, the newest first. */
 function events(moves) {
   const all = [];
   const open = new Map();

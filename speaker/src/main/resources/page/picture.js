@@ -1,13 +1,13 @@
 // Draws the nodes with their addresses, and the arrows of recent moves.
 
-/** With more addresses than this on one node, or in all, they are drawn as small squares. */
+/** Addresses are drawn as small squares instead of labels if one node, or the cluster, exceeds these limits. */
 const MAX_LABELS = 8;
 const MAX_LABELS_IN_ALL = 48;
 const MAX_SQUARES = 400;
 const MAX_ARROWS = 6;
 const FLIGHT_MILLIS = 900;
 
-/** Where each address was last drawn on a node, relative to the picture. */
+/** The node and the position at which each address was last drawn. The animation of a move starts there. */
 let places = new Map();
 
 /** Returns a button that searches for the address. */
@@ -22,7 +22,10 @@ function chip(row, className, ...details) {
   return addressButton(row, `chip ${className}`, element('span', 'address', row.address), ...details);
 }
 
-/** Squares are no tab stops, since there can be thousands. The search field reaches each address. */
+/**
+ * Returns a small square button for an address. The Tab key skips it, because there can be thousands.
+ * Keyboard users reach an address through the search field.
+ */
 function square(row, className) {
   const button = addressButton(row, `square ${className}`);
   button.tabIndex = -1;
@@ -55,7 +58,7 @@ function shareGroup(node, rows, limit) {
   return drawn;
 }
 
-/** Only the first standby is drawn, unless a single address is shown. */
+/** Draws the addresses for which a node is the first standby, or its rank if a single address is shown. */
 function standbyGroup(node, rows, limit) {
   const rank = row => row.liveStandbys.indexOf(node.name) + 1;
   return rows.length === 1
@@ -85,11 +88,11 @@ function nodeCard(node, rows, dense, recent) {
   return card;
 }
 
-/** Lets each address that has changed its node fly from its old place to the new one. */
+/** Animates each address that has moved to another node from its old position to the new one. */
 function animateMoves(cards, rows) {
   const origin = cards.getBoundingClientRect();
   const before = places;
-  // An address keeps its place while nobody announces it, or two nodes do.
+  // Keep the old position of an address while no node announces it, or two nodes do.
   places = new Map(rows.filter(row => row.owners.length !== 1)
     .map(row => [row.address, before.get(row.address)]));
   const flights = [];
@@ -111,7 +114,7 @@ function animateMoves(cards, rows) {
   }
 }
 
-/** Draws arrows above the nodes. With several rows of nodes they would hide the text. */
+/** Draws recent moves as arrows above the nodes, but only if those fit in one row. Otherwise arrows would hide text. */
 function drawArrows(cards, recent) {
   const layer = document.getElementById('arrows');
   const all = [...cards.children];

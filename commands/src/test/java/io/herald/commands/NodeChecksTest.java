@@ -287,7 +287,7 @@ class NodeChecksTest {
   void explain_speakerIsAway_namesTheStandInsAsStatusDoes(String policy) throws IOException {
     service(policy);
     says("n2", ALLOCATES, PLAN.formatted("n1"), "\"standsInFor\": [\"n1\"]");
-    String standIn = "its speaker is away; n2 answers for its addresses until it is back";
+    String standIn = "its speaker is missing; n2 answers for its addresses until it is back";
 
     herald("status");
     assertThat(out).contains(standIn);

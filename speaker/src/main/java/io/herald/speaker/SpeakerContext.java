@@ -16,11 +16,13 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
  * @param settings the validated, immutable settings
  * @param metrics the registry that is served at {@code /metrics}
  * @param state the registry that is served at {@code /state}, {@code /ready} and {@code /alive}
- * @param cluster the cluster that this speaker currently belongs to
- * @param queue its place among the speakers that start together
- * @param knownSpeakers the last known addresses of speakers
- * @param keys the keys that authenticate speakers
- * @param control makes the process join another cluster or stop
+ * @param cluster the Akka cluster that this speaker currently belongs to
+ * @param queue this speaker's place in the queue that lets speakers join the cluster in small
+ *     groups
+ * @param knownSpeakers the last known IP addresses of the speakers, which discovery uses while the
+ *     API server is down
+ * @param keys the keys with which speakers authenticate each other
+ * @param control lets an actor make this process join another cluster
  */
 public record SpeakerContext(
     Settings settings,

@@ -58,13 +58,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The root of a speaker's actor system, which starts Herald's other actors. It starts with the
- * actor system, before the speaker is a member of a cluster.
+ * The root actor of a speaker's actor system, which starts Herald's other actors and connects them
+ * to each other and to the {@link ProcessParts}. It starts with the actor system, before the
+ * speaker is a cluster member. If one of its children ends, the guardian fails, and {@link
+ * SpeakerProcess} replaces the whole actor system.
  *
  * <pre>
- *   active allocator     ───plan──▶ every speaker: plan ──▶ controller ──▶ announcer per address
- *                ▲                                 reports ─┤       ▲
- *                └────────────── announced, conflicts ──────┘   health ◀── hello
+ *   allocator ──plan──▶ replicated data ──plan, reports──▶ controller ──▶ one announcer per address
+ *       ▲                                                    │   ▲
+ *       └───────── announced addresses, conflicts ───────────┘   └── health monitor ◀── heartbeats
  * </pre>
  */
 public final class SpeakerGuardian {
@@ -73,11 +75,18 @@ public final class SpeakerGuardian {
   /** A liveness probe, to which the guardian replies {@code true}. */
   public record Ping(ActorRef<Boolean> replyTo) implements Command {}
 
-  /** For actors that have urgent work just when the allocator and the announcers are busiest. */
+  /**
+   * The dispatcher for the actors that detect node failures. They do not share the default
+   * dispatcher, because a takeover of many addresses keeps its threads busy just when these actors
+   * have urgent work.
+   */
   private static final DispatcherSelector URGENT =
       DispatcherSelector.fromConfig("akka.actor.internal-dispatcher");
 
-  /** For an actor that blocks. The thread ends while the actor is idle. */
+  /**
+   * The dispatcher for an actor that blocks. It gives the actor a thread of its own, which ends
+   * while the actor is idle.
+   */
   private static final DispatcherSelector OWN_THREAD =
       DispatcherSelector.fromConfig("akka.actor.herald-pinned-dispatcher");
 
@@ -100,7 +109,10 @@ public final class SpeakerGuardian {
     this.node = settings.node().name();
   }
 
-  /** Creates the guardian. If it fails, {@code failed} gets the cause before the system stops. */
+  /**
+   * Creates the guardian actor. If that actor fails, {@code failed} receives the cause before the
+   * actor system stops.
+   */
   public static Behavior<Command> create(
       SpeakerContext speaker, ProcessParts components, Consumer<Throwable> failed) {
     return Behaviors.intercept(
@@ -179,7 +191,12 @@ public final class SpeakerGuardian {
     prepareShutdown(controller, () -> ownReport.tell(OwnReport.Event.HANDED_OVER));
   }
 
-  /** Until the gate opens, the heartbeats tell the other speakers not to count on this one. */
+  /**
+   * Creates the gate that clears the flag "leaving" in this speaker's heartbeats once the speaker
+   * can take over addresses. A previous actor system of this process set that flag when it stopped,
+   * so that the other speakers would not rely on this one as a standby. The flag stays set if this
+   * actor system is already shutting down too.
+   */
   private TakeoverGate takeoverGate() {
     var shutdown = CoordinatedShutdown.get(system);
     return new TakeoverGate(
@@ -303,7 +320,10 @@ public final class SpeakerGuardian {
         marks ? Optional.of(podWithdrawal()) : Optional.empty());
   }
 
-  /** It has threads of its own, so that no probe queues behind a slow API server. */
+  /**
+   * Creates the API client that marks the pods of dead nodes as not ready. The client gets its own
+   * thread pool, so that probes of other nodes never wait behind requests to a slow API server.
+   */
   private PodWithdrawal podWithdrawal() {
     return new ApiPodWithdrawal(
         AllocatorWiring.kubernetesSettings(settings),

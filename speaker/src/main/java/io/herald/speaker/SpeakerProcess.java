@@ -45,31 +45,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one speaker: its long-lived components, and one actor system at a time.
+ * Runs one speaker: its long-lived components, and one actor system at a time. An actor system can
+ * join a cluster only once, so the process starts a new one whenever it has to join again.
  *
  * <p>{@link #run} opens the {@link ProcessParts}, starts an actor system and waits for it to
  * terminate. After {@link #stop}, it closes the components and returns. After {@link #rejoin}, a
  * new actor system joins the given cluster. After any other termination, such as removal from the
- * cluster or a join timeout, a new actor system goes through Cluster Bootstrap. Announcing
- * continues meanwhile. However, a failure before this process has ever joined a cluster is fatal,
- * because a retry would fail too.
+ * cluster, a join timeout or the failure of an actor, a new actor system looks for a cluster with
+ * Akka's Cluster Bootstrap. Addresses stay announced meanwhile. However, a failure before this
+ * process has ever joined a cluster ends the process, because a retry would fail too.
  *
  * <p>Thread-safe: {@code run} blocks one thread, and any thread may call the other methods.
  */
 public final class SpeakerProcess implements SpeakerControl {
   private static final Logger log = LoggerFactory.getLogger(SpeakerProcess.class);
 
-  /** The delay between attempts, so that a persistent failure does not cause a busy loop. */
+  /**
+   * The delay before the next actor system starts after an unplanned termination or a failed start,
+   * so that a persistent failure does not cause a busy loop.
+   */
   private static final long RETRY_DELAY_MILLIS = 1000;
 
   /**
-   * How long an actor system may take to terminate before the next one starts. An overloaded node
-   * needs far longer than Akka's own timeout, and the wire keeps answering meanwhile. The liveness
-   * probe would kill the process after two minutes.
+   * How long the process waits for an actor system to terminate before it starts the next one. If
+   * the time runs out, the process exits with an error. The limit is generous because an overloaded
+   * node needs far longer than Akka's own timeout, and addresses stay announced meanwhile. It is
+   * below the two minutes after which the liveness probe would kill the process.
    */
   private static final long TERMINATION_TIMEOUT_SECONDS = 90;
 
-  /** The timeout when the process exits, which stops any remaining threads anyway. */
+  /**
+   * How long a process that is exiting waits for its actor system to terminate after the
+   * coordinated shutdown. The wait can be short, because the exit stops any remaining threads
+   * anyway.
+   */
   private static final long EXIT_TIMEOUT_SECONDS = 1;
 
   private static final Optional<CoordinatedShutdown.Reason> JOIN_TIMED_OUT =
@@ -82,7 +91,10 @@ public final class SpeakerProcess implements SpeakerControl {
   private Set<Address> seeds = Set.of();
   private @Nullable ActorSystem<SpeakerGuardian.Command> system;
 
-  /** Completes when the current actor system should have terminated. */
+  /**
+   * Completes when the current actor system has used up its time to terminate, which ends the wait
+   * for a stuck one. Each actor system gets a new future.
+   */
   private volatile CompletableFuture<Done> overdue = new CompletableFuture<>();
 
   private volatile @Nullable Throwable failure;
@@ -114,7 +126,7 @@ public final class SpeakerProcess implements SpeakerControl {
   }
 
   /**
-   * Runs until {@link #stop}.
+   * Runs the speaker on the calling thread, and returns when it has shut down after {@link #stop}.
    *
    * @throws StartException if the speaker cannot start, with the fix in its message
    */
@@ -147,7 +159,11 @@ public final class SpeakerProcess implements SpeakerControl {
     }
   }
 
-  /** Starts a rejoin, and returns false if the request is ignored. */
+  /**
+   * Shuts down the current actor system so that the next one joins the cluster of {@code seeds}.
+   * Does nothing and returns false if the process is stopping or already rejoining, if no actor
+   * system runs, or if there are no seeds.
+   */
   private boolean startRejoin(Set<Address> seeds, String reason) {
     synchronized (lock) {
       if (stopping || !this.seeds.isEmpty() || system == null || seeds.isEmpty()) {
@@ -160,7 +176,10 @@ public final class SpeakerProcess implements SpeakerControl {
     }
   }
 
-  /** Hands over the addresses, leaves the cluster and exits. The reason is logged. */
+  /**
+   * Starts a graceful shutdown, and logs the reason. The speaker hands its addresses over or waits
+   * for a stand-in, and leaves the cluster. Then {@link #run} returns.
+   */
   public void stop(String reason) {
     synchronized (lock) {
       if (stopping) {
@@ -189,7 +208,10 @@ public final class SpeakerProcess implements SpeakerControl {
     return Done.getInstance();
   }
 
-  /** Starts the next actor system, or returns false if the process is stopping. */
+  /**
+   * Starts the next actor system and returns true, or returns false if the process is stopping. A
+   * failed start is retried every second, unless it is the {@code first} of this process.
+   */
   private boolean startNext(ProcessParts components, boolean first) {
     while (true) {
       try {
@@ -204,7 +226,8 @@ public final class SpeakerProcess implements SpeakerControl {
       } catch (RuntimeException e) {
         endFailedStart();
         if (first) {
-          // The guardian's failure may be the real cause of this exception.
+          // Report the guardian's failure if there is one. It terminates the actor system, so the
+          // exception caught here may be only a consequence.
           throw startFailure(failure == null ? e : failure);
         }
         log.error("cannot start the next actor system, trying again", e);
@@ -254,7 +277,8 @@ public final class SpeakerProcess implements SpeakerControl {
 
   private void join(ActorSystem<?> system, Set<Address> seeds) {
     Cluster.get(system).registerOnMemberUp(() -> wasUp = true);
-    // Akka also shuts down by itself, for example when this member is removed.
+    // Limit the time for termination also when Akka itself starts the shutdown, as it does when
+    // this member is removed from the cluster.
     var deadline = overdue;
     CoordinatedShutdown.get(system)
         .addTask(
@@ -306,7 +330,10 @@ public final class SpeakerProcess implements SpeakerControl {
     return true;
   }
 
-  /** Handles a stuck actor system. The process can still exit, but cannot start another one. */
+  /**
+   * Logs the remaining actors of an actor system that has not terminated in time. Throws unless the
+   * process is stopping anyway, because no new actor system can start while the old one is running.
+   */
   private void giveUp(ActorSystem<?> running) {
     log.atError()
         .addKeyValue("left", AkkaInternals.actorTree(running))
@@ -323,7 +350,7 @@ public final class SpeakerProcess implements SpeakerControl {
               ? "removed from the cluster, rejoining"
               : "joining has timed out, looking for the cluster again");
     } else if (wasUp) {
-      log.error("a part of this speaker failed, rejoining", cause);
+      log.error("an actor of this speaker failed, rejoining", cause);
     } else {
       throw startFailure(cause);
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DispatchersTest {
   private static final int BUSY_TASKS = 16;
 
-  /** Timers, frames and the kubelet's probes all arrive from other threads. */
+  /** A busy dispatcher must accept work from other threads, such as timers and health checks. */
   @ParameterizedTest
   @ValueSource(strings = {"akka.actor.default-dispatcher", "akka.actor.internal-dispatcher"})
   void neverIdle_stillRunsWorkFromOtherThreads(String name) {

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When the speakers have no keys, any client that can connect can write their hello secret. */
+/**
+ * When the speakers have no keys, any client that can connect can write the secret that signs their
+ * heartbeats.
+ */
 @Tag("actors")
 @Tag("slow")
 class SecretAgreementTest {

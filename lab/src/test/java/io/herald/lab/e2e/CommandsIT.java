@@ -93,7 +93,8 @@ class CommandsIT {
           assertThat(herald(cluster, "status", 1))
               .contains(victim.name() + " down", victim.name() + ": " + down)
               .containsOnlyOnce(down)
-              .doesNotContain("does not answer: the API", "is away", "no speaker allocates");
+              .doesNotContain(
+                  "does not answer: the API", "its speaker is missing;", "no speaker allocates");
           assertThat(herald(cluster, "doctor", 1))
               .containsOnlyOnce("ERROR")
               .contains(victim.name() + ": " + down, "power");

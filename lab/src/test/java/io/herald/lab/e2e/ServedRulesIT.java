@@ -149,7 +149,7 @@ class ServedRulesIT {
 
     SpeakerLog logged = SpeakerLog.read(List.of(lab.speaker(a).log(), lab.speaker(b).log()));
     assertThat(logged.count("announcing", since)).isPositive();
-    assertThat(logged.count("another station claims", since)).isZero();
+    assertThat(logged.count("another host claims", since)).isZero();
   }
 
   @Test

@@ -13,7 +13,11 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Lets the rules for gateways use the wire. */
+/**
+ * Gives {@link Gateways} access to this node's default routes and to ARP and NDP probes. That class
+ * routes replies to clients through a configured gateway, and first checks that the gateway
+ * answers.
+ */
 public record GatewayNetwork(Wire wire) implements Gateways.Network {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);

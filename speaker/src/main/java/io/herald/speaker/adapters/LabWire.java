@@ -15,9 +15,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** An {@link AddressWire} for tests, which records announcements and sends nothing. */
+/**
+ * An {@link AddressWire} that keeps the announced addresses in a map and sends no frames. A speaker
+ * uses it when a test has turned off packet I/O with {@code herald.lab.wire-enabled}.
+ */
 public final class LabWire implements AddressWire {
-  /** A placeholder interface, because a speaker without one is not eligible to announce. */
+  /**
+   * The made-up network interface that a speaker without packet I/O reports, because the allocator
+   * gives no address to a speaker that has no interface.
+   */
   public static final List<Link> LINKS =
       List.of(
           new Link(

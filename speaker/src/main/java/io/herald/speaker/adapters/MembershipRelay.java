@@ -12,9 +12,17 @@ import io.herald.bootstrap.keys.Outages;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Passes Akka's membership to the components that have no actor of their own to follow it. */
+/**
+ * An actor that passes Akka's cluster membership to three classes that are not actors. {@link
+ * Outages} gets the unreachable hosts, {@link ClusterSize} gets the number of members, and {@link
+ * OldReleases} removes the members whose release cannot read the plan.
+ */
 public final class MembershipRelay {
-  /** Polling is needed because an outage becomes a long one without any cluster event. */
+  /**
+   * The message that makes the actor read the cluster state. It also arrives periodically, because
+   * {@link Outages} acts when a member has been unreachable for a long time, and no cluster event
+   * marks that moment.
+   */
   private enum Poll {
     NOW
   }
@@ -24,7 +32,10 @@ public final class MembershipRelay {
   private final ClusterSize size;
   private final OldReleases oldReleases;
 
-  /** The last state seen. Akka creates a new instance for each change. */
+  /**
+   * The cluster state at the previous poll. Akka creates a new instance for each change, so
+   * comparing references detects a change.
+   */
   private @Nullable CurrentClusterState lastState;
 
   private MembershipRelay(ActorSystem<?> system) {

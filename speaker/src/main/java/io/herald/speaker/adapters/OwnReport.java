@@ -25,7 +25,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Assembles this speaker's {@link SpeakerReport}, and publishes it once its lane (shard) runs. */
+/**
+ * An actor that assembles this speaker's {@link SpeakerReport} from the node's interfaces, the
+ * results of its health checks and the status of its node rules, and publishes it to the cluster
+ * after each change. It publishes nothing until this speaker's shard of announcers runs, because
+ * the report makes the node eligible for addresses.
+ */
 public final class OwnReport {
   public sealed interface Command {}
 
@@ -35,9 +40,15 @@ public final class OwnReport {
 
   public enum Event implements Command {
     LANE_STARTED,
-    /** The speaker is stopping, and its handover has completed or timed out. */
+    /**
+     * The speaker is stopping, and the hand-over of its addresses has completed or timed out. From
+     * then on, its report says that it is leaving.
+     */
     HANDED_OVER,
-    /** The data path's status or the debounced links may have changed. */
+    /**
+     * Makes the actor publish the report again, because the status of the node rules has changed or
+     * because an interface's loss may now have lasted long enough to be reported.
+     */
     REFRESH
   }
 
@@ -126,9 +137,13 @@ public final class OwnReport {
   }
 
   /**
-   * The others notice by themselves when the hello's interface loses its carrier. A report of that
-   * would reach them only afterwards, and move addresses even if the switch had failed for all
-   * nodes.
+   * Returns how much longer than usual this speaker waits before it reports that an interface has
+   * lost its carrier, an address or a route. Normally that is the configured takeover delay.
+   *
+   * <p>The wait is longer if the interface that carries the heartbeats has no carrier, and
+   * practically unlimited while this node seems to be cut off from the others. The other speakers
+   * detect that failure from the missing heartbeats. A report of it would reach them only after the
+   * carrier is back, and would then move addresses even if the switch had failed for all nodes.
    */
   private Duration lossDelay() {
     IpAddress own = IpAddress.of(heartbeat.local().getAddress());

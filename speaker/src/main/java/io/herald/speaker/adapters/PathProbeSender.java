@@ -10,7 +10,11 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
-/** Sends each round of the data path's probes on the wire. Not thread-safe. */
+/**
+ * Sends the {@link PathProbe}s with which this node tests its node rules, each as a raw TCP SYN or
+ * an empty UDP datagram. Another node returns the probe, so that it arrives here like a client's
+ * packet. Not thread-safe.
+ */
 public final class PathProbeSender implements Consumer<List<PathProbe>> {
   private static final int FIRST_DYNAMIC_PORT = 49152;
   private static final int PORT_COUNT = 65536;
@@ -24,7 +28,11 @@ public final class PathProbeSender implements Consumer<List<PathProbe>> {
     this.wire = wire;
   }
 
-  /** First resets the connections of the last round, which frees their sockets in the pods. */
+  /**
+   * Sends a batch of probes from a new random source port. First it sends a TCP reset for each
+   * probe of the previous batch that could reach a pod, so that the pod frees the half-open
+   * connection.
+   */
   @Override
   public void accept(List<PathProbe> round) {
     halfOpen.forEach(probe -> send(probe, TcpSegment.RST, sequence + 1));

@@ -22,7 +22,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /**
- * Lets the pools that follow the network use the wire. Every frame has the node's own MAC address.
+ * Implements {@link PoolWire} with this node's packet I/O, for pools that get their addresses from
+ * DHCP or from router advertisements. Every frame that it sends has the node's own MAC address as
+ * its Ethernet source.
  */
 public record PoolWireAdapter(Wire wire, PolledCaptures captures) implements PoolWire {
   private static final int HOP_LIMIT = 64;

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Passes the plan and the speakers' reports to their users. It has no state, and {@link
- * ClusterState} calls it under a lock, so all users see the same order.
+ * Passes each new plan and each change of the speakers' reports to the local actors and components
+ * that need them. It has no state, and {@link ClusterState} calls it under a lock, so all receivers
+ * see the changes in the same order.
  */
 public record ReplicaRelay(
     ActorRef<ControllerCommand> controller,
@@ -28,7 +29,10 @@ public record ReplicaRelay(
     KnownSpeakers knownSpeakers,
     Optional<NodeRules> nodeRules) {
 
-  /** Passes on what an earlier actor system of this process knew, and then every change. */
+  /**
+   * Subscribes to {@code state}. The receivers first get the plan and the reports that it has kept
+   * from an earlier actor system of this process, and then every change.
+   */
   public void follow(ClusterState state) {
     controller.tell(new ControllerCommand.Resume(state.plan()));
     state.listen(this::onPlan, this::onReports);

@@ -12,7 +12,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Forwards the ARP and NDP responder's events to the current actor system. Thread-safe. */
+/**
+ * Logs the events of the ARP and NDP responder, and forwards them to the actors of the current
+ * actor system. The responder outlives actor systems, so each new one replaces the target with
+ * {@link #listen}. Thread-safe.
+ */
 public final class WireEvents implements WireListener {
   private static final Logger log = LoggerFactory.getLogger(WireEvents.class);
 
@@ -42,7 +46,7 @@ public final class WireEvents implements WireListener {
         .addKeyValue("speaker", conflict.speaker())
         .log(
             conflict.lasting()
-                ? "another station claims an announced address"
+                ? "another host claims an announced address"
                 : "another speaker claims an address, as it does during a move");
     speakerState.claimed(conflict.address(), conflict.mac());
     target.get().conflict(conflict);

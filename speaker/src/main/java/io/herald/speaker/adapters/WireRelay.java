@@ -13,7 +13,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Turns the wire's events into messages. It has no state, and runs on the wire's threads. */
+/**
+ * Turns the events of the ARP and NDP responder, such as a changed interface or an address
+ * conflict, into messages for the actors of one actor system. It has no state, and runs on the
+ * threads of the packet I/O.
+ */
 public record WireRelay(
     String node,
     ActorRef<ControllerCommand> controller,
@@ -22,7 +26,11 @@ public record WireRelay(
     ActorRef<OwnReport.Command> ownReport,
     ActorRef<PoolAgent.Command> pools)
     implements WireListener {
-  /** The lock makes both actors see concurrent changes in the same order. */
+  /**
+   * Sends the node's current interfaces to the announcement controller and to the actor that
+   * publishes this speaker's report. The method is synchronized so that both actors see concurrent
+   * changes in the same order.
+   */
   @Override
   public synchronized void linksChanged(List<Link> links) {
     controller.tell(new ControllerCommand.LinksChanged(links));

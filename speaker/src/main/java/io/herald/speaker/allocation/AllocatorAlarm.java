@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports a failing allocator through the readiness condition {@code allocator} and an event. An
- * unready pod keeps announcing, whereas a restart would interrupt its addresses and fix nothing.
+ * An actor that reports when this speaker's allocator keeps failing or is stuck. It makes the pod
+ * unready, lists a problem and publishes a Kubernetes event. It does not fail the liveness probe:
+ * an unready pod keeps announcing, whereas a restart would interrupt its addresses and fix nothing.
  */
 final class AllocatorAlarm {
 
@@ -54,7 +55,11 @@ final class AllocatorAlarm {
                 .toList());
   }
 
-  /** Creates the actor. {@code publish} must not block. */
+  /**
+   * Creates the actor, which checks {@code health} every 2 s.
+   *
+   * @param publish sends an event to the API server; it must not block
+   */
   static Behavior<?> create(
       Settings settings, StateRegistry state, AllocatorHealth health, Consumer<Event> publish) {
     return Behaviors.<Poll>withTimers(
@@ -68,7 +73,8 @@ final class AllocatorAlarm {
   private Behavior<Poll> onPoll() {
     long now = System.nanoTime();
     if (now - lastPoll > INTERVAL.multipliedBy(3).toNanos()) {
-      // The whole process was stalled, so the allocator is not at fault.
+      // This poll is late, so the whole process was paused. Record a sign of life on behalf of the
+      // allocator, so that the pause does not make it look stuck.
       health.heartbeat();
     }
     lastPoll = now;
@@ -81,7 +87,10 @@ final class AllocatorAlarm {
     return Behaviors.same();
   }
 
-  /** Creates an event on the Lease, which is in Herald's namespace where operators look first. */
+  /**
+   * Creates the warning event about a failed allocator. The event is attached to the allocator's
+   * Lease, because that object is in Herald's namespace, where operators look first.
+   */
   private static Event event(Settings settings, String problem) {
     return new Event(
         new ObjectRef(

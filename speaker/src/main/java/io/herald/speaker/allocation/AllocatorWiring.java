@@ -33,12 +33,22 @@ import java.util.Set;
 /** Starts the allocator's actors and connects them to the Kubernetes API. */
 public final class AllocatorWiring {
 
-  /** This gives an operator time to react, without withholding a freed address for long. */
+  /**
+   * How long the allocator withholds an address after another host was found to use it. This gives
+   * an operator time to react, yet makes the address usable again soon after that host has released
+   * it.
+   */
   private static final Duration QUARANTINE = Duration.ofMinutes(10);
 
   private AllocatorWiring() {}
 
-  /** Returns the relay to the allocator, or a no-op reference if the API is disabled. */
+  /**
+   * Spawns the actors that elect, run and monitor this speaker's allocator, as watched children of
+   * {@code context}.
+   *
+   * @return an actor that forwards messages to the active allocator on whichever node it runs, or a
+   *     reference that drops all messages if the Kubernetes API is disabled
+   */
   public static ActorRef<AllocatorCommand> start(
       ActorContext<?> context,
       Settings settings,
@@ -76,7 +86,8 @@ public final class AllocatorWiring {
                 settings,
                 state,
                 health,
-                // Use a new thread, because the failure may have stopped the allocator's threads.
+                // Publish the event on a new thread, because the allocator's failure may have
+                // stopped the threads of its own API client.
                 event ->
                     Threads.start(
                         "herald-alarm", () -> KubernetesConnection.publish(kubernetes, event))),

@@ -7,15 +7,19 @@ import io.herald.model.meta.ObjectRef;
 import io.herald.model.threads.Threads;
 import io.herald.speaker.allocation.AllocatorWiring;
 
-/** Publishes Kubernetes events on this speaker's Node. */
+/** Publishes Kubernetes events on the Node object of this speaker's node. */
 public final class NodeEvents {
   private NodeEvents() {}
 
-  /** Publishes a warning in the background, if the API is enabled. */
+  /**
+   * Publishes a warning event on this speaker's Node, on a new thread. Does nothing if the
+   * Kubernetes API is disabled.
+   */
   public static void warn(Settings settings, String reason, String message) {
     if (settings.kubernetes().enabled()) {
       String node = settings.node().name();
-      // The uid is the name, as in the kubelet's events, so that kubectl finds the event.
+      // Use the node's name as its UID, as the kubelet's events do, because "kubectl describe node"
+      // looks for events with that UID.
       var event =
           new Event(
               new ObjectRef("v1", "Node", "", node, node),

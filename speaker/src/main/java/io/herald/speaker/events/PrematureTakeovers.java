@@ -16,15 +16,23 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Notices when a node returns soon after this one took its addresses and so cut its connections.
- * Thread-safe.
+ * Detects takeovers that did more harm than good: this node took over an address, which reset its
+ * open connections, and the previous owner was back within 10 s. Each case is counted, published as
+ * an event and listed as a problem, so that the operator can turn on the node rules or delay
+ * takeovers. Thread-safe.
  */
 public final class PrematureTakeovers implements AnnouncerListener {
 
-  /** TCP would have carried the connections through an outage of this length. */
+  /**
+   * A takeover counts as premature if the previous owner returns within this time, because its TCP
+   * connections would have survived such a short outage.
+   */
   static final Duration WINDOW = Duration.ofSeconds(10);
 
-  /** An operator should still see in the morning what a nightly backup did. */
+  /**
+   * How long a premature takeover stays in the list of problems. If a nightly backup pauses a node
+   * and causes one, the operator should still see it in the morning.
+   */
   private static final Duration LISTED_FOR = Duration.ofDays(1);
 
   private record Report(Problem problem, long at) {}
@@ -39,7 +47,13 @@ public final class PrematureTakeovers implements AnnouncerListener {
   private final Map<String, Report> recent = new HashMap<>();
   private long count;
 
-  /** {@code keepsConnections} says whether the node rules pass packets to a node. */
+  /**
+   * Creates a detector that has seen no takeover yet.
+   *
+   * @param keepsConnections tests whether this node's rules forward the packets of an IP family to
+   *     the named previous owner. In that case a takeover resets no connection, and is ignored.
+   * @param warn publishes a Kubernetes event with the given message
+   */
   public PrematureTakeovers(
       ClusterState cluster,
       BiPredicate<String, IpFamily> keepsConnections,

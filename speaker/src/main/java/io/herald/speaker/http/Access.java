@@ -13,10 +13,11 @@ import java.net.InetAddress;
 import java.util.function.Supplier;
 
 /**
- * Authorizes requests for anything other than health checks and metrics. A request needs the token
- * derived from the speakers' key, or must come through the loopback interface. The node's other
- * addresses are not trusted, because in most clusters a pod's requests come from the address of its
- * node. If the speakers have no key, every request is allowed.
+ * Authorizes HTTP requests for a speaker's state, its status page and Akka's cluster routes. Health
+ * checks and metrics are open to all. A request needs the token derived from the speakers' key, or
+ * must come through the loopback interface. The node's other addresses are not trusted, because in
+ * most clusters a pod's requests come from the address of its node. If the speakers have no key,
+ * every request is allowed.
  */
 public final class Access extends AllDirectives {
   private static final String FORBIDDEN_MESSAGE =

@@ -23,11 +23,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 
-/** Writes the {@link AllocatorStatus} as JSON. The address plan has its own section. */
+/**
+ * Writes an {@link AllocatorStatus} as the section {@code allocator} of {@code /state}. The plan is
+ * left out, because it has its own section.
+ */
 final class AllocatorFormat {
   private AllocatorFormat() {}
 
-  /** An allocator that does not plan reports only that. */
+  /**
+   * Returns the status as JSON. Unless this speaker's allocator is writing the plan, the result has
+   * only the fields {@code running}, {@code holding} and {@code term}, which describe the election.
+   */
   static JsonElement write(AllocatorStatus status) {
     JsonObject state =
         object(

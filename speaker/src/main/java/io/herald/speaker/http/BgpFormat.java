@@ -26,7 +26,7 @@ public final class BgpFormat {
     JsonObject json =
         object(
             field("peer", session.peer()),
-            // The field was released with this spelling.
+            // Keep the British spelling, because released versions serve this field name.
             field("neighbour", session.neighbor()),
             field("vrf", session.vrf()),
             field("established", session.established()),

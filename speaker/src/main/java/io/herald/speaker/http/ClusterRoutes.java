@@ -8,7 +8,11 @@ import akka.management.cluster.javadsl.ClusterHttpManagementRoutes;
 import akka.management.javadsl.ManagementRouteProvider;
 import akka.management.javadsl.ManagementRouteProviderSettings;
 
-/** Akka Management's {@code /cluster}, read-only and guarded. See {@code herald-akka.conf}. */
+/**
+ * Serves Akka Management's read-only routes under {@code /cluster}, such as the list of members, to
+ * the clients that {@link Access} allows. Akka creates this class by reflection, because {@code
+ * herald-akka.conf} names it in place of Akka's own unprotected route provider.
+ */
 public final class ClusterRoutes extends AllDirectives implements ManagementRouteProvider {
   private final Access access;
   private final Cluster cluster;

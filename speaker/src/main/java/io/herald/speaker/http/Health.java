@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A speaker is ready if it is a cluster member (Akka's own check) and every readiness condition
  * of the {@link StateRegistry} holds. It is alive if every liveness condition holds and the root
- * actor answers, which shows that the dispatcher and the scheduler work. Losing the cluster or the
- * API server is not a reason to restart a speaker that announces addresses.
+ * actor answers, which shows that the dispatcher and the scheduler work. Liveness does not depend
+ * on the cluster or the API server, because losing them is no reason to restart a speaker that
+ * announces addresses.
  */
 public final class Health {
   private static final Logger log = LoggerFactory.getLogger(Health.class);
@@ -36,13 +37,21 @@ public final class Health {
         system -> List.of(() -> CompletableFuture.completedFuture(ready(state, lastLogged))));
   }
 
-  /** Returns the liveness check, which also sends the root actor a {@code ping} message. */
+  /**
+   * Returns the checks behind {@code /alive}: all liveness conditions must hold, and the root actor
+   * must reply within 1.5 s.
+   *
+   * @param ping creates the message for the root actor from the reference to reply to
+   */
   public static <T> LivenessCheckSetup liveness(
       StateRegistry state, Function<ActorRef<Boolean>, T> ping) {
     return LivenessCheckSetup.create(system -> List.of(alive(state), () -> answers(system, ping)));
   }
 
-  /** Logs each change, so that the last line explains a stalled rolling update. */
+  /**
+   * Returns whether all readiness conditions hold. Logs the failing conditions whenever they
+   * change, so that the last such log line explains why a rolling update is stalled.
+   */
   private static boolean ready(
       StateRegistry state, AtomicReference<Map<String, String>> lastLogged) {
     var problems = state.notReady();
@@ -64,7 +73,7 @@ public final class Health {
     };
   }
 
-  @SuppressWarnings("unchecked") // The classic system does not know the root actor's type.
+  @SuppressWarnings("unchecked") // Akka's classic API has no type for the root actor's messages.
   private static <T> CompletionStage<Boolean> answers(
       akka.actor.ActorSystem classic, Function<ActorRef<Boolean>, T> ping) {
     var system = (ActorSystem<T>) akka.actor.typed.javadsl.Adapter.toTyped(classic);

@@ -40,21 +40,32 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Adds Herald's routes to Akka Management, as configured in {@code herald-akka.conf}: {@code
- * /metrics} (Prometheus text format), {@code /state} (this speaker's view, as JSON), {@code
- * /herald/bgp} (the node's BGP sessions and routes), {@code /herald/decision} (for the commands)
- * and {@code /herald/cluster} (for speakers of another Akka cluster).
+ * Adds Herald's routes to the management port. Akka Management creates this class by reflection,
+ * because {@code herald-akka.conf} names it.
+ *
+ * <ul>
+ *   <li>{@code /metrics}: the metrics in Prometheus text format
+ *   <li>{@code /state}: everything that this speaker knows, as JSON
+ *   <li>{@code /herald/bgp}: the node's BGP sessions and routes
+ *   <li>{@code /herald/decision}: the reasons for the allocator's last decisions, for commands such
+ *       as {@code explain}
+ *   <li>{@code /herald/cluster}: a summary of this speaker's Akka cluster, for speakers outside it
+ * </ul>
  */
 public final class HeraldRoutes extends AllDirectives implements ManagementRouteProvider {
   private static final ContentType METRICS =
       MediaTypes.TEXT_PLAIN.toContentType(HttpCharsets.UTF_8);
 
-  /** The readiness conditions that joining fulfils. */
+  /**
+   * The readiness conditions that hold once this speaker has published its report and received the
+   * plan. It has then finished joining, and the next speaker in the join queue may start to join.
+   */
   private static final Set<String> STANDBY_CONDITIONS = Set.of("lane", "plan");
 
   /**
-   * A page may wait for nft, and must not take a thread from the announcers or the probes
-   * meanwhile.
+   * The threads that compute the responses. Reading the nftables counters for {@code /metrics} or
+   * {@code /state} can block for seconds, which must not occupy a thread that the announcers or the
+   * health checks need.
    */
   private static final Executor RENDERER = Threads.pool("herald-pages", 2, 256);
 
@@ -96,7 +107,10 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
                     path("bgp", () -> get(() -> access.guarded(() -> render(this::bgp)))))));
   }
 
-  /** Returns only {@code /metrics}, which is also served on a separate port. */
+  /**
+   * Returns the route for {@code /metrics} alone, which the management port and the metrics port
+   * both serve.
+   */
   static Route metrics(PrometheusRegistry metrics) {
     return Directives.path(
         "metrics",
@@ -113,7 +127,10 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
     return Directives.onSuccess(CompletableFuture.supplyAsync(page, RENDERER), route -> route);
   }
 
-  /** Serves all sections, or those named by one or more {@code ?section=NAME} parameters. */
+  /**
+   * Serves {@code /state} with the sections that the parameters {@code ?section=NAME} name. Without
+   * such a parameter, it serves all sections that are cheap to compute.
+   */
   private Route state() {
     return parameterList("section", names -> render(() -> state(names)));
   }
@@ -124,7 +141,13 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
     return json(sections);
   }
 
-  /** Explains one Service, or else places all addresses, possibly without one node. */
+  /**
+   * Serves {@code /herald/decision} from the input of the allocator's last run. With the parameter
+   * {@code service}, the response explains the decisions about that Service. Otherwise it says
+   * where each address belongs, assuming that the node named by the optional parameter {@code
+   * without} is gone. The status is 404 if this speaker's allocator has made no decision or does
+   * not know the Service.
+   */
   private Route decision(Map<String, String> query) {
     return state
         .lastPass()
@@ -140,7 +163,10 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
         .orElseGet(() -> complete(StatusCodes.NOT_FOUND));
   }
 
-  /** Serves the {@code bgp} section of {@code /state}, which a node without FRR lacks. */
+  /**
+   * Serves the section {@code bgp} of {@code /state}, or the status 404 if this node has no BGP
+   * router.
+   */
   private Route bgp() {
     return state.state(Set.of("bgp")).get("bgp") instanceof JsonObject router
         ? json(router)
@@ -148,8 +174,15 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
   }
 
   /**
-   * Speakers act on this response, so it is signed together with the request's nonce. The caller is
-   * a speaker of another cluster and is queried in turn, because either side may have to rejoin.
+   * Serves the identity and the members of this speaker's Akka cluster to two kinds of clients.
+   *
+   * <p>A request with a nonce comes from a speaker that has to decide whether to leave its own
+   * cluster and join this one. The response is therefore signed together with the nonce, if the
+   * speakers have a key. The client's address is recorded so that this speaker queries it in turn,
+   * because this cluster may be the one that has to yield.
+   *
+   * <p>A request without a nonce gets a header with this speaker's state in the join queue, which
+   * tells the next speaker whether it may start to join.
    */
   private Route cluster() {
     String body = text(SummaryFormat.write(cluster.own()));
@@ -170,7 +203,8 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
           request
               .getAttribute(AttributeKeys.remoteAddress)
               .flatMap(RemoteAddress::getAddress)
-              // No speaker has a link-local address, and a URL cannot hold its zone.
+              // Do not query a link-local address in turn. No speaker has one, and a URL cannot
+              // hold its zone.
               .filter(asking -> !asking.isLinkLocalAddress())
               .ifPresent(asking -> cluster.recordRequester(asking.getHostAddress()));
           return keys.areUsed()

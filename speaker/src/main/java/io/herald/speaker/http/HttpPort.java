@@ -19,12 +19,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * An HTTP port that keeps answering when many idle connections are open. Akka HTTP by itself stops
- * accepting connections at about a thousand.
+ * An HTTP server port that keeps answering when clients open many connections and send nothing.
+ * Akka HTTP by itself stops accepting connections at about a thousand, which would fail the
+ * kubelet's probes, so a {@link ConnectionLimiter} closes such connections.
+ *
+ * <p>A client has 5 s for its first request, or 60 s if its TLS handshake is in progress. After
+ * that, Akka HTTP's {@code idle-timeout} of 30 s and TCP keepalive end unused connections.
  */
 final class HttpPort {
 
-  /** This allows for scrapers and all speakers of a large cluster starting at once. */
+  /**
+   * The limit of open connections on one port. It leaves room for metrics scrapers and for all
+   * speakers of a large cluster, which query each other when they start at once.
+   */
   private static final int MAX_CONNECTIONS = 256;
 
   private final ActorSystem<?> system;
@@ -37,7 +44,10 @@ final class HttpPort {
     this.answer = route.function(system);
   }
 
-  /** Listens until the actor system terminates. {@code customize} can enable HTTPS. */
+  /**
+   * Serves {@code route} on a TCP port until the actor system terminates. {@code customize} can
+   * enable HTTPS.
+   */
   static CompletionStage<ServerBinding> open(
       ActorSystem<?> system,
       String host,

@@ -18,7 +18,10 @@ public final class ManagementPort {
 
   private ManagementPort() {}
 
-  /** Listens until {@code system} terminates. */
+  /**
+   * Opens the management port, which stays open until {@code system} terminates. If only the
+   * additional listener on 127.0.0.1 fails, that is logged and the speaker continues.
+   */
   public static void open(ActorSystem<?> system, Settings.Network network) {
     var routes = AkkaManagement.get(system).getRoutes();
     int port = network.managementPort();
@@ -38,7 +41,10 @@ public final class ManagementPort {
     }
   }
 
-  /** Returns whether binding to this literal address also covers the loopback interface. */
+  /**
+   * Returns whether a socket that is bound to this IP address also accepts connections on the
+   * loopback interface, as one bound to 0.0.0.0 does.
+   */
   private static boolean isOnLoopback(String host) {
     try {
       var address = InetAddress.getByName(host);

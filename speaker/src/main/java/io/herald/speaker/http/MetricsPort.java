@@ -9,11 +9,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 
-/** The port that serves only {@code /metrics}, for scrapers set up for MetalLB. */
+/**
+ * The port that serves only {@code /metrics}, so that scrapers that were set up for MetalLB keep
+ * working.
+ */
 public final class MetricsPort {
   private MetricsPort() {}
 
-  /** Listens until {@code system} terminates, unless the port is set to 0. */
+  /**
+   * Opens the metrics port until {@code system} terminates, with HTTPS if a certificate folder is
+   * set. Does nothing if {@code herald.metrics.port} is 0.
+   */
   public static void open(ActorSystem<?> system, Settings settings, PrometheusRegistry metrics) {
     int port = settings.metrics().port();
     if (port == 0) {

@@ -22,14 +22,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Counts the open connections that clients outside this node have through it: established TCP
- * connections, and other flows with traffic in both directions. The conntrack table may have a
+ * Counts the open connections from external clients to Service addresses on this node, so that
+ * {@code drain --wait} can tell when they have closed. Established TCP connections count, and so do
+ * other flows that have had traffic in both directions. The kernel's conntrack table may have a
  * million entries, so it is read only on request.
  */
 final class OpenConnections {
   private static final Path TABLE = Path.of("/proc/net/nf_conntrack");
 
-  /** The first pair of addresses in a line is the original one, before NAT. */
+  /**
+   * Matches the first source and destination in a line of {@code /proc/net/nf_conntrack}. These are
+   * the original addresses before NAT: those of the client and the Service.
+   */
   private static final Pattern ADDRESSES = Pattern.compile(" src=(\\S+) dst=(\\S+) ");
 
   private final Set<IpAddress> addresses;
@@ -42,17 +46,18 @@ final class OpenConnections {
   }
 
   /**
-   * Returns the number of connections to each of these addresses that has any, or empty if the
-   * table cannot be read. Netlink needs {@code NET_ADMIN}, so a speaker without the node rules
-   * reads the file in {@code /proc}, which many kernels lack.
+   * Returns the number of open connections to each of these addresses that has any, or empty if the
+   * conntrack table cannot be read. The table is read through netlink, which needs {@code
+   * NET_ADMIN}. A speaker without the node rules lacks that capability and falls back to {@code
+   * /proc/net/nf_conntrack}, which many kernels do not have.
    *
-   * @param links the interfaces on which clients reach the node
+   * @param links the interfaces on which external clients reach the node
    */
   static Optional<Map<IpAddress, Long>> count(Set<IpAddress> addresses, List<Link> links) {
     Set<Integer> external = links.stream().map(Link::index).collect(Collectors.toSet());
     Map<IpAddress, Boolean> known = new HashMap<>();
-    // The node and its pods reach a Service without any announcement, so a move does not affect
-    // them.
+    // Ignore connections from this node and its pods. They reach a Service without ARP or NDP, so
+    // moving the address does not affect them.
     Predicate<IpAddress> isOnThisNode =
         client ->
             known.computeIfAbsent(

@@ -8,7 +8,10 @@ import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.settings.Settings;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
-/** The arguments of the route providers, which Akka Management creates by reflection. */
+/**
+ * Carries the dependencies of Herald's HTTP route providers. Akka Management creates those by
+ * reflection and passes them only the actor system, so they fetch this object from its settings.
+ */
 public final class RoutesSetup extends Setup {
   private final Settings.Network network;
   private final StateRegistry state;

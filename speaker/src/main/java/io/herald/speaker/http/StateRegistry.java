@@ -16,10 +16,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
 /**
- * The contents of {@code /state}, {@code /ready} and {@code /alive}. Components register a supplier
- * for each entry; it is called on request, and only that of a section may block. A supplier
- * replaces an earlier one of the same name, so that none remains from a previous actor system.
- * Thread-safe.
+ * The contents of {@code /state}, {@code /ready} and {@code /alive}. Components register a named
+ * supplier for each section, condition or list of problems, and it is called for each request. Only
+ * the supplier of a section may block. A supplier replaces an earlier one of the same name, so that
+ * none remains from a previous actor system. Thread-safe.
  */
 public final class StateRegistry {
   private final Map<String, Supplier<JsonElement>> sections = new ConcurrentSkipListMap<>();
@@ -30,7 +30,10 @@ public final class StateRegistry {
   private final Map<String, Supplier<List<Problem>>> problems = new ConcurrentSkipListMap<>();
   private volatile Supplier<Optional<DecisionPass>> lastPass = Optional::empty;
 
-  /** Adds what one part of the speaker contributes to the list of problems. */
+  /**
+   * Registers a supplier of problems under the name of the component that detects them. Its
+   * problems appear in {@code /state} and in the metric {@code herald_problems}.
+   */
   public void problems(String part, Supplier<List<Problem>> found) {
     problems.put(part, found);
   }
@@ -47,31 +50,43 @@ public final class StateRegistry {
     return lastPass.get();
   }
 
-  /** Adds a field to the object that {@code /state} serves. */
+  /**
+   * Registers a section, which is a top-level field of the JSON object that {@code /state} serves.
+   */
   public void section(String name, Supplier<JsonElement> value) {
     sections.put(name, value);
   }
 
-  /** Adds a field that is expensive to compute, and served only to requests that name it. */
+  /**
+   * Registers a section of {@code /state} that is expensive to compute, and is therefore served
+   * only to requests that name it.
+   */
   void costlySection(String name, Supplier<JsonElement> value) {
     section(name, value);
     expensiveSections.add(name);
   }
 
-  /** Adds a condition of {@code /ready}; {@code problem} is empty when it holds. */
+  /**
+   * Registers a condition of {@code /ready}. {@code problem} returns why the speaker is not ready,
+   * or an empty string if the condition holds.
+   */
   public void readiness(String name, Supplier<String> problem) {
     readiness.put(name, problem);
   }
 
   /**
-   * Adds a condition of {@code /alive}; {@code problem} is empty when it holds. A failure makes
-   * Kubernetes restart the container, so use this only for problems that need a restart.
+   * Registers a condition of {@code /alive}. {@code problem} returns what is wrong, or an empty
+   * string if the condition holds. A failure makes Kubernetes restart the container, so use this
+   * only for problems that need a restart.
    */
   public void liveness(String name, Supplier<String> problem) {
     liveness.put(name, problem);
   }
 
-  /** Returns every section except the expensive ones. */
+  /**
+   * Computes and returns all sections of {@code /state} by name, except those that were registered
+   * as expensive.
+   */
   SortedMap<String, JsonElement> state() {
     Set<String> names = new HashSet<>(sections.keySet());
     names.removeAll(expensiveSections);

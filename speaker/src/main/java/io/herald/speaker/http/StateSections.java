@@ -60,15 +60,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Registers the sections of {@code /state}; {@link StateDocument} describes most of them. {@code
- * connections} and {@code connectionsByAddress} count the connections to the addresses that this
- * node may serve, and are served only on request.
+ * Registers the sections of {@code /state}, and converts the state of the speaker's components to
+ * their JSON form. {@link StateDocument} describes most sections. Two others, {@code connections}
+ * and {@code connectionsByAddress}, count the open client connections through this node, and are
+ * served only to requests that name them.
  */
 public final class StateSections {
 
   private StateSections() {}
 
-  /** Registers the main sections. {@code peers} must return promptly. */
+  /**
+   * Registers the sections of {@code /state} about the plan, this node's announcements and
+   * interfaces, the allocator, and the other speakers and nodes.
+   *
+   * @param peers returns the heartbeat status of the other speakers. It is called for each request,
+   *     so it must return promptly.
+   */
   public static void register(
       StateRegistry state,
       SpeakerState speaker,
@@ -109,7 +116,9 @@ public final class StateSections {
   }
 
   /**
-   * Registers the list of problems, with those of the allocator, the interfaces and the heartbeats.
+   * Registers the section {@code problems} of {@code /state}, and the suppliers of problems with
+   * the allocator's decisions, address conflicts, heartbeats and network interfaces. Also registers
+   * the allocator's last decision, which {@code /herald/decision} explains.
    */
   public static void registerProblems(
       StateRegistry state,
@@ -179,7 +188,12 @@ public final class StateSections {
     state.section("speaker", () -> speaker);
   }
 
-  /** Registers {@code spread}. */
+  /**
+   * Registers the section {@code spread} of {@code /state}, which has this node's share of the
+   * traffic of each spread address.
+   *
+   * @param problem returns why this node cannot spread addresses, or an empty string
+   */
   public static void registerSpread(
       StateRegistry state, Supplier<List<Shares.Share>> shares, Supplier<String> problem) {
     state.section(
@@ -190,7 +204,11 @@ public final class StateSections {
                     problem.get(), shares.get().stream().map(StateSections::share).toList())));
   }
 
-  /** Registers {@code podProbes}, and returns the receiver of its content. */
+  /**
+   * Registers the section {@code podProbes} of {@code /state}, which says which pods answer the
+   * probes of the forwarding check. Returns the callback through which that check updates the
+   * section.
+   */
   public static Consumer<List<PodProbe>> registerPodProbes(StateRegistry state) {
     AtomicReference<List<PodProbe>> probes = new AtomicReference<>(List.of());
     state.section("podProbes", () -> write(probes.get()));
@@ -212,7 +230,9 @@ public final class StateSections {
   }
 
   /**
-   * A node whose kernel has answered counts as down for a takeover, but may only lack a speaker.
+   * Returns the nodes that are down according to their heartbeats and have not answered a TCP probe
+   * either. A node whose kernel has answered is left out even if its addresses are taken over,
+   * because it may only lack a speaker and should not be reported as down.
    */
   private static Set<String> downNodes(NodeView nodes) {
     Set<String> down = new TreeSet<>(nodes.down());
@@ -270,12 +290,12 @@ public final class StateSections {
     return object;
   }
 
-  private static Announced announced(AnnouncedAddress one) {
+  private static Announced announced(AnnouncedAddress announcement) {
     return new Announced(
-        one.address().toString(),
-        one.claim().epoch(),
-        one.claim().provisional(),
-        Records.texts(one.assignment().services()));
+        announcement.address().toString(),
+        announcement.claim().epoch(),
+        announcement.claim().provisional(),
+        Records.texts(announcement.assignment().services()));
   }
 
   private static Map<String, String> nodesByHost(ClusterState cluster) {

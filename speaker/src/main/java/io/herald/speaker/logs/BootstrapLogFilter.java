@@ -6,8 +6,8 @@ import ch.qos.logback.core.spi.FilterReply;
 import java.util.List;
 
 /**
- * Drops the lines that Akka repeats every few seconds until a speaker has joined a cluster. Herald
- * itself logs once what the speaker is waiting for.
+ * Drops the log lines that Akka repeats every few seconds until a speaker has joined a cluster.
+ * Herald itself logs once what the speaker is waiting for.
  */
 final class BootstrapLogFilter extends Filter<ILoggingEvent> {
   private static final List<String> REPEATED =

@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts logged errors by logger. Every failure of a thread or an actor is logged, whether in
- * Herald or in a library. Thread-safe.
+ * A Logback appender that counts the logged errors by logger, for the metric {@code
+ * herald_errors_total}. Every failure of a thread or an actor is logged, in Herald or in a library,
+ * so the metric covers them all. Thread-safe.
  */
 public final class ErrorCount extends UnsynchronizedAppenderBase<ILoggingEvent>
     implements AutoCloseable {
@@ -33,7 +34,7 @@ public final class ErrorCount extends UnsynchronizedAppenderBase<ILoggingEvent>
     return count;
   }
 
-  /** Returns the counts by the simple name of the class that logged the errors. */
+  /** Returns the number of logged errors for each logger, by the simple name of its class. */
   public Map<String, Long> errors() {
     Map<String, Long> errors = new TreeMap<>();
     counts.forEach((name, count) -> errors.put(name, count.sum()));

@@ -46,7 +46,10 @@ public final class JsonLineEncoder extends EncoderBase<ILoggingEvent> {
     return (line + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Lists are written as strings, because log pipelines expect scalar fields. */
+  /**
+   * Converts the value of a log field to JSON. Integers and booleans keep their type. Everything
+   * else, including a list, becomes a string, because log pipelines expect scalar fields.
+   */
   private static JsonPrimitive value(@Nullable Object value) {
     return value instanceof Integer || value instanceof Long || value instanceof Short
         ? new JsonPrimitive((Number) value)

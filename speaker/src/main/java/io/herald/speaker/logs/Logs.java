@@ -11,20 +11,26 @@ import org.slf4j.LoggerFactory;
 
 /** Configures a speaker's logging in code, which avoids loading an XML parser at startup. */
 public final class Logs {
-  /** Minimum levels for libraries that log routine steps of no interest to an operator. */
+  /**
+   * The minimum log levels of libraries that log routine steps of no interest to an operator. They
+   * do not apply at the levels debug and all.
+   */
   private static final Map<String, Level> LIBRARIES =
       Map.of(
           "akka",
           Level.WARN,
-          // Connections close when a peer stops, which the cluster already logs.
+          // This logger warns of each connection that a stopping peer closes. Akka Cluster already
+          // logs that the peer has gone.
           "akka.stream.Materializer",
           Level.ERROR,
           "akka.cluster.Cluster",
           Level.INFO,
-          // It warns about every heartbeat that takes two thirds of the acceptable pause.
+          // This logger warns of every Akka heartbeat that is late by two thirds of the acceptable
+          // pause, which is no failure.
           "akka.remote.PhiAccrualFailureDetector",
           Level.ERROR,
-          // It logs an error for each speaker that is down; Herald already names those.
+          // This logger reports an error for each speaker that it cannot reach while this one looks
+          // for a cluster. Herald logs those speakers itself.
           "akka.management.cluster.bootstrap.internal.HttpContactPointBootstrap",
           Level.OFF,
           "io.kubernetes.client",
@@ -36,7 +42,10 @@ public final class Logs {
 
   private Logs() {}
 
-  /** Logs JSON lines to standard output from now on, uncaught exceptions included. */
+  /**
+   * Configures Logback to write JSON lines to standard output, and to log uncaught exceptions of
+   * all threads.
+   */
   public static void start(LogLevel level) {
     Thread.setDefaultUncaughtExceptionHandler(Logs::logUncaught);
     var context = (LoggerContext) LoggerFactory.getILoggerFactory();
@@ -54,7 +63,7 @@ public final class Logs {
     appender.start();
     var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.addAppender(appender);
-    // Logback has the same names, except for NONE.
+    // Map the level by its name. Logback has no level NONE, so that one gets the default, OFF.
     root.setLevel(Level.toLevel(level.name(), Level.OFF));
     if (!verbose) {
       LIBRARIES.forEach((name, min) -> atLeast(context.getLogger(name), min, root.getLevel()));

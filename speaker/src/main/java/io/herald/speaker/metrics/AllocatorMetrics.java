@@ -17,7 +17,11 @@ import java.util.stream.Stream;
  * most of them, so that sums over all nodes are correct.
  */
 public final class AllocatorMetrics {
-  /** Limits the number of series if a host answers for every address in the pools. */
+  /**
+   * The maximum number of series in {@code herald_allocator_quarantined_addresses}. Without a
+   * limit, a host that answers ARP for every address would create a series for each address in the
+   * pools.
+   */
   private static final int MAX_QUARANTINED = 100;
 
   private final Registrar registrar;
@@ -47,13 +51,15 @@ public final class AllocatorMetrics {
   }
 
   private void registerActive() {
-    whileActive(Catalogue.CONFIG_LOADED, now -> flag(now.configured()));
-    whileActive(Catalogue.CONFIG_STALE, now -> flag(now.configured() && errors(now) > 0));
-    whileActive(Catalogue.API_REACHABLE, now -> flag(now.apiReachable()));
+    whileActive(Catalogue.CONFIG_LOADED, current -> flag(current.configured()));
+    whileActive(
+        Catalogue.CONFIG_STALE, current -> flag(current.configured() && errors(current) > 0));
+    whileActive(Catalogue.API_REACHABLE, current -> flag(current.apiReachable()));
     whileActive(Catalogue.PROBLEMS, AllocatorMetrics::errors);
-    whileActive(Catalogue.UNASSIGNED, now -> now.unassigned().size());
+    whileActive(Catalogue.UNASSIGNED, current -> current.unassigned().size());
     whileActive(Catalogue.PLAN_MESSAGE, AllocatorStatus::planMessageShare);
-    // Each reason has a series even at 0, so that an alert can detect an increase.
+    // Export a series for each reason even if its count is 0, so that an alert can detect an
+    // increase.
     registrar.perItem(
         Catalogue.UNANNOUNCED,
         () -> status.get().planning() ? List.of(Unannounced.Cause.values()) : List.of(),
@@ -74,7 +80,10 @@ public final class AllocatorMetrics {
         entry -> entry.getValue().mac().map(MacAddress::toString).orElse(""));
   }
 
-  /** Counts the problems that keep an earlier configuration active. */
+  /**
+   * Returns the number of errors in the latest configuration. Warnings do not count, because only
+   * an error keeps the previous configuration in force.
+   */
   private static long errors(AllocatorStatus status) {
     return status.problems().stream().filter(ConfigurationProblem::isError).count();
   }

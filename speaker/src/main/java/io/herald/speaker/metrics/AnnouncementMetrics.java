@@ -8,12 +8,18 @@ import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.Map;
 
-/** Metrics for the address plan, this node's announcements, and nodes that fail a check. */
+/**
+ * Metrics for the plan, this node's announcements and takeovers, and the nodes that fail a health
+ * check.
+ */
 public final class AnnouncementMetrics {
   private static final String LAYER2 = "layer2";
   private static final String BGP = "bgp";
 
-  /** In seconds. Most takeovers take milliseconds, or tens of them after an ARP probe. */
+  /**
+   * The upper bounds of the buckets of {@code herald_takeover_seconds}, in seconds. Most takeovers
+   * take a few milliseconds, or tens of milliseconds if the standby first sends an ARP probe.
+   */
   private static final double[] TAKEOVER_BOUNDS = {
     0.005, 0.01, 0.025, 0.05, 0.1, 0.2, 0.4, 0.8, 1.5, 3, 10
   };
@@ -24,13 +30,13 @@ public final class AnnouncementMetrics {
     registrar.series(
         Catalogue.ANNOUNCED,
         series -> {
-          for (AnnouncedAddress one : speakerState.announced()) {
-            for (ServiceKey service : one.assignment().services()) {
-              series.add(1, service.toString(), LAYER2, node, one.address().toString());
+          for (AnnouncedAddress announcement : speakerState.announced()) {
+            for (ServiceKey service : announcement.assignment().services()) {
+              series.add(1, service.toString(), LAYER2, node, announcement.address().toString());
             }
           }
-          for (RoutedAddress one : speakerState.routed()) {
-            series.add(1, one.service().toString(), BGP, node, one.address().toString());
+          for (RoutedAddress route : speakerState.routed()) {
+            series.add(1, route.service().toString(), BGP, node, route.address().toString());
           }
         });
     registrar.perItem(
@@ -52,9 +58,9 @@ public final class AnnouncementMetrics {
     registrar.series(
         Catalogue.CONFLICT,
         series -> {
-          for (AnnouncedAddress one : speakerState.announced()) {
-            for (MacAddress mac : speakerState.competitors(one.address())) {
-              series.add(1, one.address().toString(), mac.toString());
+          for (AnnouncedAddress announcement : speakerState.announced()) {
+            for (MacAddress mac : speakerState.competitors(announcement.address())) {
+              series.add(1, announcement.address().toString(), mac.toString());
             }
           }
         });

@@ -26,7 +26,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/** Counts Kubernetes API traffic over this process's successive connections. Thread-safe. */
+/**
+ * Counts the allocator's traffic with the Kubernetes API, for metrics. The allocator opens a new
+ * connection each time it starts, and the counts continue across these connections. Thread-safe.
+ */
 public final class ApiTraffic {
   private static final List<String> RESULTS = List.of("written", "conflict", "gone", "failed");
 
@@ -44,7 +47,13 @@ public final class ApiTraffic {
     }
   }
 
-  /** Wraps the API to count its traffic. {@code silence} is the time since the last response. */
+  /**
+   * Returns a wrapper around a new API connection that counts its traffic. The gauges describe this
+   * connection until it is closed.
+   *
+   * @param silence returns the time since the API server last responded
+   * @param writeProblem returns why writes are slow or refused, if they are
+   */
   public KubernetesApi observe(
       KubernetesApi api,
       Supplier<Duration> silence,
@@ -74,7 +83,10 @@ public final class ApiTraffic {
         observed -> writeProblem().filter(problem -> problem.kind() == kind).isPresent() ? 1 : 0);
   }
 
-  /** Returns why the writes of this speaker's allocator are slow or refused, if they are. */
+  /**
+   * Returns why the API server delays or refuses the writes of this speaker's allocator, or empty
+   * if it does neither.
+   */
   public Optional<WriteProblem> writeProblem() {
     return openConnection.get().flatMap(observed -> observed.writeProblem.get());
   }

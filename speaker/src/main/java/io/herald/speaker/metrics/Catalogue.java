@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Every metric that Herald exports, in the order of the reference page. */
+/**
+ * The definitions of all metrics that Herald exports. {@code MetricsReferenceTest} generates {@code
+ * docs/metrics.md} from them, in this order.
+ */
 public final class Catalogue {
   private static final String ONE_NODE = "Exported only by the allocator's node.";
 
@@ -116,7 +119,7 @@ public final class Catalogue {
       SPREAD.counter(
           "herald_spread_packets_total", "Packets from clients in this node's share", "ip");
   public static final Metric SPREAD_BYTES =
-      SPREAD.counter("herald_spread_bytes_total", "Bytes in those packets", "ip");
+      SPREAD.counter("herald_spread_bytes_total", "Bytes from clients in this node's share", "ip");
   public static final Metric SPREAD_PROBLEM =
       SPREAD.gauge("herald_spread_problem", "1 while this node cannot load the nftables rules");
   public static final Metric SKIPPED_PODS =
@@ -195,7 +198,8 @@ public final class Catalogue {
           "herald_allocator_waiting", "1 while this node's allocator waits for the Lease");
   public static final Metric TERM =
       ALLOCATORS.gauge(
-          "herald_allocator_term", "The term in which this node last acquired the Lease");
+          "herald_allocator_term",
+          "The term in which this node last acquired the Lease; each new holder gets a higher number");
   public static final Metric ALLOCATOR_FAILURES =
       ALLOCATORS.counter(
           "herald_allocator_failures_total", "Restarts of this node's allocator after a failure");
@@ -214,7 +218,9 @@ public final class Catalogue {
           "herald_api_writes_failing",
           "1 while the API server refuses writes of the Lease or of a Service's status");
   public static final Metric WRITES_SLOW =
-      API.gauge("herald_api_writes_slow", "1 while those writes take a second or longer");
+      API.gauge(
+          "herald_api_writes_slow",
+          "1 while writes of the Lease or of a Service's status take a second or longer");
   public static final Metric STATUS_WRITES =
       API.counter(
           "herald_api_status_writes_total",
@@ -229,7 +235,8 @@ public final class Catalogue {
           "Exported by every node; series with an `ip` label only by the announcing node.");
 
   public static final Metric PLAN_TERM =
-      ANNOUNCING.gauge("herald_plan_term", "Term of this node's current plan");
+      ANNOUNCING.gauge(
+          "herald_plan_term", "Term of the allocator that wrote this node's current plan");
   public static final Metric PLAN_SEQUENCE =
       ANNOUNCING.gauge("herald_plan_sequence", "Sequence number of this node's current plan");
   public static final Metric PLAN_ADDRESSES =
@@ -286,7 +293,7 @@ public final class Catalogue {
   public static final Metric CLIENT_UPDATES =
       ANNOUNCING.counter(
           "herald_client_updates_sent_total",
-          "Unicast updates sent to recent clients of the address",
+          "Unicast ARP and NDP updates sent to recent clients of the address",
           "ip");
 
   private static final Group INTERFACES =
@@ -294,10 +301,14 @@ public final class Catalogue {
 
   public static final Metric LINK_RECEIVED =
       INTERFACES.counter(
-          "herald_link_received_frames_total", "Frames that passed the filter", "interface");
+          "herald_link_received_frames_total",
+          "ARP and NDP frames that the speaker captured on the interface",
+          "interface");
   public static final Metric LINK_DROPPED =
       INTERFACES.counter(
-          "herald_link_dropped_frames_total", "Frames lost to a full buffer", "interface");
+          "herald_link_dropped_frames_total",
+          "Frames lost because the capture buffer was full",
+          "interface");
   public static final Metric LINK_FAILURES =
       INTERFACES.counter(
           "herald_link_send_failures_total", "Frames that the kernel refused to send", "interface");
@@ -330,7 +341,10 @@ public final class Catalogue {
   public static final Metric HEARTBEAT_RECEIVED =
       HEARTBEAT.counter("herald_hello_received_total", "Authenticated heartbeats received");
   public static final Metric HEARTBEAT_REJECTED =
-      HEARTBEAT.counter("herald_hello_rejected_total", "Datagrams dropped, by reason", "reason");
+      HEARTBEAT.counter(
+          "herald_hello_rejected_total",
+          "Datagrams on the heartbeat port that were dropped, by reason",
+          "reason");
   public static final Metric HEARTBEAT_REFUSALS =
       HEARTBEAT.counter(
           "herald_hello_refusals_total",
@@ -341,7 +355,7 @@ public final class Catalogue {
   public static final Metric HEARTBEAT_PROBES_ANSWERED =
       HEARTBEAT.counter(
           "herald_hello_node_probes_answered_total",
-          "Probes that succeeded, which extends the speaker's deadline");
+          "TCP probes that the node of a silent speaker answered, which gives that speaker more time");
   public static final Metric HEARTBEAT_STALLS =
       HEARTBEAT.counter(
           "herald_hello_stalls_total",
@@ -380,7 +394,10 @@ public final class Catalogue {
     return group;
   }
 
-  /** A group of related metrics. {@code where} says which nodes export them. */
+  /**
+   * A group of related metrics, which is one section of {@code docs/metrics.md}. {@code where} is
+   * the sentence that says which nodes export them.
+   */
   record Group(String title, String where, List<Metric> metrics) {
 
     private Metric counter(String name, String help, String... labels) {

@@ -6,7 +6,9 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Metrics about the process and its cluster. */
+/**
+ * Metrics for the speaker's version, the size of its Akka cluster, and how often it has joined one.
+ */
 public final class ClusterMetrics {
   private final LongAdder starts = new LongAdder();
   private final LongAdder rejoins = new LongAdder();

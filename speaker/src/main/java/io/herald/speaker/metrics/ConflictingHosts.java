@@ -7,18 +7,31 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** The other hosts that recently claimed an address that this node announces. Thread-safe. */
+/**
+ * Records which other hosts have recently sent ARP or NDP for an address that this node announces.
+ * Thread-safe.
+ */
 final class ConflictingHosts {
 
-  /** Covers two refresh intervals, each of which probes for other hosts. */
+  /**
+   * How long a host counts as conflicting after its last frame for the address. By default the
+   * speaker repeats its announcements every 60 s, which makes such a host answer again, so this
+   * time spans two repetitions.
+   */
   static final Duration RETENTION = Duration.ofSeconds(150);
 
-  /** The limit is per address, because each forged frame may have a new MAC address. */
+  /**
+   * The maximum number of conflicting hosts that are recorded for one address. Without a limit,
+   * forged frames with ever new MAC addresses would fill the heap and the metrics.
+   */
   static final int MAX_HOSTS = 4;
 
   private final Map<IpAddress, Map<MacAddress, Long>> seen = new HashMap<>();
 
-  /** Records a claim. Hosts beyond the limit are ignored. */
+  /**
+   * Records that the host with this MAC address sent ARP or NDP for {@code address} at the time
+   * {@code nanos}. A new host is ignored if the address already has {@link #MAX_HOSTS}.
+   */
   synchronized void saw(IpAddress address, MacAddress mac, long nanos) {
     Map<MacAddress, Long> hosts = seen.computeIfAbsent(address, unused -> new HashMap<>());
     forgetBefore(hosts, nanos - RETENTION.toNanos());

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Metrics of DHCP leases. Every speaker exports them, so they do not depend on the allocator. */
+/**
+ * Metrics for the DHCP leases of pools that get their addresses from a DHCP server. Every speaker
+ * exports all leases, so the series remain while there is no allocator.
+ */
 public final class DhcpMetrics {
   private volatile List<DhcpClient.Known> leases = List.of();
 

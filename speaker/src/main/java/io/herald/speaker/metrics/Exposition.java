@@ -10,13 +10,17 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Renders {@code /metrics}. The client library requires that counters, and only counters, end in
- * {@code _total}. Some MetalLB names break that rule, so their {@code TYPE} lines are corrected.
+ * Renders {@code /metrics}. The Prometheus client library requires that counters, and only
+ * counters, end in {@code _total}. Some of MetalLB's names break that rule, so Herald registers
+ * those metrics with the type that their name implies, and corrects their {@code TYPE} lines here.
  */
 public final class Exposition {
   private static final String TYPE = "# TYPE ";
 
-  /** Maps the library's TYPE lines to the correct ones. */
+  /**
+   * Maps each wrong {@code # TYPE} line that the Prometheus client library writes to the line with
+   * the metric's real type.
+   */
   private static final Map<String, String> CORRECTIONS =
       Catalogue.metrics()
           .filter(metric -> metric.type() != metric.typeByName())

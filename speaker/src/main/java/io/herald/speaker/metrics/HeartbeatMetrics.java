@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Metrics for heartbeats and the status of peers. */
+/** Metrics for the heartbeats, and for the status of the other speakers that follows from them. */
 public final class HeartbeatMetrics {
   private HeartbeatMetrics() {}
 

@@ -4,14 +4,13 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The definition of a metric.
+ * The definition of a Prometheus metric.
  *
- * @param labels the label names, in order
+ * @param labels the label names, in the order in which their values are passed
  * @param help the description, without a final period
  */
 public record Metric(String name, Type type, List<String> labels, String help) {
 
-  /** The type of a metric. */
   public enum Type {
     COUNTER,
     GAUGE,
@@ -27,7 +26,10 @@ public record Metric(String name, Type type, List<String> labels, String help) {
     labels = List.copyOf(labels);
   }
 
-  /** Returns the type that the client library infers: only {@code _total} means a counter. */
+  /**
+   * Returns the type that the Prometheus client library requires for this name: a counter if the
+   * name ends in {@code _total}, and otherwise a gauge. A histogram keeps its type.
+   */
   Type typeByName() {
     if (type == Type.HISTOGRAM) {
       return type;

@@ -11,12 +11,19 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 
-/** Extrapolates pool usage linearly over the allocator's last hour with the Lease. Thread-safe. */
+/**
+ * Estimates when each pool will run out of addresses, by linear extrapolation of its usage in the
+ * last hour. The history is kept in memory, so it starts again when the allocator moves to another
+ * node. Thread-safe.
+ */
 final class PoolTrend {
 
   static final Duration WINDOW = Duration.ofHours(1);
 
-  /** With a shorter history, one new Service would suggest rapid growth. */
+  /**
+   * The minimum time for which a pool's usage must have been recorded before it is extrapolated.
+   * Over a shorter time, a single new Service would suggest rapid growth.
+   */
   static final Duration MIN_HISTORY = Duration.ofMinutes(5);
 
   private static final Duration STEP = Duration.ofMinutes(1);
@@ -32,7 +39,8 @@ final class PoolTrend {
       names.add(pool.pool());
       Deque<Sample> all = samples.computeIfAbsent(pool.pool(), unused -> new ArrayDeque<>());
       if (all.size() > 1 && nanos - all.getLast().nanos() < STEP.toNanos()) {
-        // Within a step only the latest sample is kept, with the time of the first.
+        // Keep at most one sample per minute: replace the usage in the newest sample, but keep its
+        // time.
         all.addLast(new Sample(all.removeLast().nanos(), pool));
       } else {
         all.addLast(new Sample(nanos, pool));
@@ -42,7 +50,10 @@ final class PoolTrend {
     samples.keySet().retainAll(names);
   }
 
-  /** Drops old samples, except for the last one, which gives the usage at the window's start. */
+  /**
+   * Removes the samples that were taken before {@code start}, except for the newest of them, which
+   * gives the pool's usage at that time.
+   */
   private static void forgetBefore(Deque<Sample> all, long start) {
     while (all.size() > 1) {
       Sample first = all.removeFirst();
@@ -54,8 +65,9 @@ final class PoolTrend {
   }
 
   /**
-   * Returns the seconds until the pool runs out of an IP family, or 0 if it already has. The result
-   * is empty if usage is not growing or the history is too short.
+   * Returns the estimated seconds until the pool runs out of IPv4 or IPv6 addresses, or 0 if it
+   * already has. The result is empty if usage is not growing or has been recorded for less than
+   * {@link #MIN_HISTORY}.
    */
   synchronized OptionalDouble secondsToExhaustion(String pool, long nanos) {
     Deque<Sample> all = samples.get(pool);
@@ -64,22 +76,23 @@ final class PoolTrend {
     }
     forgetBefore(all, nanos - WINDOW.toNanos());
     Sample first = all.getFirst();
-    PoolUsage then = first.usage();
-    PoolUsage now = all.getLast().usage();
+    PoolUsage earlier = first.usage();
+    PoolUsage latest = all.getLast().usage();
     long elapsed = Math.min(nanos - first.nanos(), WINDOW.toNanos());
     double least =
         Math.min(
-            seconds(then.assignedIpv4(), now.assignedIpv4(), now.availableIpv4(), elapsed),
-            seconds(then.assignedIpv6(), now.assignedIpv6(), now.availableIpv6(), elapsed));
+            seconds(earlier.assignedIpv4(), latest.assignedIpv4(), latest.availableIpv4(), elapsed),
+            seconds(
+                earlier.assignedIpv6(), latest.assignedIpv6(), latest.availableIpv6(), elapsed));
     return Double.isInfinite(least) ? OptionalDouble.empty() : OptionalDouble.of(least);
   }
 
-  private static double seconds(long then, long now, long available, long elapsed) {
-    if (now > 0 && available == 0) {
+  private static double seconds(long usedBefore, long used, long available, long elapsed) {
+    if (used > 0 && available == 0) {
       return 0;
     }
-    return now <= then || elapsed < MIN_HISTORY.toNanos()
+    return used <= usedBefore || elapsed < MIN_HISTORY.toNanos()
         ? Double.POSITIVE_INFINITY
-        : (double) available / (now - then) * (elapsed / SECOND);
+        : (double) available / (used - usedBefore) * (elapsed / SECOND);
   }
 }

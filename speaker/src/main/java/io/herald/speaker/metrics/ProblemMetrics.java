@@ -19,13 +19,20 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Exports the problems of this speaker's parts, and those that it sees on the nodes. */
+/**
+ * Exports the metrics {@code herald_problems} and {@code herald_speaker_missing}. They cover the
+ * problems that this speaker's own components report, and the failures of nodes and speakers that
+ * it can detect without querying the other speakers.
+ */
 public final class ProblemMetrics {
 
   private static final Set<String> SECTIONS =
       Set.of("downNodes", "failedNodes", "deadNodes", "standsInFor", "replacedSpeakers", "peers");
 
-  /** The label {@code cause} for each code that means that a speaker is missing. */
+  /**
+   * Maps the codes of the problems about a missing speaker to the value of the label {@code cause}
+   * in {@code herald_speaker_missing}.
+   */
   private static final Map<String, String> CAUSES =
       Map.of("NodeDown", "node", "SpeakerDown", "speaker");
 
@@ -34,7 +41,12 @@ public final class ProblemMetrics {
   private final Function<Set<String>, Map<String, JsonElement>> state;
   private final ClusterState cluster;
 
-  /** {@code state} returns the named sections of {@code /state}. */
+  /**
+   * Creates the metrics for the speaker on {@code node}.
+   *
+   * @param ofParts returns the problems that this speaker's components report
+   * @param state returns the sections of this speaker's {@code /state} that have the given names
+   */
   public ProblemMetrics(
       String node,
       Supplier<List<Problem>> ofParts,
@@ -76,7 +88,10 @@ public final class ProblemMetrics {
     return causes;
   }
 
-  /** Reads this speaker's state as the commands do, so that both reach the same verdict. */
+  /**
+   * Returns this speaker's state in the form in which commands such as {@code status} receive it.
+   * The metrics can then derive problems with the same code as the commands, and agree with them.
+   */
   private SpeakerView ownView() {
     JsonObject sections = new JsonObject();
     state.apply(SECTIONS).forEach(sections::add);

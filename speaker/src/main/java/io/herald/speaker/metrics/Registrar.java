@@ -14,12 +14,19 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** Registers {@link Catalogue} metrics. Most are read during the scrape, on its thread. */
+/**
+ * Registers the metrics of the {@link Catalogue} with the Prometheus client library. Except for
+ * histograms, their values come from callbacks, which run during each scrape on the scraping
+ * thread.
+ */
 public final class Registrar {
 
   @FunctionalInterface
   interface Series {
-    /** Adds a series. The label values must be in the metric's order. */
+    /**
+     * Adds one series to the current scrape. The label values must be in the order of {@link
+     * Metric#labels}.
+     */
     void add(double value, String... labels);
   }
 
@@ -34,7 +41,10 @@ public final class Registrar {
     series(metric, series -> series.add(value.getAsDouble()));
   }
 
-  /** Registers a metric with one label and a series for each entry. */
+  /**
+   * Registers a metric with one label. Each entry of the map becomes a series, with the key as the
+   * label's value.
+   */
   public void perKey(Metric metric, Supplier<? extends Map<?, ? extends Number>> values) {
     series(
         metric,
@@ -44,9 +54,12 @@ public final class Registrar {
                 .forEach((key, value) -> series.add(value.doubleValue(), String.valueOf(key))));
   }
 
-  /** Registers a metric with a series for each item. */
+  /**
+   * Registers a metric with a series for each item. {@code value} computes an item's value, and
+   * each function in {@code labels} computes the value of one label.
+   */
   @SafeVarargs
-  @SuppressWarnings("varargs") // The array is only read.
+  @SuppressWarnings("varargs") // Safe, because nothing is stored in the array of labels.
   final <T> void perItem(
       Metric metric,
       Supplier<? extends Collection<T>> items,
@@ -85,7 +98,10 @@ public final class Registrar {
     }
   }
 
-  /** Registers a histogram and returns its thread-safe recorder. Bounds must be ascending. */
+  /**
+   * Registers a histogram, and returns a thread-safe consumer that records one observation. {@code
+   * bounds} are the upper bounds of the buckets, in ascending order.
+   */
   DoubleConsumer histogram(Metric metric, double... bounds) {
     return Histogram.builder()
             .name(metric.name())

@@ -23,10 +23,17 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** This speaker's current activity, for metrics and {@code /state}. Thread-safe. */
+/**
+ * Collects what this speaker is doing, for the metrics and {@code /state}: the addresses that it
+ * announces, its takeovers, address conflicts, and the status of its allocator. Thread-safe.
+ */
 public final class SpeakerState implements AnnouncerListener {
 
-  /** A takeover that comes later than this after the loss of a node has another cause. */
+  /**
+   * The longest time between detecting a dead node and taking over its address that is recorded as
+   * the duration of a takeover. A later takeover has another cause, and would distort the
+   * histogram.
+   */
   private static final Duration RECENT = Duration.ofSeconds(30);
 
   private final ClusterState cluster;
@@ -70,7 +77,10 @@ public final class SpeakerState implements AnnouncerListener {
     served = source;
   }
 
-  /** Returns the addresses that this node may serve without announcing them. */
+  /**
+   * Returns the addresses whose connections other nodes may forward to this node with the node
+   * rules. This node can have clients of these addresses without announcing them.
+   */
   public List<IpAddress> served() {
     return served.get();
   }
@@ -93,7 +103,10 @@ public final class SpeakerState implements AnnouncerListener {
     lostAt.put(node, nanoTime.getAsLong());
   }
 
-  /** Sets who else learns of takeovers, and of nodes that return. */
+  /**
+   * Sets a second listener, to which this object forwards the events {@link #tookOver} and {@link
+   * #returned}.
+   */
   public void takeoverListener(AnnouncerListener next) {
     takeoverListener = next;
   }
@@ -122,14 +135,18 @@ public final class SpeakerState implements AnnouncerListener {
     conflictingHosts.saw(address, mac, nanoTime.getAsLong());
   }
 
-  /** Returns the other hosts that claim an address that this node announces. */
+  /**
+   * Returns the MAC addresses of the other hosts that have sent ARP or NDP in the last 150 s for an
+   * address that this node announces.
+   */
   Set<MacAddress> competitors(IpAddress address) {
     return conflictingHosts.others(address, nanoTime.getAsLong());
   }
 
   /**
-   * Reports the hosts that claim this node's addresses. Another speaker does that briefly in every
-   * move.
+   * Returns a problem for each foreign host that answers ARP or NDP for an address that this node
+   * announces. Other speakers are left out, because two of them answer briefly whenever an address
+   * moves.
    */
   public List<Problem> conflicts(String node) {
     Set<MacAddress> speakers =

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Metrics for this node's share of spread addresses, if spreading is enabled. */
+/**
+ * Metrics for the node rules: this node's share of each spread address, skipped pods, virtual MAC
+ * addresses and ping.
+ */
 public final class SpreadMetrics {
   private SpreadMetrics() {}
 
@@ -23,7 +26,11 @@ public final class SpreadMetrics {
     registrar.value(Catalogue.SPREAD_PROBLEM, () -> problem.get().isEmpty() ? 0 : 1);
   }
 
-  /** Registers the metrics of the rules for all announced addresses. */
+  /**
+   * Registers the gauges for the node rules that apply to individual addresses: the pods on dead
+   * nodes that get no new connections, the addresses with a virtual MAC address, and those that
+   * answer ping.
+   */
   public static void registerAddressRules(
       Registrar registrar, Supplier<AddressRules.Status> status) {
     registrar.value(

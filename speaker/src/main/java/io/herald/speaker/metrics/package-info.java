@@ -3,7 +3,8 @@
  *
  * <p>{@link io.herald.speaker.metrics.Catalogue} defines every metric, and {@code docs/metrics.md}
  * is generated from it. Most values are read from other components during the scrape, so a series
- * disappears with its subject. Only takeovers, withdrawals and API traffic are counted here.
+ * disappears together with its Service, address, pool or interface. Only a few events, such as
+ * takeovers and API requests, are counted in this package.
  */
 @NullMarked
 package io.herald.speaker.metrics;

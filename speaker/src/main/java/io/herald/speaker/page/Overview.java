@@ -36,7 +36,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the state of all cluster members on demand, at most once a second. Thread-safe. */
+/**
+ * Builds the JSON document that the status page shows, by requesting {@code /state} from every
+ * cluster member. It does that only when a browser asks, and at most once a second. Thread-safe.
+ */
 final class Overview {
   /** The sections of {@code /state} that are requested from each speaker. */
   private static final Set<String> OWN =
@@ -59,18 +62,27 @@ final class Overview {
           "unreachable",
           "problems");
 
-  /** The sections that are the same on all speakers, and are read locally. */
+  /**
+   * The sections of {@code /state} that are the same on all speakers. The page gets one copy of
+   * them, from this speaker.
+   */
   private static final Set<String> SHARED = Set.of("plan", "speakers", "deadNodes");
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
   private static final long CACHE_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** This is enough for about 50,000 addresses on one node. */
+  /**
+   * The maximum size of another speaker's response. It is enough for a node that announces about
+   * 50,000 addresses.
+   */
   private static final long MAX_RESPONSE_BYTES = 16 << 20;
 
   private static final String SILENT = "it does not answer";
 
-  /** The hosts with a request in flight, so that requests to a dead node do not pile up. */
+  /**
+   * The hosts that have not yet responded to the last request. They get no further request until it
+   * ends, so that requests to a dead node do not pile up.
+   */
   private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
 
   private final ActorSystem system;
@@ -94,7 +106,10 @@ final class Overview {
     this.keys = keys;
   }
 
-  /** Returns the cluster's state, which is cached for a second. */
+  /**
+   * Returns the document for the status page. Callers share the previous result while it is still
+   * being fetched or is less than a second old.
+   */
   synchronized CompletionStage<JsonObject> now() {
     long now = System.nanoTime();
     CompletableFuture<JsonObject> answer = lastResult;
@@ -128,7 +143,11 @@ final class Overview {
             });
   }
 
-  /** Adds the problems and the nodes' states, as the commands derive them. */
+  /**
+   * Adds the fields {@code problems} and {@code statuses} (such as "ready" or "down" for each node)
+   * to the document for the status page, and gives each member its node's name. The code that
+   * derives them from the members' responses is the same as for the command {@code status}.
+   */
   static void addVerdicts(JsonObject cluster, int managementPort) {
     Map<String, String> names = new HashMap<>();
     Json.objects(cluster, "speakers")
@@ -164,7 +183,10 @@ final class Overview {
   }
 
   /**
-   * Leaves out the lists that grow with the number of Services, because a speaker's heap is small.
+   * Converts a member's {@code /state} to the typed document from which problems are derived. A
+   * speaker's heap is small, so the lists that grow with the number of Services are left out. Only
+   * a speaker before version 0.4.0 keeps its allocator, BGP and spread sections, because it lists
+   * no problems itself.
    */
   private static StateDocument abridge(JsonObject state, JsonObject cluster) {
     JsonObject abridged = new JsonObject();
@@ -218,13 +240,17 @@ final class Overview {
                     : member(host, "silence", reason(failure)));
   }
 
-  /** Hides library messages, which would mean nothing to the user. */
+  /**
+   * Returns the short text that the status page shows for a failed request to a speaker. Every
+   * failure other than an HTTP error status reads "it does not answer", because Akka's own messages
+   * would mean nothing to the user.
+   */
   static String reason(Throwable failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     return cause instanceof RefusedException ? cause.getMessage() : SILENT;
   }
 
-  /** A speaker responded with an error status. */
+  /** Signals that another speaker responded with an HTTP error status. */
   static final class RefusedException extends RuntimeException {
     RefusedException(String message) {
       super(message);

@@ -6,15 +6,21 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 
-/** A static file of the status page, which polls {@link #DATA}. */
+/**
+ * A static file of the status page. The page's script then polls the path {@link #DATA} for the
+ * cluster's state.
+ */
 public enum PageFile {
   INDEX("", "text/html", "index.html"),
   STYLE("page.css", "text/css", "page.css"),
 
-  /** The scripts are served as one, because released plugins pass on only these three paths. */
+  /**
+   * All scripts of the page, concatenated into one file. Released versions of {@code kubectl herald
+   * ui} proxy only the three files in this enum, so a further file would not reach the browser.
+   */
   SCRIPT("page.js", "text/javascript", "model.js elements.js moves.js picture.js page.js");
 
-  /** The path of the data that the page shows. */
+  /** The path, relative to the status page, of the JSON document with the cluster's state. */
   public static final String DATA = "cluster";
 
   /** These response headers prevent script injection and loading from other origins. */

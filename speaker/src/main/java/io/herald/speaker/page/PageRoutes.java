@@ -18,7 +18,10 @@ import io.herald.speaker.http.Access;
 import io.herald.speaker.http.RoutesSetup;
 import java.util.List;
 
-/** Serves the status page at {@code /herald/ui/}. Named in {@code herald-akka.conf}. */
+/**
+ * Serves the status page at {@code /herald/ui/}. Akka Management creates this class by reflection,
+ * because {@code herald-akka.conf} names it.
+ */
 public final class PageRoutes extends AllDirectives implements ManagementRouteProvider {
   private static final List<HttpHeader> HEADERS =
       PageFile.HEADERS.entrySet().stream()
@@ -50,7 +53,10 @@ public final class PageRoutes extends AllDirectives implements ManagementRoutePr
                                         HEADERS, () -> concat(folder(), inside()))))));
   }
 
-  /** The page's links are relative, so that it works behind the API server's proxy. */
+  /**
+   * Serves the HTML page at {@code ui/}, and redirects {@code ui} there. The trailing slash is
+   * needed because the page's links are relative, which lets it work behind the API server's proxy.
+   */
   private Route folder() {
     return concat(
         pathEnd(() -> redirect(Uri.create("ui/"), StatusCodes.PERMANENT_REDIRECT)),

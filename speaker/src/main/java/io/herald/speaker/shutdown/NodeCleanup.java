@@ -14,9 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what a stopping speaker leaves on its node. A node that shuts down hands its routes over.
- * If no speaker follows, its routes and nftables rules are removed. The rules are also removed if
- * the next speaker runs without them. Otherwise everything stays.
+ * Decides which BGP routes and nftables rules a stopping speaker leaves on its node.
+ *
+ * <p>Normally all of them stay, so that traffic continues until the next speaker starts. If the
+ * node is shutting down, it withdraws the routes that other nodes advertise too. If no new speaker
+ * will start on the node, all routes and rules are removed. The rules are also removed if the next
+ * speaker will run without the node rules.
  */
 public record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> nodeRules, Settings settings) {
   private static final Logger log = LoggerFactory.getLogger(NodeCleanup.class);
@@ -25,7 +28,8 @@ public record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> nodeRules, 
     if (bgp.isEmpty() && nodeRules.isEmpty()) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
-    // The two lookups run in parallel, because FRR's containers stop a few seconds later.
+    // Ask the API server whether a new speaker will start while the request for the stop reason is
+    // still running. Both results are needed before FRR's containers stop, a few seconds from now.
     return CompletableFuture.supplyAsync(
             this::removeUnlessInherited, task -> Threads.start("herald-cleanup", task))
         .thenCombine(reason.thenAccept(this::handOverRoutes), (done, handedOver) -> done);
@@ -42,7 +46,7 @@ public record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> nodeRules, 
       if (StopCause.hasNoSuccessor(settings)) {
         log.atInfo()
             .addKeyValue("node", settings.node().name())
-            .log("no speaker follows on this node: removing its routes and rules");
+            .log("no new speaker will start on this node: removing its BGP routes and node rules");
         bgp.ifPresent(NodeBgp::leave);
         nodeRules.ifPresent(NodeRules::leave);
       } else if (nodeRules.isPresent() && StopCause.turnsNodeRulesOff(settings)) {

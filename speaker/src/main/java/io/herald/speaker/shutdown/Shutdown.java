@@ -18,11 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deals with a speaker's addresses before its actor system stops. If the process stops, it hands
- * them over, or leaves them to other speakers to answer for if only the pod is replaced. If another
- * actor system follows, the ARP responder keeps answering.
+ * Keeps a speaker's addresses reachable when its actor system stops. There are three cases:
  *
- * @param handedOver runs when the handover has completed or timed out
+ * <ul>
+ *   <li>If only the pod is being replaced, the addresses stay on this node, and the speaker waits
+ *       until another speaker acts as its stand-in.
+ *   <li>If the node is going down, or stand-ins are turned off, the speaker hands its addresses
+ *       over to other nodes.
+ *   <li>If the process continues with a new actor system, nothing moves, and the ARP and NDP
+ *       responder keeps answering.
+ * </ul>
+ *
+ * @param handedOver runs when the hand-over has completed or timed out
  */
 public record Shutdown(
     ActorSystem<?> system,
@@ -35,14 +42,19 @@ public record Shutdown(
 
   private static final Logger log = LoggerFactory.getLogger(Shutdown.class);
 
-  /** Registers the task in the first phase of Akka's coordinated shutdown. */
+  /**
+   * Registers the task that hands over this speaker's addresses or waits for a stand-in. The task
+   * runs in the first phase of Akka's coordinated shutdown, while the speaker is still a cluster
+   * member.
+   */
   public void prepare() {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
         "hand over addresses",
         () -> {
-          // This node cannot take over addresses until the next actor system has a plan.
+          // Tell the other speakers not to rely on this one as a standby. Even if the process
+          // continues, it cannot take over addresses until its next actor system has a plan.
           heartbeat.setLeaving(true);
           return ShutdownReason.STOP.appliesTo(system)
               ? depart()
@@ -52,7 +64,8 @@ public record Shutdown(
 
   private CompletionStage<Done> depart() {
     long since = System.nanoTime();
-    // Layer 2 and BGP act on the same answer.
+    // Look up the stop reason only once, so that the layer 2 addresses and the BGP routes are
+    // handled for the same reason.
     CompletionStage<StopReason> reason = StopCause.find(settings);
     CompletionStage<Done> addresses =
         wire.canStandIn()
@@ -88,7 +101,10 @@ public record Shutdown(
             });
   }
 
-  /** Returns the time for the handover, which leaves a margin for looking up the stop reason. */
+  /**
+   * Returns how long the speaker waits for the hand-over or for a stand-in. That is three quarters
+   * of {@code leave-timeout}, which leaves time to ask the API server why the speaker is stopping.
+   */
   private Duration shutdownTimeout() {
     return settings.cluster().leaveTimeout().multipliedBy(3).dividedBy(4);
   }

@@ -16,23 +16,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the API server why this speaker is stopping. If only its pod is replaced, no address has to
- * move. If its node shuts down, they all do.
+ * Asks the API server why this speaker is stopping, and whether a new one will start on its node.
+ * If only the pod is being replaced, no address has to move. If the node is shutting down, all its
+ * addresses have to.
  */
 final class StopCause {
   private static final Logger log = LoggerFactory.getLogger(StopCause.class);
 
-  /** Waiting is harmless, because this speaker keeps answering. */
+  /**
+   * How long a stopping speaker waits for the API server to say why it is stopping. The wait causes
+   * no outage, because the speaker keeps answering ARP and NDP meanwhile.
+   */
   private static final long LOOKUP_TIMEOUT_MILLIS = 2000;
 
-  /** The polling interval. Most speakers have exited before the first poll. */
+  /**
+   * How often a speaker that is waiting for a stand-in asks the API server whether Herald is being
+   * uninstalled. Most speakers have a stand-in and exit before the first request.
+   */
   private static final long REMOVAL_POLL_SECONDS = 2;
 
   private StopCause() {}
 
   /**
-   * Looks up the reason on a new thread. Without a response, it assumes that only the pod stops:
-   * the others would detect a dead node, whereas a needless handover breaks every connection.
+   * Asks the API server, on a new thread, whether only this speaker's pod is stopping or its whole
+   * node. Without a response in 2 s, the result is that only the pod stops. That is the safer
+   * guess, because the other speakers detect a dead node anyway, whereas a needless hand-over
+   * breaks every connection. Outside a pod, the result is that the node stops.
    */
   static CompletionStage<StopReason> find(Settings settings) {
     ServiceAccount account;
@@ -49,7 +58,8 @@ final class StopCause {
 
   /**
    * Returns a future that completes when Herald is being uninstalled, so that the last speaker does
-   * not wait for a successor. The caller can complete it to stop the polling.
+   * not wait for a stand-in that will never come. A new thread polls the API server until the
+   * future is complete, and the caller can complete it to end the polling.
    */
   static CompletableFuture<Done> whenUninstalled(Settings settings) {
     CompletableFuture<Done> uninstalled = new CompletableFuture<>();
@@ -71,9 +81,10 @@ final class StopCause {
 
   private static void completeIfRemoved(Settings settings, CompletableFuture<Done> uninstalled) {
     try {
-      // Even if its own node gets no new speaker, the other nodes rely on this one.
+      // Stop waiting only if no node at all will get a new speaker. Even if this node gets none,
+      // this speaker may be the last one that has the plan and answers for the other nodes.
       if (speakers(settings).hasLeftEverywhere()) {
-        log.info("Herald is being removed: no speaker follows");
+        log.info("Herald is being uninstalled: exiting without waiting for a stand-in");
         uninstalled.complete(Done.getInstance());
       }
     } catch (IOException e) {
@@ -106,7 +117,9 @@ final class StopCause {
               settings.node().namespace(),
               settings.discovery().podLabelSelector(),
               settings.node().name());
-      // Stand-ins would wait for a speaker that never starts, and then break connections anyway.
+      // Treat a deleted pod like a node shutdown if the speakers no longer run on this node.
+      // Otherwise the stand-ins would wait for a speaker that never starts, and the addresses would
+      // move later anyway.
       return reason == StopReason.POD_DELETED
               && speakers(settings).runsOnlyElsewhere(settings.node().name())
           ? StopReason.NODE_SHUTDOWN

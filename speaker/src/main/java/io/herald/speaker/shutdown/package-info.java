@@ -1,4 +1,4 @@
-/** Decides what happens to a speaker's addresses and nftables rules when it stops. */
+/** Decides what happens to a speaker's addresses, BGP routes and nftables rules when it stops. */
 @NullMarked
 package io.herald.speaker.shutdown;
 

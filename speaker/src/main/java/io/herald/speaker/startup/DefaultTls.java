@@ -5,14 +5,18 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /**
- * Empties the JVM's default TLS context. Akka Streams loads it for the first connection, even
- * without TLS, and the system's CA certificates would waste more than a megabyte. The Kubernetes
- * client has its own context.
+ * Replaces the JVM's default TLS context with one that trusts no certificate, to save memory. Akka
+ * Streams loads the default context for its first connection, even without TLS, and the system's CA
+ * certificates would take more than a megabyte. The Kubernetes client is not affected, because it
+ * has its own context.
  */
 public final class DefaultTls {
   private DefaultTls() {}
 
-  /** Call this once, before any connection is opened. */
+  /**
+   * Installs a default TLS context without any trusted certificate. Call this once, before any
+   * connection is opened.
+   */
   public static void trustNobody() {
     try {
       var context = SSLContext.getInstance("TLS");

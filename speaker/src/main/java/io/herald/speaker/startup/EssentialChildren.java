@@ -8,8 +8,9 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 
 /**
- * Starts actors that their parent cannot do without. If one ends, the failure rises to the guardian
- * and stops the actor system. The process then starts a new one, while the wire keeps answering.
+ * Spawns and watches actors that their parent cannot do without. If one of them ends, the parent
+ * fails, and the failure escalates to the root actor and stops the actor system. The process then
+ * starts a new actor system, and keeps answering ARP and NDP meanwhile.
  */
 public final class EssentialChildren {
   private final ActorContext<?> parent;

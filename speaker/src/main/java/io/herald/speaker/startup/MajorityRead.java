@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reads replicated data from a majority of the members, retrying until they respond. Gossip also
- * delivers the data, but cannot distinguish late data from data that does not exist.
+ * An actor that reads a value in Akka Distributed Data from a majority of the cluster members, and
+ * retries until they respond. Gossip would deliver the value too, but a speaker that waits for
+ * gossip cannot tell a late value from one that does not exist.
  */
 final class MajorityRead {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -25,10 +26,12 @@ final class MajorityRead {
   private MajorityRead() {}
 
   /**
-   * Creates the actor, which stops after a successful read. Start it once this node is a member.
+   * Creates the actor, which stops after a successful read. Start it only when this speaker is a
+   * cluster member.
    *
-   * @param read gets the timeout. It doubles with each attempt, or slow members would never make it
-   * @param done called on the actor's thread when this node's replica has the data
+   * @param read starts one attempt with the given timeout. The timeout doubles after each failure,
+   *     up to 16 s, so that slow members can eventually respond in time.
+   * @param done receives the value on the actor's thread, when the local replica has it too
    */
   static <T> Behavior<Optional<T>> create(
       Function<Duration, CompletionStage<T>> read, Consumer<T> done) {

@@ -31,11 +31,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Catches up with the replicated data when this speaker becomes a member, and then starts the
- * actors that follow it.
+ * An actor that brings this speaker's copy of the replicated data up to date when the speaker
+ * becomes a cluster member. It reads the plan from a majority of the members, and then starts the
+ * actors that subscribe to the plan, the BGP routes and the tables for the node rules.
  */
 public final class ReplicaStartup {
-  /** Members that have not acknowledged a plan by then receive it through gossip. */
+  /**
+   * How long this speaker waits for the other members to acknowledge the plan that it writes after
+   * joining. Members that have not acknowledged it by then receive it through gossip.
+   */
   private static final Duration PLAN_TIMEOUT = Duration.ofSeconds(1);
 
   sealed interface Command {}
@@ -44,7 +48,10 @@ public final class ReplicaStartup {
 
   private record PlanRead(PlanVersion version) implements Command {}
 
-  /** The components that receive the data, or wait for it. */
+  /**
+   * The local components that receive the replicated plan, BGP routes and tables, or that have to
+   * know when the first plan has arrived.
+   */
   public record Receivers(
       String node,
       ClusterState state,
@@ -104,7 +111,11 @@ public final class ReplicaStartup {
     return Behaviors.same();
   }
 
-  /** Reads the plan and the reports of its nodes, which are needed to monitor them. */
+  /**
+   * Reads the plan from a majority of the members, and then fetches the reports of the speakers
+   * that the plan names. Without those reports, this speaker could not monitor the heartbeats of
+   * the owners for which it is a standby.
+   */
   private static CompletionStage<Plan> readFirstPlan(ActorSystem<?> system, Duration timeout) {
     return new PlanReader(system)
         .readMajority(timeout)
@@ -130,9 +141,11 @@ public final class ReplicaStartup {
   }
 
   /**
-   * Starts following the plan only after the majority read, because the replica may hold a stale
-   * plan from the previous process. A starting node probes the LAN only for its first plan and
-   * trusts later ones, so the first must be the newest.
+   * Subscribes to the plan, the BGP routes and the tables for the node rules, after a majority of
+   * the members has reported the current plan. An earlier subscription could deliver a stale plan
+   * that the previous process left on disk. That would be unsafe, because a starting speaker checks
+   * whether another node already answers for its addresses only for its first plan, and trusts
+   * later plans.
    */
   private Behavior<Command> onPlanRead(PlanRead read) {
     receivers.readiness().planIs(read.version());
@@ -155,7 +168,10 @@ public final class ReplicaStartup {
         "served");
   }
 
-  /** Writes the last known plan, because a newly joined cluster may have an older one. */
+  /**
+   * Writes the plan that this process has kept from its previous actor system to the replicated
+   * data, because the cluster that it has just joined may have an older one.
+   */
   private void writeKnownPlan() {
     Plan known = receivers.state().plan();
     if (!known.version().equals(PlanVersion.NONE)) {

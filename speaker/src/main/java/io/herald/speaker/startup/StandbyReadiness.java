@@ -8,9 +8,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports whether this member could take over addresses, so that a rolling update may stop the next
- * speaker. That requires a published lane (its shard), the current plan and a heartbeat key, but
- * neither an allocator nor the API server. Thread-safe; each actor system has its own.
+ * The readiness conditions that say whether this speaker could take over addresses, so that a
+ * rolling update stops the next speaker only then. The speaker must have published its report,
+ * which means that its shard of announcers runs, and must have the current plan and a key for the
+ * heartbeats. It needs neither an allocator nor the API server. Thread-safe; each actor system has
+ * its own instance.
  */
 public final class StandbyReadiness {
   private final ClusterState clusterState;
@@ -25,11 +27,23 @@ public final class StandbyReadiness {
     this.lane = lane;
   }
 
-  /** Replaces the conditions of an earlier actor system. */
+  /**
+   * Registers the three readiness conditions. They replace those of the previous actor system, so a
+   * speaker that rejoins is not ready until it meets them again.
+   */
   public void register(StateRegistry state) {
-    state.readiness("lane", () -> laneKnown() ? "" : "the other speakers do not know of this one");
-    state.readiness("plan", () -> planKnown() ? "" : "the members have not reported the plan yet");
-    state.readiness("hello", () -> secretKnown ? "" : "no key has been agreed on for the hello");
+    state.readiness(
+        "lane",
+        () -> laneKnown() ? "" : "this speaker has not yet published its report to the cluster");
+    state.readiness(
+        "plan",
+        () ->
+            planKnown()
+                ? ""
+                : "this speaker has not yet received the current plan from the cluster");
+    state.readiness(
+        "hello",
+        () -> secretKnown ? "" : "the speakers have not yet agreed on a key for the heartbeats");
   }
 
   private boolean laneKnown() {
@@ -42,7 +56,10 @@ public final class StandbyReadiness {
     return required != null && !required.isAfter(clusterState.plan().version());
   }
 
-  /** Sets the plan version that a majority reported, which may be {@link PlanVersion#NONE}. */
+  /**
+   * Sets the plan version that this speaker must have before it is ready. That is the version that
+   * a majority of the members reported, or {@link PlanVersion#NONE} if the cluster has no plan yet.
+   */
   void planIs(PlanVersion version) {
     plan = version;
   }

@@ -4,7 +4,10 @@ import io.herald.model.plan.PlanVersion;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Opens once, when this speaker has all that it needs to take over addresses. Thread-safe. */
+/**
+ * Runs a callback once, as soon as this speaker is able to take over addresses. That is when its
+ * shard of announcers runs and it has received a plan. Thread-safe.
+ */
 public final class TakeoverGate {
   private enum Prerequisite {
     LANE,

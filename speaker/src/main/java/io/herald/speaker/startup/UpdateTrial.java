@@ -20,12 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an updated speaker's pod unready until the speaker has worked for a while, so that a bad
- * update stops at the first node. The speaker announces addresses as usual in the meantime.
+ * Keeps an updated speaker's pod unready until the speaker has worked for a trial period, 40 s by
+ * default, so that a bad rolling update stops at the first node. The speaker announces addresses as
+ * usual in the meantime.
  *
- * <p>The DaemonSet's {@code minReadySeconds} would also delay a first installation and the last
- * node of an update, where no other speaker is left to protect. If the pods cannot be listed, there
- * is no trial, because readiness must not depend on the API server.
+ * <p>The DaemonSet's {@code minReadySeconds} is not used for this, because it would also delay a
+ * first installation and the last node of an update, where no other speaker is left to protect. If
+ * the pods cannot be listed, there is no trial, because readiness must not depend on the API
+ * server.
  */
 public final class UpdateTrial {
   private static final Logger log = LoggerFactory.getLogger(UpdateTrial.class);
@@ -34,7 +36,10 @@ public final class UpdateTrial {
   private static final int SECONDS_BETWEEN_LISTS = 5;
   private static final int MAX_EXTENSIONS = 5;
 
-  /** With less than this, a speaker is killed as soon as it has work to do. */
+  /**
+   * The lowest memory limit with which an updated speaker can become ready. With less, it might
+   * pass the trial period while idle, and be killed as soon as it has work to do.
+   */
   private static final double MIN_MEMORY_BYTES = 128 * 1024 * 1024;
 
   private static final Pattern QUANTITY = Pattern.compile("([1-9]\\d*)(m||k|Ki|M|Mi)");
@@ -49,7 +54,11 @@ public final class UpdateTrial {
     this.length = length;
   }
 
-  /** Starts the trial in the background. It ends at once if no update is in progress. */
+  /**
+   * Starts the trial period on a new thread, which ends as soon as it finds that no rolling update
+   * is in progress. There is no trial if its length is set to 0, or if the speakers are found
+   * through a fixed list.
+   */
   public static void start(Settings settings, StateRegistry state) {
     Duration length = settings.cluster().updateTrial();
     if (length.isZero() || settings.discovery().method() == Settings.Discovery.Method.LIST) {
@@ -99,9 +108,10 @@ public final class UpdateTrial {
   }
 
   /**
-   * Updates the speaker's readiness and problems, and returns whether the trial continues. It
-   * starts again when a container restarts or the speaker stops working. Each restart also extends
-   * it, so that a pod that keeps dying does not pass by luck.
+   * Updates the readiness condition and the problems of the trial, and returns whether the pod has
+   * to stay unready. The trial period starts again when a container of the pod restarts or another
+   * readiness condition fails. Each of the first five restarts also adds the configured length to
+   * the period, so that a pod that keeps crashing does not pass by luck.
    */
   boolean publish(PodUpdate update, String node, StateRegistry state, Duration now) {
     boolean works = Set.of(NAME).containsAll(state.notReady().keySet());

@@ -17,12 +17,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The list of problems that the commands and the page show: what each speaker reports, and what
- * follows from comparing them.
+ * Builds the list of problems that the commands and the status page show. It contains the problems
+ * that each speaker reports, and those that appear only when their responses are compared, such as
+ * a blocked port or a split cluster.
  */
 public final class ClusterProblems {
 
-  /** These say only that a speaker is missing, so a problem that gives the cause replaces them. */
+  /**
+   * The codes of problems that only say that a node or its speaker cannot be reached. They are
+   * dropped for a node that has the problem {@code NodeAddressChanged}, which names the cause.
+   */
   private static final Set<String> SYMPTOMS =
       Set.of("NodeDown", "SpeakerDown", "SpeakerUnknown", "NodeCheckFailed", "PortBlocked");
 
@@ -41,7 +45,10 @@ public final class ClusterProblems {
     rollout = new SpeakerUpdate(speakers);
   }
 
-  /** Returns all problems, the worst first, except those that a {@link SpeakerUpdate} explains. */
+  /**
+   * Returns all problems of the cluster, the most severe first. Problems that every rolling update
+   * causes for a moment are left out while one is in progress; see {@link SpeakerUpdate}.
+   */
   public static List<Problem> of(Speakers speakers) {
     ClusterProblems all = new ClusterProblems(speakers);
     all.nodes();
@@ -71,9 +78,11 @@ public final class ClusterProblems {
   }
 
   /**
-   * Returns the problems of the nodes that a single speaker can see.
+   * Returns the problems that follow from the state of a single speaker, for its metrics: nodes
+   * that are down or fail a check, missing speakers, unhealthy kube-proxies and duplicate MAC
+   * addresses.
    *
-   * @param reports the reports of the speakers that it considers to be running
+   * @param reports the reports of the speakers that this speaker considers to be running
    */
   public static List<Problem> seenBy(SpeakerView view, List<SpeakerReport> reports) {
     ClusterProblems all = new ClusterProblems(new Speakers(List.of(view)));
@@ -127,7 +136,11 @@ public final class ClusterProblems {
             findings.add(Problem.error("SpeakerDown", node, message, fixForSpeaker(node))));
   }
 
-  /** The others keep standing in for a few seconds after a speaker has returned. */
+  /**
+   * Returns whether the speaker on this node is running again: it is ready, it responds, and all
+   * its stand-ins receive its heartbeats. Stand-ins continue for a few seconds after a speaker has
+   * returned, so having one does not prove that the speaker is down.
+   */
   private boolean isBack(String node) {
     return speakers.on(node).filter(view -> view.answers() && view.pod().ready()).isPresent()
         && speakers.answering().stream()
@@ -179,7 +192,11 @@ public final class ClusterProblems {
     }
   }
 
-  /** A speaker that does not answer has been reported with the cause. */
+  /**
+   * Adds a problem for each speaker that responds over HTTP although Akka reports it as
+   * unreachable, which suggests a blocked TCP port. Speakers that do not respond are skipped,
+   * because another problem already reports them.
+   */
   private void unreachableMembers() {
     Map<String, Set<String>> witnesses = new TreeMap<>();
     for (SpeakerView view : speakers.answering()) {
@@ -244,7 +261,10 @@ public final class ClusterProblems {
     }
   }
 
-  /** Returns the node of a member such as {@code akka://herald@192.168.0.11:7946}. */
+  /**
+   * Returns the name of the node of an Akka address such as {@code
+   * akka://herald@192.168.0.11:7946}, or the IP address if no speaker's report has it.
+   */
   private String nodeAt(String member) {
     String host = member.replaceAll(".*@|:\\d+$", "").replaceAll("[\\[\\]]", "");
     return speakers

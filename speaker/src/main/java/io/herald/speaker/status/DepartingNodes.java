@@ -10,15 +10,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Describes nodes that are being drained or whose speaker is down. Pure. */
+/**
+ * Describes the nodes that are being drained, and those whose speaker is down and has a stand-in.
+ */
 public final class DepartingNodes {
 
   private DepartingNodes() {}
 
   /**
-   * A node that keeps its clients until their connections close.
+   * A node that is being drained. It keeps its existing clients until their connections close,
+   * while new clients go to other nodes.
    *
-   * @param addresses the number of addresses that will move
+   * @param addresses the number of its addresses that will move
    * @param successors the nodes that get the new clients
    */
   public record Retiring(String node, int addresses, SortedSet<String> successors) {}
@@ -43,14 +46,18 @@ public final class DepartingNodes {
         .toList();
   }
 
-  /** Describes, for each node whose speaker is down, which nodes stand in for it. */
+  /**
+   * Returns a message for each node whose speaker is down while the node works. The message names
+   * its stand-ins, and says what happens to its addresses if the speaker does not return.
+   */
   public static SortedMap<String, String> describeStandIns(Speakers speakers) {
     SortedMap<String, String> descriptions = new TreeMap<>();
     speakers
         .standIns()
         .forEach(
             (node, others) -> descriptions.put(node, describeStandIns(speakers, node, others)));
-    // A speaker stops standing in only when it probes the node, which it may have no reason to do.
+    // Leave out the nodes that are known to be down. A speaker may still list itself as a stand-in
+    // for such a node, because it only notices the failure when it probes the node.
     descriptions.keySet().removeAll(speakers.statuses().down().keySet());
     return descriptions;
   }
@@ -65,7 +72,7 @@ public final class DepartingNodes {
             .filter(planned -> planned.candidates().size() == 1)
             .map(planned -> planned.address().toString())
             .collect(Collectors.joining(", "));
-    return "its speaker is away; "
+    return "its speaker is missing; "
         + String.join(", ", others)
         + (others.size() == 1 ? " answers" : " answer")
         + " for its addresses until it is back. After 5 minutes they move to other nodes"

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Derives the problems of a speaker before version 0.4.0 from the sections of its state. */
+/**
+ * Derives the problems of a speaker that is older than version 0.4.0. Its {@code /state} has no
+ * section {@code problems}, so they have to be collected from the other sections.
+ */
 final class EarlierProblems {
 
   private EarlierProblems() {}

@@ -10,8 +10,9 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
- * Tells an update from a failure, using only the heartbeats. A speaker that is updated announces
- * its shutdown, and its successor joins soon. Thread-safe.
+ * Decides from the heartbeats alone whether a missing speaker is being updated or has failed. It
+ * counts as being updated unless its heartbeats stopped without announcing a shutdown, or it has
+ * been missing for more than two minutes. Thread-safe.
  */
 public final class ReplacedSpeakers {
 
@@ -25,7 +26,10 @@ public final class ReplacedSpeakers {
     this.nanoTime = nanoTime;
   }
 
-  /** Records a change of the other nodes' states. */
+  /**
+   * Records the latest heartbeat status of the other nodes. For each speaker that has just gone
+   * missing, it stores the time and whether the speaker announced its shutdown.
+   */
   public synchronized void update(NodeView next) {
     Set<String> absent =
         next.names(
@@ -42,7 +46,10 @@ public final class ReplacedSpeakers {
     view = next;
   }
 
-  /** Returns the nodes that have a stand-in because of an update, or whose speaker is back. */
+  /**
+   * Returns the nodes for which this speaker is a stand-in without that being a sign of failure:
+   * their speaker seems to be in an update, or is already sending heartbeats again.
+   */
   public synchronized SortedSet<String> nodes() {
     SortedSet<String> nodes = new TreeSet<>(view.names(NodeView.Entry::standIn));
     long now = nanoTime.getAsLong();

@@ -11,7 +11,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** What the answering speakers say about the forwarding check and kube-proxy on their own nodes. */
+/**
+ * The results that the speakers report for their own nodes: whether the node passes the forwarding
+ * check, and whether its kube-proxy is healthy.
+ */
 public final class ReportedChecks {
 
   private static final int MAX_NAMED = 5;
@@ -30,12 +33,16 @@ public final class ReportedChecks {
     current.forEach(report -> reports.put(report.node(), report.checks()));
   }
 
-  /** The nodes for which the forwarding check has the result unknown. */
+  /** Returns the nodes for which the forwarding check cannot tell whether they forward traffic. */
   public List<String> unknown() {
     return nodes(report -> report.result() == Result.UNKNOWN);
   }
 
-  /** Says that the result is unknown, if it is. That is normal in some clusters, so no problem. */
+  /**
+   * Returns a note for the user if the forwarding check cannot tell whether some nodes forward
+   * traffic. This is a note and not a problem, because it is normal in some clusters, such as those
+   * with one node.
+   */
   public Optional<String> note() {
     List<String> unknown = unknown();
     if (unknown.isEmpty()) {
@@ -51,7 +58,10 @@ public final class ReportedChecks {
             + " clusterCIDR to the pod network.");
   }
 
-  /** The nodes whose kube-proxy is down. There are none in a cluster without kube-proxy. */
+  /**
+   * Returns a problem for each node whose kube-proxy is down. If no node has a healthy kube-proxy,
+   * the cluster is assumed to run without one, and the list is empty.
+   */
   public List<Problem> kubeProxies() {
     return nodes(report -> report.kubeProxy() == KubeProxy.HEALTHY).isEmpty()
         ? List.of()

@@ -7,13 +7,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A speaker's pod.
+ * The pod of a speaker, as the API server describes it.
  *
- * @param node empty until the pod is scheduled
- * @param port the management port
- * @param notRunningReason why it is not running, such as {@code CrashLoopBackOff}; empty if it is
- * @param beingReplaced whether it is stopping or starting, as in a rollout
- * @param history what has happened to the pod
+ * @param node the name of the pod's node; empty until the pod is scheduled
+ * @param port the speaker's management port
+ * @param notRunningReason why the speaker's container is not running, such as {@code
+ *     CrashLoopBackOff}; empty if it is running
+ * @param beingReplaced whether the pod has been stopping or starting for less than two minutes, as
+ *     in a rolling update
  */
 public record SpeakerPod(
     String namespace,
@@ -27,32 +28,42 @@ public record SpeakerPod(
     History history) {
 
   /**
-   * The past of a pod.
+   * When a speaker's pod was created, and whether it has run out of memory.
    *
-   * @param outOfMemory whether the kernel has recently killed its speaker for lack of memory
-   * @param memoryLimit the speaker's memory limit; empty if it has none
+   * @param outOfMemory whether the kernel has killed the speaker for lack of memory in the last 10
+   *     minutes
+   * @param memoryLimit the memory limit of the speaker's container; empty if it has none
    */
   public record History(Instant created, boolean outOfMemory, String memoryLimit) {
     static final History UNKNOWN = new History(Instant.EPOCH, false, "");
   }
 
-  /** Selects the speakers' pods. */
+  /** The label selector that matches the speakers' pods. */
   public static final String LABELS =
       "app.kubernetes.io/name=herald,app.kubernetes.io/component=speaker";
 
   private static final long MANAGEMENT_PORT = 8558;
   private static final String CONTAINER = "speaker";
 
-  /** A new pod that is not ready after this time is stuck. */
+  /**
+   * How long stopping or starting a speaker's pod may take in a rolling update. A speaker that is
+   * missing for longer is reported as failed.
+   */
   static final Duration START_TIME = Duration.ofMinutes(2);
 
-  /** The kubelet, too, forgets a container's crashes after this time. */
+  /**
+   * How long an out-of-memory kill of a speaker is reported. The kubelet resets a container's
+   * restart back-off after the same time.
+   */
   private static final Duration CRASH_MEMORY = Duration.ofMinutes(10);
 
-  /** The kubelet's reasons for a container that it cannot create or start. */
+  /**
+   * Matches the reasons that the kubelet gives for a container that it cannot create or start, such
+   * as {@code ImagePullBackOff}.
+   */
   private static final Pattern STUCK = Pattern.compile(".*BackOff|Err[A-Z].*|.+Error|Invalid.*");
 
-  /** Creates a pod whose history is unknown. */
+  /** Creates a pod with an unknown creation time and no record of running out of memory. */
   public SpeakerPod(
       String namespace,
       String name,
@@ -74,7 +85,10 @@ public record SpeakerPod(
         History.UNKNOWN);
   }
 
-  /** Stands for the pod of a cluster member, where the API server is not asked. */
+  /**
+   * Returns a placeholder for the pod of a running cluster member. The status page and the metrics
+   * use it, because they do not read pods from the API server.
+   */
   public static SpeakerPod running(String node, long port, boolean ready) {
     return new SpeakerPod("", node, node, port, ready, "", "", false);
   }
@@ -111,7 +125,10 @@ public record SpeakerPod(
         new History(created, outOfMemory, container.at("resources", "limits").text("memory")));
   }
 
-  /** Returns a time of a Kubernetes object, or the epoch if the field is missing. */
+  /**
+   * Returns a timestamp field of a Kubernetes object, or {@link Instant#EPOCH} if the field is
+   * missing.
+   */
   public static Instant time(Tree object, String field) {
     String time = object.text(field);
     return time.isEmpty() ? Instant.EPOCH : Instant.parse(time);
@@ -121,7 +138,10 @@ public record SpeakerPod(
     return time.plus(age).isAfter(Instant.now());
   }
 
-  /** Returns whether the pod was read from the API server. */
+  /**
+   * Returns whether this pod was read from the API server, and is not a placeholder from {@link
+   * #running}.
+   */
   boolean isKnown() {
     return !namespace.isEmpty();
   }
@@ -135,7 +155,10 @@ public record SpeakerPod(
   }
 
   private static Tree named(Stream<Tree> objects, String name) {
-    return objects.filter(one -> one.text("name").equals(name)).findFirst().orElse(Tree.EMPTY);
+    return objects
+        .filter(object -> object.text("name").equals(name))
+        .findFirst()
+        .orElse(Tree.EMPTY);
   }
 
   private static String notRunningReason(Tree status, Tree container) {
@@ -149,14 +172,17 @@ public record SpeakerPod(
         .orElse("not started");
   }
 
-  /** Returns the image tag, which is the version for a release. */
+  /**
+   * Returns the tag of the speaker's image, which for a release is Herald's version, or an empty
+   * string if there is no tag.
+   */
   String tag() {
     String file = image.substring(image.lastIndexOf('/') + 1).replaceAll("@.*", "");
     int colon = file.indexOf(':');
     return colon < 0 ? "" : file.substring(colon + 1);
   }
 
-  /** Returns the API server's proxy path for this pod. */
+  /** Returns the path under which the API server proxies requests to this pod's management port. */
   public String proxyPath() {
     return "/api/v1/namespaces/%s/pods/%s:%d/proxy".formatted(namespace, name, port);
   }

@@ -14,20 +14,28 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Decides what it means that a speaker does not answer. A failed request alone says nothing about
- * the speaker, because the way through the API server may be closed. Pure.
+ * Classifies each speaker as ready, not ready, failed, on a dead node, or unknown. A failed request
+ * for its state is not enough to call it failed, because a firewall may block the API server's
+ * proxy. The class therefore also uses the pod's status and the heartbeats that the other speakers
+ * receive. It does no I/O.
  */
 public final class SpeakerStatuses {
 
-  /** The state of a speaker. */
+  /** The status of a speaker, as the command {@code status} and the status page show it. */
   public enum Status {
     READY,
     NOT_READY,
-    /** Its pod is not running, or the other speakers miss it too. */
+    /**
+     * The speaker has failed: it does not respond, and either its pod is not running or the other
+     * speakers receive no heartbeats from it.
+     */
     SILENT,
-    /** Its node is down. */
+    /** The speaker does not respond because its whole node is down. */
     DOWN,
-    /** It cannot be asked, and nothing shows that it has failed. */
+    /**
+     * The speaker does not respond to the request for its state, but nothing else indicates that it
+     * has failed.
+     */
     UNKNOWN;
 
     public String label() {
@@ -47,19 +55,24 @@ public final class SpeakerStatuses {
     Set<String> away = speakers.standIns().keySet();
     missed = peers(Set.of("suspected"));
     missed.addAll(away);
-    // More detailed evidence replaces the rest. Earlier releases have no section downNodes.
+    // Collect the nodes that are down from four sources, with the most detailed message last
+    // because it replaces the earlier ones. The first source, the Node's Ready condition, is needed
+    // for earlier releases, which do not report downNodes.
     if (!speakers.answering().isEmpty()) {
       speakers.all().stream()
           .map(SpeakerView::node)
           .filter(
               node -> "Unknown".equals(speakers.nodeReadiness().get(node)) && !away.contains(node))
           .forEach(
-              node -> markDown(node, "no speaker hears it, and its kubelet has stopped reporting"));
+              node ->
+                  markDown(
+                      node,
+                      "no speaker receives its heartbeats, and its kubelet has stopped reporting"));
     }
     speakers.answering().stream()
         .flatMap(view -> view.document().downNodes().stream())
         .filter(speakers::exists)
-        .forEach(node -> markDown(node, "no speaker hears it"));
+        .forEach(node -> markDown(node, "no speaker receives its heartbeats"));
     speakers.failedNodes().values().stream()
         .filter(failed -> failed.check().equals(NodeFailure.Check.KUBELET.label()))
         .forEach(failed -> markDown(failed.node(), failed.message()));
@@ -80,7 +93,10 @@ public final class SpeakerStatuses {
     }
   }
 
-  /** Returns a message for each node that is down. It replaces all other problems of that node. */
+  /**
+   * Returns a message for each node that is down, by node name. Callers show it instead of the
+   * consequences, such as a missing speaker or a failed check.
+   */
   public SortedMap<String, String> down() {
     return Collections.unmodifiableSortedMap(down);
   }
@@ -96,12 +112,18 @@ public final class SpeakerStatuses {
     return failed || !view.pod().notRunningReason().isEmpty() ? Status.SILENT : Status.UNKNOWN;
   }
 
-  /** Returns the speakers whose state is unknown. Any of them may allocate or announce. */
+  /**
+   * Returns the speakers that did not respond but show no other sign of failure. Any of them may be
+   * running the allocator or announcing addresses.
+   */
   public List<SpeakerView> unknown() {
     return speakers.all().stream().filter(view -> status(view) == Status.UNKNOWN).toList();
   }
 
-  /** Returns whether a node's speaker has answered, or another speaker receives its heartbeats. */
+  /**
+   * Returns whether the speaker on this node is known to be running, because it has responded or
+   * another speaker receives its heartbeats.
+   */
   public boolean isHeard(String node) {
     return heard.contains(node);
   }
@@ -110,17 +132,26 @@ public final class SpeakerStatuses {
     return speakers.on(node).map(this::status).equals(Optional.of(Status.UNKNOWN));
   }
 
-  /** Returns whether speakers may be at work although none can be asked. */
+  /**
+   * Returns whether no speaker has responded although at least one may be running, as when a
+   * firewall blocks the API server's proxy.
+   */
   public boolean isAllUnknown() {
     return speakers.answering().isEmpty() && !unknown().isEmpty();
   }
 
-  /** Returns whether it is certain that no speaker allocates. */
+  /**
+   * Returns whether no speaker holds the allocator's Lease. The result is false if the holder could
+   * be a speaker that did not respond.
+   */
   public boolean lacksAllocator() {
     return speakers.allocator().map(view -> !view.allocates()).orElseGet(() -> unknown().isEmpty());
   }
 
-  /** Reports the speakers that cannot be asked, in one finding if no speaker can. */
+  /**
+   * Returns a warning for each speaker that did not respond but may be running, or a single warning
+   * for the cluster if no speaker responded.
+   */
   public List<Problem> unknownFindings() {
     if (isAllUnknown()) {
       SpeakerView first = unknown().get(0);
@@ -140,13 +171,18 @@ public final class SpeakerStatuses {
                     view.node(),
                     "the state of its speaker is unknown%s: %s"
                         .formatted(
-                            heard.contains(view.node()) ? ", but others hear it" : "",
+                            heard.contains(view.node())
+                                ? ", but other speakers receive its heartbeats"
+                                : "",
                             view.error()),
                     advice(view)))
         .toList();
   }
 
-  /** A slow speaker and a firewall that drops packets both cause a timeout. */
+  /**
+   * Returns the fix to suggest for a speaker that did not respond. It names both a firewall and a
+   * lack of CPU time, because either one causes the same timeout.
+   */
   public static String advice(SpeakerView view) {
     return ("let the API server and the other speakers reach TCP %d on the nodes; if that port is"
             + " open, check whether the speaker is short of CPU time")

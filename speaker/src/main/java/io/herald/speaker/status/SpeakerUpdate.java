@@ -12,23 +12,29 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the speakers that are being replaced, and decides which problems that explains. The pods
- * are the best evidence. The page and the metric do not know them, and rely on {@link
- * ReplacedSpeakers}.
+ * Finds the nodes whose speaker is being replaced, as in a rolling update, and hides or downgrades
+ * the problems that this causes. The commands recognize such a node by its pod. The status page and
+ * the metrics do not read pods, and rely on what {@link ReplacedSpeakers} infers from the
+ * heartbeats.
  */
 public final class SpeakerUpdate {
 
-  /** Every update causes these for a moment. */
+  /** The codes of the problems that every replacement of a speaker causes for a moment. */
   private static final Set<String> SYMPTOMS =
       Set.of("SpeakerDown", "SpeakerUnknown", "NoAllocator", "ClusterSplit", "PortBlocked");
 
-  /** A speaker reports these while its FRR starts or stops. */
+  /**
+   * The codes of the BGP problems that a speaker reports while the FRR in its pod starts or stops.
+   */
   private static final Set<String> ROUTER_SYMPTOMS = Set.of("SessionDown", "RouterFailed");
 
   /** The nodes whose speaker is being replaced, with no sign of trouble. */
   private final SortedSet<String> normal = new TreeSet<>();
 
-  /** These also include the nodes whose new pod is stuck or missing, which can be intended. */
+  /**
+   * The nodes whose speaker may be in an update. Besides those where the update goes well, these
+   * are the nodes whose new pod is stuck or missing, which the operator may have intended.
+   */
   private final Set<String> possible = new HashSet<>();
 
   public SpeakerUpdate(Speakers speakers) {
@@ -61,9 +67,12 @@ public final class SpeakerUpdate {
     return Collections.unmodifiableSet(normal);
   }
 
-  /** Returns the line that the commands print instead of the problems of an update. */
+  /**
+   * Returns a note that names the nodes whose speaker is being replaced, if there are any. The
+   * commands print it instead of the problems that the replacement causes.
+   */
   public Optional<String> note() {
-    // A pod has no node until it is scheduled.
+    // Skip the empty node name of a pod that has not been scheduled yet.
     String names =
         normal.stream().filter(node -> !node.isEmpty()).collect(Collectors.joining(", "));
     return names.isEmpty()
@@ -75,14 +84,21 @@ public final class SpeakerUpdate {
     return possible.contains(node);
   }
 
-  /** Drops a problem that every update causes, and makes one that it may have caused a warning. */
+  /**
+   * Adjusts a problem for a rolling update. Returns empty if the problem is an expected effect of
+   * an update that goes well. Returns the problem as a warning if an update may have caused it, and
+   * otherwise unchanged.
+   */
   Optional<Problem> judge(Problem problem) {
     return SYMPTOMS.contains(problem.code()) && concerns(problem, normal)
         ? Optional.empty()
         : Optional.of(problem.warningIf(concerns(problem, possible)));
   }
 
-  /** Returns the problems that a speaker reports, except those that its replacement causes. */
+  /**
+   * Returns the problems that a speaker reports. While that speaker is being replaced, its BGP
+   * problems are left out, because its FRR restarts with it.
+   */
   Stream<Problem> problemsOf(SpeakerView view) {
     return view.problems().stream()
         .filter(

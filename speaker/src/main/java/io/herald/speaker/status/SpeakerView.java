@@ -30,7 +30,7 @@ public record SpeakerView(SpeakerPod pod, StateDocument document, String error, 
     return pod.node();
   }
 
-  /** Returns the reported version, or else the image tag. */
+  /** Returns the version that the speaker reports, or the tag of its image if it reports none. */
   public String version() {
     String version = document.speaker().version();
     return version.isEmpty() ? pod.tag() : version;
@@ -41,7 +41,10 @@ public record SpeakerView(SpeakerPod pod, StateDocument document, String error, 
     return document.allocator().holding();
   }
 
-  /** Returns whether the speaker's allocator places addresses, with or without the Lease. */
+  /**
+   * Returns whether the speaker's allocator writes the plan, which it can do with or without the
+   * Lease.
+   */
   boolean plans() {
     return allocates() || document.allocator().planning();
   }
@@ -59,12 +62,17 @@ public record SpeakerView(SpeakerPod pod, StateDocument document, String error, 
         .toList();
   }
 
-  /** Returns the problems that the speaker's parts report. */
+  /**
+   * Returns the problems that the speaker reports. For a speaker before version 0.4.0, which
+   * reports none, they are derived from its other state.
+   */
   public List<Problem> problems() {
     return document.problems().orElseGet(() -> EarlierProblems.of(this));
   }
 
-  /** Returns whether this speaker receives a node's heartbeats. */
+  /**
+   * Returns whether this speaker receives heartbeats from the speaker on the node {@code other}.
+   */
   boolean hears(String other) {
     return document.peers().stream()
         .anyMatch(
@@ -72,7 +80,10 @@ public record SpeakerView(SpeakerPod pod, StateDocument document, String error, 
                 peer.node().equals(other) && Set.of("alive", "leaving").contains(peer.status()));
   }
 
-  /** Returns whether this speaker expects heartbeats from a node, and gets none. */
+  /**
+   * Returns whether this speaker expects heartbeats from the speaker on the node {@code other}, and
+   * receives none.
+   */
   boolean misses(String other) {
     return document.peers().stream()
         .anyMatch(

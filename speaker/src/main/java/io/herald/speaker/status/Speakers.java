@@ -21,9 +21,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The responses of all speakers, sorted by node. An older release may omit some fields.
+ * The responses of all speakers to a request for {@code /state}, sorted by node, with methods that
+ * combine them into one view of the cluster. Speakers of earlier releases omit some fields.
  *
- * @param nodeReadiness the status of each Node's Ready condition; empty if the Nodes were not read
+ * @param nodeReadiness the status of each Node's Ready condition, by node name; empty if the Nodes
+ *     were not read
  */
 public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness) {
 
@@ -39,7 +41,7 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
             .toList();
   }
 
-  /** Adds what the API server knows about these Node objects. */
+  /** Returns a copy that also has the Ready condition of each of these Node objects. */
   public Speakers withNodes(List<Tree> nodes) {
     Map<String, String> readiness = new TreeMap<>();
     for (Tree node : nodes) {
@@ -54,17 +56,24 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
     return new Speakers(all, readiness);
   }
 
-  /** Returns false for a deleted Node, which the speakers may still remember. */
+  /**
+   * Returns whether the node still exists, since the speakers may keep reporting one that was
+   * deleted. A node counts as existing if it has a Node object or a speaker's pod, or if the Nodes
+   * were not read.
+   */
   boolean exists(String node) {
     return nodeReadiness.isEmpty() || nodeReadiness.containsKey(node) || on(node).isPresent();
   }
 
-  /** Returns which speakers are missing, and why. */
+  /** Returns the status of each speaker, which says why those that did not respond are missing. */
   public SpeakerStatuses statuses() {
     return new SpeakerStatuses(this);
   }
 
-  /** Returns a speaker's version. One that does not answer has that of others with its image. */
+  /**
+   * Returns a speaker's version. If the speaker did not respond, the result is the version of
+   * another speaker with the same image, or else the image's tag.
+   */
   public String version(SpeakerView view) {
     return view.answers()
         ? view.version()
@@ -95,14 +104,20 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
     return all.stream().filter(view -> view.node().equals(node)).findFirst();
   }
 
-  /** Returns the speaker that plans. If two do, the one with the later term of the Lease wins. */
+  /**
+   * Returns the speaker whose allocator writes the plan. If two speakers report that, the result is
+   * the one that acquired the Lease more recently.
+   */
   public Optional<SpeakerView> allocator() {
     return answering().stream()
         .filter(SpeakerView::plans)
         .max(Comparator.comparingLong(view -> view.document().allocator().term()));
   }
 
-  /** Returns the settings that the allocator reports, or else another speaker. */
+  /**
+   * Returns the settings of the speaker that runs the allocator. If there is none, returns those of
+   * the first speaker that responded, or else empty settings.
+   */
   public StateDocument.SpeakerInfo settings() {
     return allocator()
         .or(() -> answering().stream().findFirst())
@@ -111,14 +126,18 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
         .speaker();
   }
 
-  /** Returns the allocator's section of the state, which is empty if there is no allocator. */
+  /**
+   * Returns the section {@code allocator} from the speaker that writes the plan, or an empty
+   * section if no speaker that responded does.
+   */
   public AllocatorSection allocation() {
     return allocator().map(SpeakerView::document).orElse(StateDocument.EMPTY).allocator();
   }
 
   /**
-   * Returns a message for each dead node about what was done with its pods. A speaker can miss a
-   * node's return, so its entry does not count if it or most other speakers hear the node.
+   * Returns a message for each node that the speakers have declared dead, which says what was done
+   * with its pods. A speaker can keep listing a node that has returned, so its entry is ignored if
+   * that speaker, or a majority of the speakers, receives the node's heartbeats.
    */
   public SortedMap<String, String> deadNodes() {
     SortedMap<String, String> dead = new TreeMap<>();
@@ -137,7 +156,10 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
     return 2 * others.stream().filter(view -> view.hears(node)).count() > others.size();
   }
 
-  /** Returns the nodes that any speaker reports as failing, since their own may not respond. */
+  /**
+   * Returns the nodes that fail the forwarding check or the kubelet check according to any speaker.
+   * All speakers count, because the one on the failed node may not respond.
+   */
   public SortedMap<String, FailedNode> failedNodes() {
     SortedMap<String, FailedNode> failed = new TreeMap<>();
     for (SpeakerView view : answering()) {
@@ -149,12 +171,13 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
     return failed;
   }
 
-  /** Returns the nodes that stand in for each node whose speaker is down. */
+  /** Maps each node whose speaker is down to the nodes that act as its stand-ins. */
   public SortedMap<String, Set<String>> standIns() {
     SortedMap<String, Set<String>> standIns = new TreeMap<>();
     for (SpeakerView view : answering()) {
       for (String away : view.document().standsInFor()) {
-        // A speaker that answers is not away. Its heartbeats do not arrive.
+        // Skip a speaker that has responded although this one receives no heartbeats from it. That
+        // speaker is not down; its heartbeats are blocked.
         if (!view.misses(away) || on(away).filter(SpeakerView::answers).isEmpty()) {
           standIns.computeIfAbsent(away, unused -> new TreeSet<>()).add(view.node());
         }
@@ -171,7 +194,7 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
         .findFirst();
   }
 
-  /** Returns the nodes that announce each address. */
+  /** Maps each address to the nodes that announce it with ARP or NDP. */
   public SortedMap<String, Set<String>> announcers() {
     SortedMap<String, Set<String>> announcers = new TreeMap<>();
     for (SpeakerView view : answering()) {
@@ -190,14 +213,16 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
         .collect(Collectors.toSet());
   }
 
-  /** Returns the addresses that other hosts on the network use. */
+  /**
+   * Returns the addresses that the allocator withholds because other hosts on the network use them.
+   */
   public Set<IpAddress> quarantined() {
     return allocation().quarantined().stream()
         .flatMap(text -> IpAddress.tryParse(text).stream())
         .collect(Collectors.toSet());
   }
 
-  /** Returns the newest plan that any speaker follows. */
+  /** Returns the newest plan that any responding speaker has. */
   public Plan plan() {
     return answering().stream()
         .map(view -> view.document().plan().toPlan())
@@ -205,7 +230,10 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
         .orElse(Plan.EMPTY);
   }
 
-  /** Returns the speakers' reports, preferring the allocator's copies. */
+  /**
+   * Returns one report for each speaker, with its interfaces and checks. The allocator's copy is
+   * preferred to the speaker's own, because the allocator decides by that copy.
+   */
   public List<SpeakerReport> reports() {
     Map<String, SpeakerReport> reports = new TreeMap<>();
     Stream.concat(
@@ -216,7 +244,8 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
                             .filter(speakerReport -> speakerReport.node().equals(view.node()))),
             allocator().stream().flatMap(Speakers::reportsOf))
         .forEach(speakerReport -> reports.put(speakerReport.node(), speakerReport));
-    // Otherwise drain, move and rebalance would choose a node that the allocator rejects.
+    // Add the failed health checks to the reports. Otherwise the commands drain, move and rebalance
+    // would choose a node that the allocator rejects.
     failedNodes()
         .forEach(
             (node, failed) ->
@@ -227,7 +256,8 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   }
 
   /**
-   * Returns the number of the port between the speakers, or the setting's name if it is unknown.
+   * Returns the port on which the speakers exchange heartbeats and Akka messages, for use in a
+   * message. If no speaker reports it, the result is the name of its setting.
    */
   public String meshPort() {
     return allReports()

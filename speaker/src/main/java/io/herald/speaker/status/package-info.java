@@ -1,4 +1,7 @@
-/** Compares what the speakers say, for the commands and for the page. Pure. */
+/**
+ * Combines the {@code /state} of all speakers into one view of the cluster, and derives problems
+ * from it. The commands, the status page and the problem metrics share this code. It does no I/O.
+ */
 @NullMarked
 package io.herald.speaker.status;
 

@@ -176,7 +176,8 @@ class ClusterMergeTest {
     for (int index = 0; index < size; index++) {
       int node = index;
       await().until(() -> up(node).size() == size);
-      // A member without a lane is still waiting for the others, and would remove a lost one.
+      // A member whose shard has not started is still waiting for the others, and would remove a
+      // lost one.
       await().until(() -> clusterView(node).lanes().size() == size);
     }
   }

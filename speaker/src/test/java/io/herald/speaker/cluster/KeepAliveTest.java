@@ -57,7 +57,7 @@ class KeepAliveTest {
 
       var system = one.system().orElseThrow();
       String peer = Loopback.host(1) + ":" + hung.getLocalPort();
-      system.classicSystem().actorSelection("akka://herald@" + peer + "/user").tell("hello", null);
+      system.classicSystem().actorSelection("akka://herald@" + peer + "/user").tell("ping", null);
       awaitProbed(REMOTE, hung.getLocalPort());
 
       String alive = "http://" + Loopback.host(2) + ":" + network.managementPort() + "/alive";

@@ -64,8 +64,8 @@ class ReturningNodeTest {
     awaitMembers(3, 0, 1, 3);
     // Meanwhile the three speakers prune the data that the removed member wrote.
     await().during(SETTLED).until(() -> !Members.all(system(0)).contains("127.0.0.3"));
-    // The hello is not partitioned, so the node may already know of its removal and be waiting to
-    // rejoin.
+    // The partition does not block heartbeats, so the node may already know of its removal and be
+    // waiting to rejoin.
     var seen = speakers.get(2).system().map(Members::all).orElse(Set.of());
     if (!seen.isEmpty()) {
       assertThat(seen).as("it removes nobody").contains("127.0.0.1", "127.0.0.2");

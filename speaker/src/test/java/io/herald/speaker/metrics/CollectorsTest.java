@@ -288,7 +288,7 @@ class CollectorsTest {
         epoch);
   }
 
-  // ---- wire
+  // ---- packet I/O
 
   @Test
   void wire_addressAndInterface_haveCountersUntilTheyAreRemoved() {
@@ -318,7 +318,7 @@ class CollectorsTest {
     assertThat(scrape().series()).containsOnlyKeys("herald_link_problems");
   }
 
-  // ---- hello
+  // ---- heartbeats
 
   @Test
   void heartbeat_peersAndCounters_areExported() {

@@ -75,7 +75,7 @@ class PageTest {
           {"address": "fd00:192:168:1::210", "services": ["default/web"], "candidates": []}]}
         """
             .formatted(HOSTILE));
-    // Speakers without a wire all report the same MAC address, which would be a third problem.
+    // Speakers without packet I/O all report the same MAC address, which would be a third problem.
     say(
         first,
         "speakers",

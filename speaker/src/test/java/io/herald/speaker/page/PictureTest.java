@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** The picture and the timeline, in a real browser. {@link PageTest} has real speakers. */
+/**
+ * Tests the drawing of the nodes and the timeline of moves in a real browser, with scripted data.
+ * {@link PageTest} uses real speakers.
+ */
 @EnabledIf("io.herald.speaker.page.Browser#isInstalled")
 @Tag("io")
 @Tag("tools")
