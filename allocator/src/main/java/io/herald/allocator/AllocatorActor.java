@@ -19,88 +19,173 @@ import io.herald.actors.replication.ConfigurationReplica;
 import io.herald.actors.replication.NodeListReplica;
 import io.herald.actors.replication.PlanPublisher;
 import io.herald.actors.replication.ReplicaWriter;
+import io.herald.allocator.allocation.Allocation;
+import io.herald.allocator.allocation.AllocationSettings;
+import io.herald.allocator.allocation.PoolUsage;
+import io.herald.allocator.explain.LastDecision;
+import io.herald.allocator.observation.Cordons;
 import io.herald.allocator.observation.LocalTraffic;
+import io.herald.allocator.observation.Quarantine;
 import io.herald.allocator.observation.SpeakerWatch;
+import io.herald.allocator.plan.PlacementStart;
+import io.herald.allocator.plan.Planner;
+import io.herald.allocator.report.ReportedClaims;
+import io.herald.allocator.report.Unconfigured;
+import io.herald.allocator.routing.RoutingResult;
 import io.herald.allocator.routing.RoutingTerm;
+import io.herald.allocator.spread.SpreadInput;
 import io.herald.dynamicpools.PoolReplicas;
 import io.herald.dynamicpools.tracking.PoolDemand;
+import io.herald.dynamicpools.tracking.PoolFacts;
 import io.herald.dynamicpools.tracking.PoolReport;
+import io.herald.dynamicpools.tracking.PoolTracker;
 import io.herald.model.api.KubernetesApi;
 import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
+import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One period in which this speaker plans. It watches the cluster and reads the previous plan. Then
- * each change of the cluster, the speakers or the claims leads to one pass. A pass always places
- * the addresses that statuses name. It allocates and writes only while the Lease is held.
+ * The allocator: the one actor in the cluster that assigns addresses to Services and writes the
+ * plan. Most messages only update its inputs and request an <em>allocation pass</em>, which decides
+ * everything anew for all Services. <b>{@link #runPass} lists the steps of a pass.</b>
  *
- * <p>This actor only passes messages on. {@link TermInputs} holds what it has seen, {@link
- * PassSchedule} times the passes, {@link TermPlanning} makes the plans, and {@link TermReports}
- * reports the results.
+ * <p><b>States.</b> The actor handles the same messages in every state. Its state decides how much
+ * a pass does:
+ *
+ * <pre>
+ * starting    It lacks the Services, a valid configuration or the previous plan: it decides nothing.
+ * planning    It does not hold the Lease: it only chooses nodes for addresses that Services have.
+ * allocating  It holds the Lease: it also assigns addresses, and writes the Services' statuses.
+ * cut off     The API server does not answer: it leaves its last decisions as they are.
+ * </pre>
+ *
+ * <p><b>What makes it a singleton.</b> Every speaker runs an {@link Elector}. On the oldest live
+ * speaker, the elector starts an {@link AllocatorSupervisor}, which contends for a Kubernetes Lease
+ * and runs this actor. The election only keeps the number of contenders small; the Lease guarantees
+ * that at most one of them assigns addresses. Akka's Cluster Singleton alone would not: it runs
+ * twice if the two sides of a network partition remove each other, and both could then give out the
+ * same address. It also moves only after a dead member has been removed from the cluster.
+ *
+ * <p><b>When its node dies,</b> the other electors see that the node's heartbeats have stopped, and
+ * the next oldest speaker contends. That speaker starts a new actor as soon as the Lease has missed
+ * a renewal, after about 3 s, and acquires the Lease when it expires, after 15 s. No state is
+ * handed over: the new actor reads the Services' statuses and the replicated plan, and registers
+ * with the receptionist, where each speaker's {@link AllocatorRelay} finds it. Failover of the
+ * addresses does not wait for any of this, because every speaker has a copy of the plan.
+ *
+ * <p><b>Without the Lease,</b> the actor still chooses owners, standbys and BGP routes, which needs
+ * no write to the API server. So addresses follow their pods even while writes fail, and only new
+ * Services wait. During a partition two actors may plan in this way; when they meet, one stops, and
+ * the other continues from the newer plan.
  */
 final class AllocatorActor {
-  private static final Logger log = LoggerFactory.getLogger(AllocatorActor.class);
 
-  /** The interval for polling a kube-proxy that does not send traffic to a new pod yet. */
-  private static final Duration PROXY_POLL_INTERVAL = Duration.ofMillis(100);
-
-  /** The Lease may have been acquired or renewed, or may have expired. */
+  /** Sent by the supervisor when the Lease may have been acquired, renewed or lost. */
   enum CheckLease implements AllocatorCommand {
     NOW
   }
 
-  private record Speakers(SpeakerWatch.Live live) implements AllocatorCommand {}
+  /** The replicated plan: first the one found at the start, then any newer one of another actor. */
+  private record PlanReceived(Plan plan) implements AllocatorCommand {}
 
-  private record Nodes(NodeView view) implements AllocatorCommand {}
+  private record SpeakersChanged(SpeakerWatch.Live speakers) implements AllocatorCommand {}
 
-  private record Probers(Receptionist.Listing listing) implements AllocatorCommand {}
+  private record NodeHealthChanged(NodeView view) implements AllocatorCommand {}
 
-  private record Previous(Plan plan) implements AllocatorCommand {}
+  private record RoutingChanged(RoutingTerm.State state) implements AllocatorCommand {}
 
+  /** What the speakers report about DHCP leases and IPv6 prefixes, for the dynamic pools. */
+  private record PoolsReported(Map<String, PoolReport> reports) implements AllocatorCommand {}
+
+  /** It is time to ask a node's kube-proxy again whether it sends traffic to a new pod. */
   private record CheckProxy(LocalTraffic.ProxyCheck check) implements AllocatorCommand {}
 
   private record ProxyChecked(LocalTraffic.ProxyCheck check, boolean serves)
       implements AllocatorCommand {}
 
-  private record Routed(RoutingTerm.State state) implements AllocatorCommand {}
-
-  private record PoolsReported(Map<String, PoolReport> reports) implements AllocatorCommand {}
-
-  private record PlanSizeMeasured(double share) implements AllocatorCommand {}
-
-  private record Spread(SpreadTerm.Report report) implements AllocatorCommand {}
+  /** The receptionist's list of the speakers that can probe an address with ARP or NDP. */
+  private record ProbersListed(Receptionist.Listing listing) implements AllocatorCommand {}
 
   private record StatusWritten(StatusUpdate update, StatusResult result)
       implements AllocatorCommand {}
 
+  private record NodeRulesPlanned(SpreadTerm.Report report) implements AllocatorCommand {}
+
+  /** The size of the plan's largest message, as a fraction of the size that Akka can send. */
+  private record PlanSizeMeasured(double share) implements AllocatorCommand {}
+
+  // The messages from other speakers (Announced, Conflict and AddressProbed) are declared in
+  // AllocatorCommand. The watch of the API server and the timers declare their own.
+
+  /**
+   * Creates the allocator actor.
+   *
+   * @param api a connection to the API server that holds the Lease, or contends for it
+   */
+  static Behavior<AllocatorCommand> create(
+      AllocatorSettings settings, KubernetesApi api, AllocatorPorts ports) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new AllocatorActor(context, timers, settings, api, ports).start()));
+  }
+
+  private static final Logger log = LoggerFactory.getLogger(AllocatorActor.class);
+
+  /** The interval for polling a kube-proxy that does not send traffic to a new pod yet. */
+  private static final Duration PROXY_POLL_INTERVAL = Duration.ofMillis(100);
+
   private final ActorContext<AllocatorCommand> context;
   private final TimerScheduler<AllocatorCommand> timers;
+  private final AllocatorSettings settings;
   private final KubernetesApi api;
   private final AllocatorPorts ports;
-  private final WriteBacklog backlog = new WriteBacklog();
-  private final NodeListReplica nodeList;
-  private final ActorRef<ReplicaWriter.Command<PoolDemand>> poolDemand;
+
+  private final TermWatch watch;
   private final ActorRef<SpeakerWatch.Command> speakerWatch;
   private final TermInputs inputs;
-  private final PassSchedule schedule;
-  private final TermPlanning planning;
-  private final TermReports reports;
+  private final ReportedClaims claims;
+  private final Quarantine quarantine;
   private final QuarantineProbes probes;
+  private final PoolTracker dynamicPools = new PoolTracker();
+  private final Cordons cordons = new Cordons();
 
-  private final ConfigurationReplica lastValid;
-  private final TermWatch watch;
+  private final WriteBacklog backlog = new WriteBacklog();
+  private final PassSchedule schedule;
+  private final PlacementStart placementStart = new PlacementStart();
+  private final Decisions reconciler;
 
-  /** Whether this term is registered as holding the Lease. */
-  private boolean holding = true;
+  private final ActorRef<PlanPublisher.Command> planPublisher;
+  private final ActorRef<SpreadTerm.Command> nodeRules;
+  private final ActorRef<ReplicaWriter.Command<PoolDemand>> poolDemand;
+  private final ConfigurationReplica lastValidConfiguration;
+  private final NodeListReplica nodeList;
+  private final LastDecision lastDecision = new LastDecision();
+  private final TermReports reporter;
+
+  /** The planner, which is empty until the plan of the previous allocator has been read. */
+  private Optional<Planner> planner = Optional.empty();
+
+  private Decisions.Outcome outcome = Decisions.Outcome.NOTHING;
+  private AllocatorStatus status = AllocatorStatus.waiting(0);
+  private double planMessageShare;
+
+  /** False while the receptionist lists this actor under {@link AllocatorRelay#WITHOUT_LEASE}. */
+  private boolean listedAsLeaseHolder = true;
 
   private AllocatorActor(
       ActorContext<AllocatorCommand> context,
@@ -110,140 +195,144 @@ final class AllocatorActor {
       AllocatorPorts ports) {
     this.context = context;
     this.timers = timers;
+    this.settings = settings;
     this.api = api;
     this.ports = ports;
-
     ActorSystem<?> system = context.getSystem();
+    ActorRef<AllocatorCommand> self = context.getSelf();
+    Cluster cluster = Cluster.get(system);
+
     nodeList = new NodeListReplica(system);
     poolDemand = spawn(PoolReplicas.demandWriter(), "pool-demand");
-    speakerWatch =
-        spawn(
-            SpeakerWatch.create(context.messageAdapter(SpeakerWatch.Live.class, Speakers::new)),
-            "speakers");
-    inputs = new TermInputs(NodeFeed.of(system).current());
-    schedule = new PassSchedule(context.getSelf(), timers, backlog);
-    TermPlanning.Outputs outputs = spawnPublishers(settings);
-    planning = new TermPlanning(settings, api, Cluster.get(system), inputs, outputs, schedule);
-    reports = new TermReports(settings, api, inputs, planning, ports.status());
-    probes = new QuarantineProbes(Cluster.get(system).selfMember().address(), context.getSelf());
-    lastValid = new ConfigurationReplica(system);
-    watch = new TermWatch(api, context.getSelf(), lastValid);
-  }
+    var onSpeakers = context.messageAdapter(SpeakerWatch.Live.class, SpeakersChanged::new);
+    speakerWatch = spawn(SpeakerWatch.create(onSpeakers), "speakers");
+    inputs = new TermInputs(cluster, NodeFeed.of(system).current());
+    schedule = new PassSchedule(self, timers, backlog);
 
-  /** Creates the term; {@code api} must contend for the Lease. */
-  static Behavior<AllocatorCommand> create(
-      AllocatorSettings settings, KubernetesApi api, AllocatorPorts ports) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new AllocatorActor(context, timers, settings, api, ports).start()));
+    var onRouting = context.messageAdapter(RoutingTerm.State.class, RoutingChanged::new);
+    ActorRef<RoutingTerm.Command> routing = spawn(RoutingTerm.create(api, onRouting), "routing");
+    nodeRules =
+        spawn(
+            SpreadTerm.create(
+                api.lease()::term, settings, report -> self.tell(new NodeRulesPlanned(report))),
+            "spreading");
+    planPublisher =
+        spawn(
+            PlanPublisher.create(
+                plan -> self.tell(new PlanReceived(plan)),
+                share -> self.tell(new PlanSizeMeasured(share))),
+            "plan");
+    spawn(PoolReplicas.REPORTS.follow(all -> self.tell(new PoolsReported(all))), "pool-reports");
+
+    quarantine = new Quarantine(System::nanoTime, settings.quarantine());
+    claims = new ReportedClaims(api::publish);
+    reconciler = new Decisions(settings, this::writeStatus, api::publish, routing::tell, claims);
+    reporter = new TermReports(settings, api, inputs, lastDecision);
+    probes = new QuarantineProbes(quarantine, cluster.selfMember().address(), self);
+    lastValidConfiguration = new ConfigurationReplica(system);
+    watch = new TermWatch(api, self, lastValidConfiguration);
   }
 
   private Behavior<AllocatorCommand> start() {
-    NodeFeed.of(context.getSystem()).subscribe(context.messageAdapter(NodeView.class, Nodes::new));
-    updateHolding();
+    NodeFeed.of(context.getSystem())
+        .subscribe(context.messageAdapter(NodeView.class, NodeHealthChanged::new));
+    updateLeaseListing();
     tellReceptionist(Receptionist.register(AllocatorRelay.ACTING, context.getSelf()));
     tellReceptionist(
         Receptionist.subscribe(ProbeRequest.PROBERS, context.spawn(relayProbers(), "probers")));
-    reports.publishStatus();
+    publishStatus();
     return receive();
-  }
-
-  /** A child receives the listings, because the receptionist refuses a registered subscriber. */
-  private Behavior<Receptionist.Listing> relayProbers() {
-    ActorRef<AllocatorCommand> self = context.getSelf();
-    return Behaviors.receiveMessage(
-        listing -> {
-          self.tell(new Probers(listing));
-          return Behaviors.same();
-        });
   }
 
   private Behavior<AllocatorCommand> receive() {
     return Behaviors.receive(AllocatorCommand.class)
         .onMessageEquals(CheckLease.NOW, this::onCheckLease)
-        .onMessage(TermWatch.Changed.class, this::onChanged)
-        .onMessage(TermWatch.Reachable.class, this::onReachable)
-        .onMessage(Speakers.class, this::onSpeakers)
-        .onMessage(Nodes.class, this::onNodes)
-        .onMessage(Previous.class, this::onPrevious)
-        .onMessage(PlanSizeMeasured.class, this::onPlanSizeMeasured)
-        .onMessage(Routed.class, this::onRouted)
+        .onMessage(TermWatch.Changed.class, this::onClusterChanged)
+        .onMessage(TermWatch.Reachable.class, this::onApiReachable)
+        .onMessage(PlanReceived.class, this::onPlanReceived)
+        .onMessage(SpeakersChanged.class, this::onSpeakersChanged)
+        .onMessage(NodeHealthChanged.class, this::onNodeHealthChanged)
+        .onMessage(RoutingChanged.class, this::onRoutingChanged)
         .onMessage(PoolsReported.class, this::onPoolsReported)
-        .onMessage(CheckProxy.class, due -> checkProxy(due.check()))
+        .onMessage(CheckProxy.class, this::onCheckProxy)
         .onMessage(ProxyChecked.class, this::onProxyChecked)
-        .onMessage(Spread.class, this::onSpread)
-        .onMessage(StatusWritten.class, this::onStatusWritten)
         .onMessage(Announced.class, this::onAnnounced)
         .onMessage(Conflict.class, this::onConflict)
-        .onMessage(Probers.class, this::onProbers)
+        .onMessage(ProbersListed.class, this::onProbersListed)
         .onMessage(AddressProbed.class, this::onAddressProbed)
+        .onMessage(StatusWritten.class, this::onStatusWritten)
+        .onMessage(NodeRulesPlanned.class, this::onNodeRulesPlanned)
+        .onMessage(PlanSizeMeasured.class, this::onPlanSizeMeasured)
         .onMessage(PassSchedule.Due.class, this::onDue)
         .onMessageEquals(AllocatorSupervisor.Heartbeat.REQUESTED, this::onHeartbeat)
-        .onSignal(PostStop.class, stopped -> onStop())
+        .onSignalEquals(PostStop.instance(), this::onPostStop)
         .build();
   }
 
   private Behavior<AllocatorCommand> onCheckLease() {
     watch.restartIfAcquired();
-    updateHolding();
+    updateLeaseListing();
     return Behaviors.same();
   }
 
-  /** Tells the other speakers whether the Lease is held, so that they contend for it if not. */
-  private void updateHolding() {
-    if (holding == api.lease().isHeld()) {
-      return;
-    }
-    holding = !holding;
-    log.info(
-        holding
-            ? "the allocator holds the Lease, and allocates addresses"
-            : "the allocator does not hold the Lease, and only places existing addresses");
-    tellReceptionist(
-        holding
-            ? Receptionist.deregister(AllocatorRelay.WITHOUT_LEASE, context.getSelf())
-            : Receptionist.register(AllocatorRelay.WITHOUT_LEASE, context.getSelf()));
-    schedule.request();
-  }
-
-  private void tellReceptionist(Receptionist.Command command) {
-    context.getSystem().receptionist().tell(command);
-  }
-
-  private Behavior<AllocatorCommand> onChanged(TermWatch.Changed changed) {
-    watch.take(changed).ifPresent(this::updateSnapshot);
-    return Behaviors.same();
-  }
-
-  private void updateSnapshot(ClusterSnapshot snapshot) {
-    inputs.updateSnapshot(snapshot).forEach(this::checkProxy);
-    reports.reportProblems();
-    schedule.request();
-  }
-
-  private Behavior<AllocatorCommand> onReachable(TermWatch.Reachable changed) {
-    if (watch.isCurrent(changed)) {
-      reports.reportApiServer(changed.reachable());
+  private Behavior<AllocatorCommand> onClusterChanged(TermWatch.Changed changed) {
+    Optional<ClusterSnapshot> snapshot = watch.take(changed);
+    if (snapshot.isPresent()) {
+      inputs.updateSnapshot(snapshot.get()).forEach(this::checkProxy);
+      reporter.reportProblems();
       schedule.request();
     }
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onStop() {
-    watch.stop();
+  private Behavior<AllocatorCommand> onApiReachable(TermWatch.Reachable changed) {
+    if (watch.isCurrent(changed)) {
+      if (inputs.updateApiReachable(changed.reachable())) {
+        publishStatus();
+      }
+      schedule.request();
+    }
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onSpeakers(Speakers changed) {
-    inputs.updateSpeakers(changed.live());
-    planning.forgetClaimsOfDepartedSpeakers();
-    reports.reportSpeakers();
+  /** Continues from another allocator's plan, unless this actor's own plan is at least as new. */
+  private Behavior<AllocatorCommand> onPlanReceived(PlanReceived received) {
+    Plan plan = received.plan();
+    if (planner.isPresent() && !plan.version().isAfter(planner.get().plan().version())) {
+      return Behaviors.same();
+    }
+    if (plan.version().term() < PlanVersion.LAST_TERM) {
+      // Raise the Lease's term number above the one in the plan's version, so that the plans of the
+      // Lease's holder count as newer than any plan that was made without the Lease.
+      api.lease().raiseTermAbove(plan.version().term());
+    }
+    log.atInfo()
+        .addKeyValue("version", plan.version())
+        .addKeyValue("addresses", plan.assignments().size())
+        .log("took over the plan");
+    planner =
+        Optional.of(
+            new Planner(
+                api.lease()::term,
+                plan,
+                settings.placement(),
+                inputs::missingSpeakers,
+                inputs::missingOnLiveNodes,
+                next -> planPublisher.tell(new PlanPublisher.Publish(next)),
+                api::publish));
     schedule.request();
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onNodes(Nodes changed) {
+  private Behavior<AllocatorCommand> onSpeakersChanged(SpeakersChanged changed) {
+    inputs.updateSpeakers(changed.speakers());
+    claims.retainNodes(inputs.speakers().keySet());
+    reporter.reportSpeakers();
+    schedule.request();
+    return Behaviors.same();
+  }
+
+  private Behavior<AllocatorCommand> onNodeHealthChanged(NodeHealthChanged changed) {
     switch (inputs.updateNodes(changed.view())) {
       case IMMEDIATE_PASS -> runPass();
       case THROTTLED_PASS -> schedule.request();
@@ -252,22 +341,12 @@ final class AllocatorActor {
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onPrevious(Previous previous) {
-    planning.adopt(previous.plan());
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onPlanSizeMeasured(PlanSizeMeasured measured) {
-    reports.recordPlanMessageShare(measured.share());
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onRouted(Routed changed) {
+  private Behavior<AllocatorCommand> onRoutingChanged(RoutingChanged changed) {
     if (inputs.updateRouting(changed.state())) {
       schedule.request();
     }
-    reports.reportProblems();
-    reports.reportPlan(schedule::reportLater);
+    reporter.reportProblems();
+    updateStatusResources();
     return Behaviors.same();
   }
 
@@ -277,10 +356,8 @@ final class AllocatorActor {
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> checkProxy(LocalTraffic.ProxyCheck check) {
-    context.pipeToSelf(
-        ports.proxies().servesAll(check),
-        (serves, failure) -> new ProxyChecked(check, Boolean.TRUE.equals(serves)));
+  private Behavior<AllocatorCommand> onCheckProxy(CheckProxy due) {
+    checkProxy(due.check());
     return Behaviors.same();
   }
 
@@ -293,34 +370,77 @@ final class AllocatorActor {
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onSpread(Spread spread) {
-    planning.recordSpreading(spread.report());
+  /**
+   * Records that a node announces addresses. A provisional claim comes from a takeover that the
+   * plan does not show yet, so it requests a pass that updates the plan.
+   */
+  private Behavior<AllocatorCommand> onAnnounced(Announced announced) {
+    if (hasReadClusterAndPlan()) {
+      for (Claim claim : announced.claims()) {
+        claims.onAnnounced(claim, planner.orElseThrow().plan(), inputs.snapshot().orElseThrow());
+      }
+      if (announced.claims().stream().anyMatch(Claim::provisional)) {
+        schedule.requestLater();
+      }
+    }
+    return Behaviors.same();
+  }
+
+  /**
+   * Reports that another host uses a Service's address, and quarantines the address if Herald has
+   * not announced it yet. An address that is announced already stays with its Service.
+   */
+  private Behavior<AllocatorCommand> onConflict(Conflict conflict) {
+    // Ignore the conflict if the other host is one of Herald's nodes. A speaker that has just
+    // joined
+    // may not know that node's MAC address yet.
+    if (!conflict.announced() && inputs.isSpeaker(conflict.mac())) {
+      return Behaviors.same();
+    }
+    if (hasReadClusterAndPlan()) {
+      claims.onConflict(conflict, planner.orElseThrow().plan(), inputs.snapshot().orElseThrow());
+    }
+    // Quarantine an announced address too if its DHCP lease has expired, because the DHCP server
+    // may
+    // have given it to the other host.
+    if (!conflict.announced()
+        || (dynamicPools.isExpired(conflict.address(), Instant.now())
+            && !inputs.isSpeaker(conflict.mac()))) {
+      quarantine.add(conflict);
+      schedule.request();
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<AllocatorCommand> onProbersListed(ProbersListed listed) {
+    probes.update(listed.listing().getServiceInstances(ProbeRequest.PROBERS));
+    return Behaviors.same();
+  }
+
+  private Behavior<AllocatorCommand> onAddressProbed(AddressProbed result) {
+    if (quarantine.recordProbe(result)) {
+      schedule.request();
+    }
     return Behaviors.same();
   }
 
   private Behavior<AllocatorCommand> onStatusWritten(StatusWritten written) {
     backlog.finishWrite();
-    planning.recordWrite(written.update(), written.result());
+    if (reconciler.onWriteResult(written.update(), written.result(), System.nanoTime())) {
+      schedule.request();
+    }
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onAnnounced(Announced announced) {
-    planning.recordClaims(announced.claims());
+  private Behavior<AllocatorCommand> onNodeRulesPlanned(NodeRulesPlanned planned) {
+    if (reconciler.recordNodeRules(planned.report())) {
+      schedule.request();
+    }
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onConflict(Conflict conflict) {
-    planning.recordConflict(conflict);
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onProbers(Probers changed) {
-    probes.update(changed.listing().getServiceInstances(ProbeRequest.PROBERS));
-    return Behaviors.same();
-  }
-
-  private Behavior<AllocatorCommand> onAddressProbed(AddressProbed report) {
-    planning.recordProbe(report);
+  private Behavior<AllocatorCommand> onPlanSizeMeasured(PlanSizeMeasured measured) {
+    planMessageShare = measured.share();
     return Behaviors.same();
   }
 
@@ -329,12 +449,15 @@ final class AllocatorActor {
       case REQUESTED_PASS -> schedule.runRequested(this::runPass);
       case PERIODIC_PASS -> runPeriodicPass();
       case FIRST_PLACEMENT -> {
-        planning.stopWaitingForSpeakers();
+        placementStart.endWait();
         runPass();
       }
       case DELAYED_REQUEST -> schedule.request();
-      case PROBES -> probes.send(inputs.speakers(), planning::startProbes);
-      case REPORT -> reports.reportPlan(schedule::reportLater);
+      case PROBES -> {
+        scheduleProbes();
+        probes.send(outcome.awaitedAddresses(), inputs.speakers());
+      }
+      case REPORT -> updateStatusResources();
     }
     return Behaviors.same();
   }
@@ -344,42 +467,246 @@ final class AllocatorActor {
     return Behaviors.same();
   }
 
-  private void runPeriodicPass() {
-    inputs
-        .snapshot()
-        .ifPresent(
-            snapshot -> speakerWatch.tell(new SpeakerWatch.Nodes(snapshot.nodes().keySet())));
-    runPass();
-    if (watch.mayAllocate()) {
-      // This waits for a periodic pass, since the configuration may be applied with the Service.
-      inputs.snapshot().ifPresent(snapshot -> reports.reportServices(snapshot, this::write));
-    }
+  private Behavior<AllocatorCommand> onPostStop() {
+    watch.stop();
+    return Behaviors.same();
   }
 
+  /**
+   * Runs one allocation pass: decides the addresses, routes, owners and conditions of all Services,
+   * and publishes what has changed. Nothing is decided while the API server does not answer,
+   * because the snapshot may be stale, and a speaker that reaches the server may be planning.
+   */
   private void runPass() {
-    boolean allocates = watch.mayAllocate();
-    // A pass that decides nothing leaves the demand to another planner.
-    poolDemand.tell(new ReplicaWriter.Pause<>());
-    if (!planning.canDecide()) {
-      planning.clearOutcome();
-    } else if (reports.isApiReachable()) {
-      // Otherwise the snapshot may be stale, and a speaker that reaches the server may be planning.
-      ClusterSnapshot observed = inputs.addObservations(inputs.snapshot().orElseThrow());
-      reports.reportKubeProxies(observed);
-      planning.decide(observed, allocates);
+    boolean mayAllocate = watch.mayAllocate();
+    pausePoolDemand();
+    if (!hasReadClusterAndPlan() || !inputs.isConfigured()) {
+      outcome = Decisions.Outcome.NOTHING;
+    } else if (inputs.isApiReachable()) {
+      ClusterSnapshot snapshot = observeCluster(mayAllocate);
+      Decisions.Pass pass = beginPass(snapshot, mayAllocate);
+      Decisions.Allocated addresses = reconciler.allocateAddresses(pass);
+      RoutingResult routes = reconciler.routeOverBgp(pass, addresses);
+      Optional<Decisions.Placed> owners = reconciler.chooseOwners(pass, addresses, routes);
+      reconciler.writeConditions(pass, addresses, owners);
+      outcome = reconciler.summarize(pass, addresses, routes, owners);
+      updateDhcpLeases(pass);
+      scheduleSharingConflicts(pass);
+      scheduleProbes();
+      publishPoolDemand();
+      planNodeRules(pass);
     }
-    reports.publishStatus();
-    reports.reportPlan(schedule::reportLater);
-    inputs.snapshot().ifPresent(reports::reportChecks);
-    if (allocates) {
-      ClusterSnapshot snapshot = inputs.snapshot().orElseThrow();
-      reports.reportConfiguration(snapshot);
-      lastValid.publish(api.lease().term());
-      nodeList.publish(NodeList.of(api.lease().term(), snapshot.nodes().values()));
+    publishStatus();
+    updateStatusResources();
+    inputs.snapshot().ifPresent(reporter::reportChecks);
+    if (mayAllocate) {
+      publishConfigurationAndNodes();
     }
   }
 
-  private void write(StatusUpdate update) {
+  /**
+   * Stops rewriting the replicated requests for DHCP leases and prefixes until {@link
+   * #publishPoolDemand} runs. If a pass decides nothing, another allocator can then replace them.
+   */
+  private void pausePoolDemand() {
+    poolDemand.tell(new ReplicaWriter.Pause<>());
+  }
+
+  /**
+   * Returns the API server's snapshot together with what Herald has observed itself: the health of
+   * nodes and kube-proxies, cordons, and the current ranges of dynamic pools. Also quarantines the
+   * pool addresses that nodes use.
+   */
+  private ClusterSnapshot observeCluster(boolean mayAllocate) {
+    ClusterSnapshot observed = inputs.addObservations(inputs.snapshot().orElseThrow());
+    reporter.reportKubeProxies(observed);
+    Collection<SpeakerReport> speakers = inputs.speakers().values();
+    PoolFacts facts =
+        new PoolFacts(
+            speakers,
+            inputs.poolReports(),
+            quarantine.ofOtherHosts(),
+            pool -> Allocation.holders(observed, pool, settings.loadBalancerClass()),
+            Instant.now());
+    dynamicPools.update(observed, facts, mayAllocate);
+    Plan plan = planner.orElseThrow().plan();
+    ClusterSnapshot snapshot =
+        dynamicPools.resolve(
+            settings.moveOnCordon() ? cordons.addTo(observed, plan, speakers) : observed);
+    quarantine.update(snapshot, speakers);
+    return snapshot;
+  }
+
+  private Decisions.Pass beginPass(ClusterSnapshot snapshot, boolean mayAllocate) {
+    return new Decisions.Pass(
+        snapshot,
+        planner.orElseThrow(),
+        inputs.speakers().values(),
+        mayAllocate,
+        tryStartPlacing(snapshot),
+        inputs.routing().routers(),
+        new AllocationSettings(
+            settings.loadBalancerClass(),
+            settings.node(),
+            quarantine.addresses(),
+            inputs.multiAddressGate()),
+        System.nanoTime());
+  }
+
+  /**
+   * Returns whether enough speakers have reported to choose owners. If some are still missing, this
+   * starts the timer that ends the wait for them.
+   */
+  private boolean tryStartPlacing(ClusterSnapshot snapshot) {
+    int speakers = inputs.speakers().size();
+    boolean complete =
+        inputs.haveAllReported()
+            && (!planner.orElseThrow().isFirst() || speakers >= snapshot.nodes().size());
+    boolean mayPlace = placementStart.tryStart(speakers, complete);
+    if (!mayPlace && speakers > 0) {
+      schedule.awaitFurtherSpeakers();
+    }
+    return mayPlace;
+  }
+
+  /** Tells the DHCP pools which Services need a lease, and which addresses are still in use. */
+  private void updateDhcpLeases(Decisions.Pass pass) {
+    if (pass.mayAllocate()) {
+      dynamicPools.settle(
+          outcome.waitingForLeases(), reconciler::usedAddresses, Instant.now(), System.nanoTime());
+    }
+  }
+
+  /** Requests a later pass if a conflict between Services that share an address is still open. */
+  private void scheduleSharingConflicts(Decisions.Pass pass) {
+    if (pass.mayAllocate() && reconciler.hasDeferredConflicts()) {
+      schedule.requestLater();
+    }
+  }
+
+  /** Schedules ARP or NDP probes if a Service waits for an address that another host uses. */
+  private void scheduleProbes() {
+    if (!outcome.awaitedAddresses().isEmpty()) {
+      schedule.probeLater();
+    }
+  }
+
+  /** Tells the speakers which DHCP leases and IPv6 prefixes the dynamic pools need. */
+  private void publishPoolDemand() {
+    PoolDemand demand = dynamicPools.demand();
+    poolDemand.tell(
+        new ReplicaWriter.Write<>(
+            demand.equals(PoolDemand.NONE) ? Optional.empty() : Optional.of(demand)));
+  }
+
+  /** Sends the pass's results to the child actor that plans spreading and virtual MAC addresses. */
+  private void planNodeRules(Decisions.Pass pass) {
+    if (placementStart.hasStarted()) {
+      nodeRules.tell(
+          new SpreadTerm.Update(
+              new SpreadInput(
+                  pass.snapshot(),
+                  inputs.speakersIncludingMissing(),
+                  inputs.view().down(),
+                  pass.planner().observedPlan(),
+                  outcome.routed())));
+    }
+  }
+
+  /** Publishes the allocator's state for the metrics and {@code /state}, if it has changed. */
+  private void publishStatus() {
+    lastDecision.recordPass(outcome.pass());
+    AllocatorStatus next =
+        new AllocatorStatus(
+            true,
+            true,
+            api.lease().isHeld(),
+            api.lease().term(),
+            inputs.isApiReachable(),
+            inputs.isConfigured(),
+            planner.map(Planner::plan).orElse(Plan.EMPTY),
+            inputs.snapshot().map(ClusterSnapshot::problems).orElse(List.of()),
+            outcome.unassigned(),
+            outcome.unannounced(),
+            inputs.snapshot().map(this::poolUsage).orElse(List.of()),
+            quarantine.addresses(),
+            planner.map(Planner::moves).orElse(Map.of()),
+            planMessageShare,
+            lastDecision);
+    if (!next.equals(status)) {
+      status = next;
+      ports.status().accept(next);
+    }
+  }
+
+  private List<PoolUsage> poolUsage(ClusterSnapshot snapshot) {
+    return reconciler.pools(
+        dynamicPools.resolve(snapshot).configuration(), quarantine.addresses().keySet());
+  }
+
+  /**
+   * Updates the ServiceL2Status and ServiceBGPStatus objects and the pools' statuses. This needs
+   * the Lease, and a plan that this actor has made: the previous one may name speakers that are
+   * gone.
+   */
+  private void updateStatusResources() {
+    if (placementStart.hasStarted()
+        && api.lease().isHeld()
+        && reporter.reportPlan(planner.orElseThrow().observedPlan(), status.pools())) {
+      schedule.reportLater();
+    }
+  }
+
+  /**
+   * Writes the configuration's problems to the API server, and replicates the last valid
+   * configuration and the list of Nodes to the other speakers.
+   */
+  private void publishConfigurationAndNodes() {
+    ClusterSnapshot snapshot = inputs.snapshot().orElseThrow();
+    reporter.reportConfiguration(snapshot);
+    lastValidConfiguration.publish(api.lease().term());
+    nodeList.publish(NodeList.of(api.lease().term(), snapshot.nodes().values()));
+  }
+
+  /** Runs the allocation pass that is due every 5 s, and the work that needs no faster reaction. */
+  private void runPeriodicPass() {
+    Optional<ClusterSnapshot> snapshot = inputs.snapshot();
+    snapshot.ifPresent(read -> speakerWatch.tell(new SpeakerWatch.Nodes(read.nodes().keySet())));
+    runPass();
+    if (watch.mayAllocate() && snapshot.isPresent()) {
+      // Report a missing configuration on the Services only in a periodic pass, because users often
+      // apply a Service and the configuration together, and the Service may arrive first.
+      reporter.reportServices(snapshot.get());
+      if (!inputs.isConfigured() && planner.filter(Planner::isFirst).isPresent()) {
+        Unconfigured.corrections(snapshot.get(), settings::manages).forEach(this::writeStatus);
+      }
+    }
+  }
+
+  private boolean hasReadClusterAndPlan() {
+    return inputs.snapshot().isPresent() && planner.isPresent();
+  }
+
+  /**
+   * Tells the other speakers, through the receptionist, whether this actor holds the Lease. If it
+   * lacks the Lease for 10 s, another speaker contends too.
+   */
+  private void updateLeaseListing() {
+    if (listedAsLeaseHolder == api.lease().isHeld()) {
+      return;
+    }
+    listedAsLeaseHolder = !listedAsLeaseHolder;
+    if (listedAsLeaseHolder) {
+      log.info("the allocator holds the Lease, and allocates addresses");
+      tellReceptionist(Receptionist.deregister(AllocatorRelay.WITHOUT_LEASE, context.getSelf()));
+    } else {
+      log.info("the allocator does not hold the Lease, and only places existing addresses");
+      tellReceptionist(Receptionist.register(AllocatorRelay.WITHOUT_LEASE, context.getSelf()));
+    }
+    schedule.request();
+  }
+
+  private void writeStatus(StatusUpdate update) {
     backlog.beginWrite();
     context.pipeToSelf(
         api.writeStatus(update),
@@ -389,37 +716,37 @@ final class AllocatorActor {
                 result == null ? new StatusResult.Failed(String.valueOf(failure)) : result));
   }
 
-  private TermPlanning.Outputs spawnPublishers(AllocatorSettings settings) {
-    ActorRef<AllocatorCommand> self = context.getSelf();
-    ActorRef<RoutingTerm.State> routed =
-        context.messageAdapter(RoutingTerm.State.class, Routed::new);
-    ActorRef<RoutingTerm.Command> routing = spawn(RoutingTerm.create(api, routed), "routing");
-    ActorRef<SpreadTerm.Command> spreading =
-        spawn(
-            SpreadTerm.create(api.lease()::term, settings, report -> self.tell(new Spread(report))),
-            "spreading");
-    ActorRef<PlanPublisher.Command> plans =
-        spawn(
-            PlanPublisher.create(
-                plan -> self.tell(new Previous(plan)),
-                share -> self.tell(new PlanSizeMeasured(share))),
-            "plan");
-    spawn(PoolReplicas.REPORTS.follow(all -> self.tell(new PoolsReported(all))), "pool-reports");
-    return new TermPlanning.Outputs(
-        this::write,
-        plan -> plans.tell(new PlanPublisher.Publish(plan)),
-        routing::tell,
-        input -> spreading.tell(new SpreadTerm.Update(input)),
-        demand ->
-            poolDemand.tell(
-                new ReplicaWriter.Write<>(
-                    Optional.of(demand).filter(any -> !any.equals(PoolDemand.NONE)))));
+  private void checkProxy(LocalTraffic.ProxyCheck check) {
+    context.pipeToSelf(
+        ports.proxies().servesAll(check),
+        (serves, failure) -> new ProxyChecked(check, Boolean.TRUE.equals(serves)));
   }
 
-  /** Spawns and watches a child. Its termination is not handled, so it fails the term too. */
+  /**
+   * Returns a child actor that forwards the receptionist's listings to this actor. This actor
+   * cannot subscribe itself, because the receptionist refuses a subscriber that is also registered
+   * with it.
+   */
+  private Behavior<Receptionist.Listing> relayProbers() {
+    ActorRef<AllocatorCommand> self = context.getSelf();
+    return Behaviors.receiveMessage(
+        listing -> {
+          self.tell(new ProbersListed(listing));
+          return Behaviors.same();
+        });
+  }
+
+  private void tellReceptionist(Receptionist.Command command) {
+    context.getSystem().receptionist().tell(command);
+  }
+
+  /**
+   * Spawns and watches a child actor. This actor has no handler for {@code Terminated}, so it fails
+   * if the child stops, and {@link AllocatorSupervisor} starts over.
+   */
   private <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
-    ActorRef<T> part = context.spawn(behavior, name);
-    context.watch(part);
-    return part;
+    ActorRef<T> child = context.spawn(behavior, name);
+    context.watch(child);
+    return child;
   }
 }

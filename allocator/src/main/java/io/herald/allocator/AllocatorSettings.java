@@ -1,7 +1,9 @@
 package io.herald.allocator;
 
+import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.spread.SpreadSettings;
+import io.herald.model.snapshot.Service;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -23,6 +25,10 @@ public record AllocatorSettings(
     boolean moveOnCordon,
     Duration quarantine,
     SpreadSettings spread) {
+
+  boolean manages(Service service) {
+    return Allocation.isOurs(service, loadBalancerClass);
+  }
 
   PlacementSettings placement() {
     return new PlacementSettings(

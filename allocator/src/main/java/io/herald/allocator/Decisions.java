@@ -4,8 +4,6 @@ import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.Ledger;
-import io.herald.allocator.allocation.MultiAddressGate;
-import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.DecisionPass;
 import io.herald.allocator.placement.PlacementInput;
@@ -38,47 +36,65 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the decisions of one {@link AllocatorActor} (addresses, the plan and Service conditions)
- * and tracks their pending writes. It uses neither messages nor timers. Not thread-safe.
+ * Carries out the main steps of an allocation pass: it decides the addresses, BGP routes, owners
+ * and conditions of all Services. {@link AllocatorActor} calls the steps in the order in which they
+ * appear here. Between passes, this class tracks which status writes are pending. It uses neither
+ * actor messages nor timers. Not thread-safe.
  */
 final class Decisions {
 
-  private static final Logger log = LoggerFactory.getLogger(Decisions.class);
-
-  private static final String WAITS_FOR_LEASE =
-      "the allocator cannot write its status until it holds the Lease";
-
-  private final AllocatorSettings settings;
-  private final Consumer<StatusUpdate> write;
-  private final Consumer<Event> publish;
-  private final Consumer<RoutingTerm.Decided> announce;
-  private final Supplier<MultiAddressGate> multiAddressGate;
-  private final ReportedClaims reportedClaims;
-  private final ServiceConditions conditions;
-  private final Routes routes;
-
-  private final FailedWrites failures = new FailedWrites();
-  private final RefusedStatuses refusedStatuses;
-
-  /** Adopted addresses that are not in a plan yet. */
-  private final Set<IpAddress> inUse = new HashSet<>();
-
-  private Ledger ledger = Ledger.EMPTY;
-  private Map<ServiceKey, List<String>> leftOut = Map.of();
-
-  /** The addresses that count as in use after the last pass. */
-  private Ledger usage = Ledger.EMPTY;
+  /**
+   * The inputs of one allocation pass.
+   *
+   * @param snapshot the state of the cluster, which must include a valid configuration
+   * @param speakers the reports of the live speakers
+   * @param mayAllocate whether the allocator holds the Lease, so that it may write statuses
+   * @param mayPlace whether enough speakers have reported to choose owners
+   * @param routers the nodes' BGP routers and the state of their sessions
+   */
+  record Pass(
+      ClusterSnapshot snapshot,
+      Planner planner,
+      Collection<SpeakerReport> speakers,
+      boolean mayAllocate,
+      boolean mayPlace,
+      Routers routers,
+      AllocationSettings allocationSettings,
+      long nanos) {}
 
   /**
-   * The result of a pass: reasons for unassigned and unannounced addresses, BGP routes, the
-   * Services that need a DHCP lease, and the quarantined addresses that Services wait for.
+   * The addresses that an allocation pass has given to the Services.
+   *
+   * @param toAnnounce the addresses that nodes may announce: those that a Service's status shows
+   *     already, and those that a Service has from elsewhere, such as {@code externalIPs}. An
+   *     address that is still being written is left out, because the API server may refuse the
+   *     write
+   */
+  record Allocated(AllocationResult result, Map<ServiceKey, List<IpAddress>> toAnnounce) {}
+
+  /**
+   * The owners and standbys that an allocation pass has chosen.
+   *
+   * @param unannounced the reason for each Service that is announced neither on layer 2 nor over
+   *     BGP
+   */
+  record Placed(PlacementResult result, Map<ServiceKey, Unannounced> unannounced) {}
+
+  /**
+   * The result of an allocation pass.
+   *
+   * @param unassigned the reason for each Service that has no address
+   * @param unannounced the reason for each address that no node announces
+   * @param routed the addresses that are announced over BGP
+   * @param waitingForLeases the Services that need a DHCP lease, by the name of the pool
+   * @param awaitedAddresses the quarantined addresses that Services wait for
+   * @param pass the details for {@code kubectl herald explain}; empty if no owners were chosen
    */
   record Outcome(
       Map<ServiceKey, String> unassigned,
@@ -91,168 +107,197 @@ final class Decisions {
         new Outcome(Map.of(), Map.of(), List.of(), Map.of(), Set.of(), Optional.empty());
   }
 
+  private static final Logger log = LoggerFactory.getLogger(Decisions.class);
+
+  private static final String WAITS_FOR_LEASE =
+      "the allocator cannot write its status until it holds the Lease";
+
+  private final AllocatorSettings settings;
+  private final Consumer<StatusUpdate> writeStatus;
+  private final Consumer<Event> publishEvent;
+  private final Consumer<RoutingTerm.Decided> publishRoutes;
+  private final ReportedClaims reportedClaims;
+  private final ServiceConditions conditions;
+  private final Routes routes;
+  private final FailedWrites failures = new FailedWrites();
+  private final RefusedStatuses refusedStatuses;
+
   /**
-   * Creates an instance without any decisions.
+   * The addresses that were found in a Service's status, not allocated here, since the last plan
+   * was made. Clients may use them already, so placement must not treat them as new to the LAN.
+   */
+  private final Set<IpAddress> adopted = new HashSet<>();
+
+  private Ledger ledger = Ledger.EMPTY;
+
+  /**
+   * The addresses that count as used in the pools' statistics. Without the Lease, these are only
+   * the addresses that the Services' statuses show.
+   */
+  private Ledger usage = Ledger.EMPTY;
+
+  /** For each spread Service, the reasons why some nodes get none of its connections. */
+  private Map<ServiceKey, List<String>> leftOut = Map.of();
+
+  /**
+   * Creates an instance that has decided nothing yet.
    *
-   * @param write writes a status; {@link #onWriteResult} has to be called with the result
-   * @param announce receives the addresses to announce over BGP
+   * @param writeStatus starts to write a Service's status; the caller passes the result to {@link
+   *     #onWriteResult}
+   * @param publishRoutes receives the addresses to announce over BGP
    */
   Decisions(
       AllocatorSettings settings,
-      Consumer<StatusUpdate> write,
-      Consumer<Event> publish,
-      Consumer<RoutingTerm.Decided> announce,
-      Supplier<MultiAddressGate> multiAddressGate,
+      Consumer<StatusUpdate> writeStatus,
+      Consumer<Event> publishEvent,
+      Consumer<RoutingTerm.Decided> publishRoutes,
       ReportedClaims reportedClaims) {
     this.settings = settings;
-    this.write = write;
-    this.publish = publish;
-    this.announce = announce;
-    this.multiAddressGate = multiAddressGate;
+    this.writeStatus = writeStatus;
+    this.publishEvent = publishEvent;
+    this.publishRoutes = publishRoutes;
     this.reportedClaims = reportedClaims;
-    routes = new Routes(settings.placement(), publish);
-    conditions = new ServiceConditions(publish, settings.node());
-    refusedStatuses = new RefusedStatuses(publish, settings.node());
+    routes = new Routes(settings.placement(), publishEvent);
+    conditions = new ServiceConditions(publishEvent, settings.node());
+    refusedStatuses = new RefusedStatuses(publishEvent, settings.node());
   }
 
   /**
-   * Makes one pass over the whole cluster.
+   * Decides which addresses each Service has, and writes the statuses that change. The writes start
+   * before the plan is computed, because users wait for them.
    *
-   * @param snapshot the cluster, with a configuration
-   * @param mayAllocate whether statuses may be written. If not, the pass only places the addresses
-   *     that statuses name, and forgets its other decisions: they would outrank what the Lease's
-   *     holder writes in the meantime
-   * @param mayPlace whether a plan may be made already
+   * <p>Without the Lease, nothing is written and the new choices are discarded. If they were kept,
+   * they would later override what the Lease's holder has written in the meantime.
    */
-  Outcome decide(
-      ClusterSnapshot snapshot,
-      Planner plans,
-      Collection<SpeakerReport> speakers,
-      boolean mayAllocate,
-      boolean mayPlace,
-      Routers routers,
-      Map<IpAddress, Occupant> quarantined,
-      long nanos) {
-    AllocationSettings allocating =
-        new AllocationSettings(
-            settings.loadBalancerClass(), settings.node(), quarantined, multiAddressGate.get());
-    Ledger known = ledger.equals(Ledger.EMPTY) ? Ledger.after(plans.plan()) : ledger;
+  Allocated allocateAddresses(Pass pass) {
+    ClusterSnapshot snapshot = pass.snapshot();
+    Ledger known = ledger.equals(Ledger.EMPTY) ? Ledger.after(pass.planner().plan()) : ledger;
     AllocationResult allocation =
-        Allocation.reconcile(snapshot, known, allocating, OptionalLong.of(nanos));
-    inUse.addAll(allocation.adoptedAddresses());
-    if (mayAllocate) {
+        Allocation.reconcile(
+            snapshot, known, pass.allocationSettings(), OptionalLong.of(pass.nanos()));
+    adopted.addAll(allocation.adoptedAddresses());
+    if (pass.mayAllocate()) {
       ledger = allocation.ledger();
-      allocation.events().forEach(publish);
-      // Statuses are written before the plan is computed, because users wait for them.
-      conditions
-          .complete(
-              allocation,
-              mayPlace
-                  ? preview(snapshot, allocation, plans, speakers, routers, nanos)
-                  : Optional.empty())
-          .forEach(write);
+      allocation.events().forEach(publishEvent);
+      conditions.complete(allocation, predictUnannounced(pass, allocation)).forEach(writeStatus);
     }
-    usage = mayAllocate ? ledger : allocation.ledger().onlyNamed(snapshot);
-    Map<ServiceKey, List<IpAddress>> named =
-        allocation.withForeign(allocation.ledger().named(snapshot));
-    RoutingResult routing = routes.route(snapshot, named, routers);
-    // BGP does not need the plan either.
-    announce.accept(new RoutingTerm.Decided(snapshot, routing.addresses()));
-    Optional<PlacementResult> placement =
-        mayPlace
-            ? Optional.of(place(snapshot, named, routing, plans, speakers, nanos))
-            : Optional.empty();
-    Optional<Map<ServiceKey, Unannounced>> unannounced =
-        placement.map(
-            placed ->
-                Reasons.withErrors(
-                    Reasons.ofServices(placed.unannouncedServices(), routing),
-                    snapshot.problems()));
-    Map<ServiceKey, String> unassigned = new HashMap<>();
-    if (mayAllocate) {
-      conditions
-          .due(
-              snapshot,
-              service -> Allocation.isOurs(service, settings.loadBalancerClass()),
-              allocation,
-              unannounced,
-              nanos)
-          .forEach(write);
-    } else {
-      allocation.writes().stream()
-          .filter(update -> update.service().ingress().isEmpty() && !update.ingress().isEmpty())
-          .forEach(update -> unassigned.put(update.service().key(), WAITS_FOR_LEASE));
-    }
-    allocation.unassigned().forEach((service, why) -> unassigned.put(service, why.toString()));
-    return new Outcome(
-        unassigned,
-        placement.map(placed -> Reasons.ofAddresses(placed, routing)).orElse(Map.of()),
-        routing.addresses(),
-        allocation.waitingForLeases(),
-        allocation.awaitedAddresses(),
-        placement.map(
-            placed ->
-                new DecisionPass(
-                    allocating,
-                    allocation,
-                    settings.placement(),
-                    new PlacementInput(
-                        snapshot, named, List.copyOf(speakers), plans.plan(), Set.of()),
-                    placed,
-                    routing,
-                    unannounced.orElseThrow(),
-                    leftOut)));
+    usage = pass.mayAllocate() ? ledger : allocation.ledger().onlyNamed(snapshot);
+    return new Allocated(allocation, allocation.withForeign(allocation.ledger().named(snapshot)));
   }
 
-  /** Predicts which Services would not be announced at the addresses about to be written. */
-  private Optional<Map<ServiceKey, Unannounced>> preview(
-      ClusterSnapshot snapshot,
-      AllocationResult allocation,
-      Planner plans,
-      Collection<SpeakerReport> speakers,
-      Routers routers,
-      long nanos) {
-    if (allocation.writes().isEmpty()) {
+  /**
+   * Predicts which Services would not be announced at the addresses that are about to be written,
+   * so that the same write can set the condition {@code Announced}. Returns empty if there is
+   * nothing to write, or if owners cannot be chosen yet.
+   */
+  private Optional<Map<ServiceKey, Unannounced>> predictUnannounced(
+      Pass pass, AllocationResult allocation) {
+    if (!pass.mayPlace() || allocation.writes().isEmpty()) {
       return Optional.empty();
     }
-    ClusterSnapshot expected = ServiceConditions.expectingEndpoints(snapshot, allocation.writes());
+    ClusterSnapshot expected =
+        ServiceConditions.expectingEndpoints(pass.snapshot(), allocation.writes());
     Map<ServiceKey, List<IpAddress>> held = allocation.heldBeingWritten();
     return Optional.of(
         Reasons.ofServices(
-            plans.preview(input(expected, plans, speakers, held, nanos)),
-            routes.preview(expected, held, routers)));
+            pass.planner().preview(placementInput(pass, expected, held)),
+            routes.preview(expected, held, pass.routers())));
   }
 
-  private PlacementResult place(
-      ClusterSnapshot snapshot,
-      Map<ServiceKey, List<IpAddress>> named,
-      RoutingResult routing,
-      Planner plans,
-      Collection<SpeakerReport> speakers,
-      long nanos) {
+  /**
+   * Decides which nodes announce each address over BGP, and publishes the routes. They do not
+   * depend on the plan, so they do not wait for it.
+   */
+  RoutingResult routeOverBgp(Pass pass, Allocated addresses) {
+    RoutingResult routing = routes.route(pass.snapshot(), addresses.toAnnounce(), pass.routers());
+    publishRoutes.accept(new RoutingTerm.Decided(pass.snapshot(), routing.addresses()));
+    return routing;
+  }
+
+  /**
+   * Chooses the owner and the standbys of each address, and publishes the plan if it has changed.
+   * Returns empty while a newly started allocator still waits for the speakers' reports.
+   */
+  Optional<Placed> chooseOwners(Pass pass, Allocated addresses, RoutingResult routing) {
+    if (!pass.mayPlace()) {
+      return Optional.empty();
+    }
+    ClusterSnapshot snapshot = pass.snapshot();
     reportedClaims.retainServices(snapshot.services().keySet());
-    PlacementResult placed =
-        plans.place(input(snapshot, plans, speakers, named, nanos), routing.addresses(), nanos);
-    // These addresses are now in the plan.
-    inUse.clear();
-    return placed;
+    PlacementInput input = placementInput(pass, snapshot, addresses.toAnnounce());
+    PlacementResult placement = pass.planner().place(input, routing.addresses(), pass.nanos());
+    adopted.clear();
+    Map<ServiceKey, Unannounced> unannounced =
+        Reasons.ofServices(placement.unannouncedServices(), routing);
+    return Optional.of(new Placed(placement, Reasons.withErrors(unannounced, snapshot.problems())));
   }
 
-  private PlacementInput input(
-      ClusterSnapshot snapshot,
-      Planner plans,
-      Collection<SpeakerReport> speakers,
-      Map<ServiceKey, List<IpAddress>> held,
-      long nanos) {
+  private PlacementInput placementInput(
+      Pass pass, ClusterSnapshot snapshot, Map<ServiceKey, List<IpAddress>> addresses) {
+    Planner planner = pass.planner();
     return new PlacementInput(
         snapshot,
-        held,
-        List.copyOf(speakers),
-        plans.plan(),
-        reportedClaims.ahead(plans.plan()),
-        inUse,
-        plans.stablePodNodes(nanos),
-        plans.unservedAddresses(speakers, nanos));
+        addresses,
+        List.copyOf(pass.speakers()),
+        planner.plan(),
+        reportedClaims.ahead(planner.plan()),
+        adopted,
+        planner.stablePodNodes(pass.nanos()),
+        planner.unservedAddresses(pass.speakers(), pass.nanos()));
+  }
+
+  /**
+   * Writes the statuses of the Services whose addresses stay the same but whose conditions change.
+   * Does nothing without the Lease.
+   */
+  void writeConditions(Pass pass, Allocated addresses, Optional<Placed> owners) {
+    if (pass.mayAllocate()) {
+      Optional<Map<ServiceKey, Unannounced>> unannounced = owners.map(Placed::unannounced);
+      conditions
+          .due(pass.snapshot(), settings::manages, addresses.result(), unannounced, pass.nanos())
+          .forEach(writeStatus);
+    }
+  }
+
+  Outcome summarize(
+      Pass pass, Allocated addresses, RoutingResult routing, Optional<Placed> owners) {
+    AllocationResult allocation = addresses.result();
+    return new Outcome(
+        unassigned(pass, allocation),
+        owners.map(placed -> Reasons.ofAddresses(placed.result(), routing)).orElse(Map.of()),
+        routing.addresses(),
+        allocation.waitingForLeases(),
+        allocation.awaitedAddresses(),
+        owners.map(placed -> details(pass, addresses, routing, placed)));
+  }
+
+  private static Map<ServiceKey, String> unassigned(Pass pass, AllocationResult allocation) {
+    Map<ServiceKey, String> reasons = new HashMap<>();
+    if (!pass.mayAllocate()) {
+      allocation.writes().stream()
+          .filter(update -> update.service().ingress().isEmpty() && !update.ingress().isEmpty())
+          .forEach(update -> reasons.put(update.service().key(), WAITS_FOR_LEASE));
+    }
+    allocation.unassigned().forEach((service, why) -> reasons.put(service, why.toString()));
+    return reasons;
+  }
+
+  private DecisionPass details(
+      Pass pass, Allocated addresses, RoutingResult routing, Placed owners) {
+    return new DecisionPass(
+        pass.allocationSettings(),
+        addresses.result(),
+        settings.placement(),
+        new PlacementInput(
+            pass.snapshot(),
+            addresses.toAnnounce(),
+            List.copyOf(pass.speakers()),
+            pass.planner().plan(),
+            Set.of()),
+        owners.result(),
+        routing,
+        owners.unannounced(),
+        leftOut);
   }
 
   /**
@@ -293,7 +338,7 @@ final class Decisions {
   }
 
   /** Updates the {@code Spread} conditions, and returns whether a pass has to write them. */
-  boolean recordSpreading(SpreadTerm.Report next) {
+  boolean recordNodeRules(SpreadTerm.Report next) {
     leftOut = next.leftOut();
     return conditions.spread(next.conditions());
   }

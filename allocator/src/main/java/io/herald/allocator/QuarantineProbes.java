@@ -5,22 +5,24 @@ import akka.actor.typed.ActorRef;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.ProbeRequest;
 import io.herald.allocator.observation.Quarantine;
+import io.herald.model.net.IpAddress;
 import io.herald.model.report.SpeakerReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Sends the probes of quarantined addresses to the speakers that support them. */
 final class QuarantineProbes {
 
+  private final Quarantine quarantine;
   private final Address ownAddress;
   private final ActorRef<AllocatorCommand> replyTo;
   private Map<String, ActorRef<ProbeRequest>> byHostPort = Map.of();
 
-  QuarantineProbes(Address ownAddress, ActorRef<AllocatorCommand> replyTo) {
+  QuarantineProbes(Quarantine quarantine, Address ownAddress, ActorRef<AllocatorCommand> replyTo) {
+    this.quarantine = quarantine;
     this.ownAddress = ownAddress;
     this.replyTo = replyTo;
   }
@@ -38,15 +40,18 @@ final class QuarantineProbes {
     return address.getHost().orElseThrow() + ":" + address.getPort().orElseThrow();
   }
 
-  /** Sends the probes that {@code due} returns for the speakers that can be asked. */
-  void send(
-      Map<String, SpeakerReport> speakers,
-      Function<List<SpeakerReport>, List<Quarantine.Probe>> due) {
+  /**
+   * Asks speakers to probe those of the quarantined addresses whose next probe is due.
+   *
+   * @param awaited the quarantined addresses that Services wait for
+   * @param speakers the reports of the live speakers, by node name
+   */
+  void send(Set<IpAddress> awaited, Map<String, SpeakerReport> speakers) {
     List<SpeakerReport> probers =
         speakers.values().stream()
             .filter(report -> byHostPort.containsKey(report.lane().hostPort()))
             .toList();
-    for (Quarantine.Probe probe : due.apply(probers)) {
+    for (Quarantine.Probe probe : quarantine.startProbes(awaited, probers)) {
       Optional.ofNullable(speakers.get(probe.node()))
           .map(report -> byHostPort.get(report.lane().hostPort()))
           .ifPresent(

@@ -32,27 +32,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads traffic while this allocator plans. It reads the previous table, and then publishes what
- * {@link SpreadPlanner} decides. It writes nothing if no address was ever spread. It also publishes
- * the {@link ServedTable}, if any speaker uses it.
+ * A child actor of the allocator that computes and replicates the two tables from which the
+ * speakers build their node rules. It plans again after each allocation pass.
+ *
+ * <ul>
+ *   <li>The <em>spread table</em> divides the connections of each spread address among nodes
+ *       ({@link SpreadPlanner}). It is not written if no address was ever spread.
+ *   <li>The <em>address table</em> lists each announced address with its ports and pods ({@link
+ *       ServedTable}), and marks those that get a virtual MAC address ({@link VirtualMacRequests}).
+ *       It is written only if some speaker uses it.
+ * </ul>
+ *
+ * <p>A spread table builds on the one before, so that existing connections keep their nodes. The
+ * actor therefore starts by reading the previous allocator's table: it refreshes the local replica,
+ * waits a second for the replica to deliver the table, and only then plans.
  */
 final class SpreadTerm {
-  /** The time for the local replica to deliver the earlier table, if there is one. */
-  private static final Duration READ_DELAY = Duration.ofSeconds(1);
-
-  /** The time between passes while the planner waits for a timeout. */
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   sealed interface Command {}
 
-  /** The cluster after a pass of the allocator. */
+  /** The results of an allocation pass, from which the tables for the node rules are computed. */
   record Update(SpreadInput input) implements Command {}
 
-  /** The conditions of each Service, and why nodes get no share of it. */
-  record Report(
-      Map<ServiceKey, List<ServiceCondition>> conditions, Map<ServiceKey, List<String>> leftOut) {}
-
-  private record Replicated(List<SpreadAddress> table) implements Command {}
+  /** The spread table in this speaker's replica, which is sent whenever it changes. */
+  private record SpreadTableRead(List<SpreadAddress> table) implements Command {}
 
   private enum Step implements Command {
     REPLICA_REFRESHED,
@@ -60,15 +63,45 @@ final class SpreadTerm {
     PLAN
   }
 
+  /**
+   * What the allocator has to tell users about spreading and virtual MAC addresses.
+   *
+   * @param conditions the conditions {@code Spread} and {@code VirtualMAC} of the Services that ask
+   *     for these features
+   * @param leftOut for each spread Service, the reasons why some nodes get none of its connections
+   */
+  record Report(
+      Map<ServiceKey, List<ServiceCondition>> conditions, Map<ServiceKey, List<String>> leftOut) {}
+
+  /**
+   * Creates the actor that computes the tables for the node rules.
+   *
+   * @param term supplies the Lease's term number, which becomes part of each table's version
+   * @param listener receives the Services' conditions each time the tables have been computed
+   */
+  static Behavior<Command> create(
+      LongSupplier term, AllocatorSettings settings, Consumer<Report> listener) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> new SpreadTerm(context, timers, term, settings, listener).receive()));
+  }
+
+  /** How long to wait for the local replica to deliver the previous allocator's spread table. */
+  private static final Duration READ_DELAY = Duration.ofSeconds(1);
+
+  /** How often to plan again while the spread table can change merely because time passes. */
+  private static final Duration REPLAN_INTERVAL = Duration.ofSeconds(1);
+
   private final TimerScheduler<Command> timers;
   private final AllocatorSettings settings;
-  private final Consumer<Report> conditions;
-  private final ActorRef<TablePublisher.Command<Done, SpreadAddress>> publisher;
-  private final ActorRef<TablePublisher.Command<Done, ServedAddress>> servedPublisher;
+  private final Consumer<Report> listener;
+  private final ActorRef<TablePublisher.Command<Done, SpreadAddress>> spreadPublisher;
+  private final ActorRef<TablePublisher.Command<Done, ServedAddress>> addressPublisher;
   private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
-  private Optional<List<ServedAddress>> served = Optional.empty();
-  private List<SpreadAddress> table = List.of();
-  private boolean published;
+  private List<SpreadAddress> spreadTable = List.of();
+  private boolean hasPublishedSpreadTable;
+  private Optional<List<ServedAddress>> addressTable = Optional.empty();
   private @Nullable SpreadPlanner planner;
   private @Nullable SpreadInput input;
 
@@ -77,111 +110,111 @@ final class SpreadTerm {
       TimerScheduler<Command> timers,
       LongSupplier term,
       AllocatorSettings settings,
-      Consumer<Report> conditions) {
+      Consumer<Report> listener) {
     this.timers = timers;
     this.settings = settings;
-    this.conditions = conditions;
+    this.listener = listener;
     ActorRef<Command> self = context.getSelf();
-    publisher =
+    spreadPublisher =
         context.spawn(TablePublisher.create(TableReplica.SPREAD, term, shared -> {}), "publisher");
-    context.watch(publisher);
-    servedPublisher =
+    context.watch(spreadPublisher);
+    addressPublisher =
         context.spawn(TablePublisher.create(TableReplica.SERVED, term, shared -> {}), "served");
-    context.watch(servedPublisher);
+    context.watch(addressPublisher);
     context.watch(
         context.spawn(
-            TableReplica.SPREAD.follow(read -> self.tell(new Replicated(read.entries()))),
+            TableReplica.SPREAD.follow(read -> self.tell(new SpreadTableRead(read.entries()))),
             "replica"));
     context.pipeToSelf(
         TableReplica.SPREAD.refresh(context.getSystem()),
         (done, failure) -> Step.REPLICA_REFRESHED);
   }
 
-  /** The actor; {@code conditions} gets the condition of each Service after every pass. */
-  static Behavior<Command> create(
-      LongSupplier term, AllocatorSettings settings, Consumer<Report> conditions) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new SpreadTerm(context, timers, term, settings, conditions).receive()));
-  }
-
   private Behavior<Command> receive() {
     return Behaviors.receive(Command.class)
         .onMessage(Update.class, this::onUpdate)
-        .onMessage(Replicated.class, this::onReplicated)
-        .onMessageEquals(Step.REPLICA_REFRESHED, this::onRefreshed)
+        .onMessage(SpreadTableRead.class, this::onSpreadTableRead)
+        .onMessageEquals(Step.REPLICA_REFRESHED, this::onReplicaRefreshed)
         .onMessageEquals(Step.START, this::start)
         .onMessageEquals(Step.PLAN, this::plan)
         .build();
   }
 
-  /** A burst of updates leads to one pass. */
+  /** Stores the input and plans on a timer, so that a burst of updates is planned only once. */
   private Behavior<Command> onUpdate(Update update) {
     input = update.input();
     timers.startSingleTimer(Step.PLAN, throttle.requiredPause(System.nanoTime()));
     return Behaviors.same();
   }
 
-  private Behavior<Command> onReplicated(Replicated replicated) {
+  private Behavior<Command> onSpreadTableRead(SpreadTableRead read) {
     if (planner == null) {
-      table = replicated.table();
-    } else if (!published && !replicated.table().equals(table)) {
-      // The earlier table has come late. Once this term has written, the publisher overwrites it.
-      table = replicated.table();
+      spreadTable = read.table();
+    } else if (!hasPublishedSpreadTable && !read.table().equals(spreadTable)) {
+      // Start over from the previous allocator's table, which has arrived after planning began.
+      // Once
+      // this actor has published a table of its own, its publisher overwrites a late one instead.
+      spreadTable = read.table();
       return start();
     }
     return Behaviors.same();
   }
 
-  private Behavior<Command> onRefreshed() {
+  private Behavior<Command> onReplicaRefreshed() {
     timers.startSingleTimer(Step.START, READ_DELAY);
     return Behaviors.same();
   }
 
   private Behavior<Command> start() {
-    planner = new SpreadPlanner(table, settings.placement(), settings.spread());
+    planner = new SpreadPlanner(spreadTable, settings.placement(), settings.spread());
     return plan();
   }
 
   private Behavior<Command> plan() {
-    if (planner != null && input != null) {
-      long begun = System.nanoTime();
-      long cpu = CpuThrottle.cpuTime();
-      SpreadPlanner.Result result = planner.plan(input, begun);
-      if (!result.table().equals(table)) {
-        table = result.table();
-        published = true;
-        publisher.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), table)));
-      }
-      var macs = new VirtualMacRequests(input, settings.spread());
-      publishServed(input, macs.addresses());
-      conditions.accept(
-          new Report(
-              Stream.concat(
-                      result.conditions().entrySet().stream(),
-                      macs.conditions().entrySet().stream())
-                  .collect(
-                      Collectors.groupingBy(
-                          Map.Entry::getKey,
-                          Collectors.mapping(Map.Entry::getValue, Collectors.toList()))),
-              result.leftOut()));
-      long now = System.nanoTime();
-      throttle.recordPass(begun, CpuThrottle.cpuTime() - cpu, now);
-      if (result.waiting()) {
-        timers.startSingleTimer(Step.PLAN, INTERVAL.plus(throttle.requiredPause(now)));
-      }
+    if (planner == null || input == null) {
+      return Behaviors.same();
+    }
+    long begun = System.nanoTime();
+    long cpu = CpuThrottle.cpuTime();
+
+    SpreadPlanner.Result spreading = planner.plan(input, begun);
+    publishSpreadTable(spreading.table());
+    var virtualMacs = new VirtualMacRequests(input, settings.spread());
+    publishAddressTable(input, virtualMacs.addresses());
+    listener.accept(new Report(conditions(spreading, virtualMacs), spreading.leftOut()));
+
+    long now = System.nanoTime();
+    throttle.recordPass(begun, CpuThrottle.cpuTime() - cpu, now);
+    if (spreading.waiting()) {
+      timers.startSingleTimer(Step.PLAN, REPLAN_INTERVAL.plus(throttle.requiredPause(now)));
     }
     return Behaviors.same();
   }
 
-  private void publishServed(SpreadInput current, Set<IpAddress> virtual) {
+  private void publishSpreadTable(List<SpreadAddress> next) {
+    if (!next.equals(spreadTable)) {
+      spreadTable = next;
+      hasPublishedSpreadTable = true;
+      spreadPublisher.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), next)));
+    }
+  }
+
+  private void publishAddressTable(SpreadInput current, Set<IpAddress> withVirtualMac) {
     if (current.speakers().values().stream().anyMatch(SpeakerReport::followsServedAddresses)) {
-      List<ServedAddress> next = ServedTable.of(current, virtual);
-      if (!served.equals(Optional.of(next))) {
-        served = Optional.of(next);
-        servedPublisher.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), next)));
+      List<ServedAddress> next = ServedTable.of(current, withVirtualMac);
+      if (!addressTable.equals(Optional.of(next))) {
+        addressTable = Optional.of(next);
+        addressPublisher.tell(new TablePublisher.Publish<>(new Table<>(Done.getInstance(), next)));
       }
     }
+  }
+
+  private static Map<ServiceKey, List<ServiceCondition>> conditions(
+      SpreadPlanner.Result spreading, VirtualMacRequests virtualMacs) {
+    return Stream.of(spreading.conditions(), virtualMacs.conditions())
+        .flatMap(byService -> byService.entrySet().stream())
+        .collect(
+            Collectors.groupingBy(
+                Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
   }
 }

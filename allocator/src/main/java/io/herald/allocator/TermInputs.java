@@ -1,5 +1,10 @@
 package io.herald.allocator;
 
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import akka.cluster.typed.Cluster;
+import io.herald.actors.replication.Members;
+import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.observation.LocalTraffic;
 import io.herald.allocator.observation.ObservedNodes;
 import io.herald.allocator.observation.SpeakerWatch;
@@ -33,6 +38,7 @@ final class TermInputs {
     IMMEDIATE_PASS
   }
 
+  private final Cluster cluster;
   private final LocalTraffic localTraffic = new LocalTraffic();
   private final ObservedNodes observedNodes = new ObservedNodes();
   private Optional<ClusterSnapshot> snapshot = Optional.empty();
@@ -41,8 +47,10 @@ final class TermInputs {
   private RoutingTerm.State routing = RoutingTerm.State.NONE;
   private NodeView view;
   private Map<String, PoolReport> poolReports = Map.of();
+  private boolean apiReachable;
 
-  TermInputs(NodeView view) {
+  TermInputs(Cluster cluster, NodeView view) {
+    this.cluster = cluster;
     this.view = view;
   }
 
@@ -50,6 +58,19 @@ final class TermInputs {
   Collection<LocalTraffic.ProxyCheck> updateSnapshot(ClusterSnapshot next) {
     snapshot = Optional.of(next);
     return localTraffic.update(next, speakers, System.nanoTime());
+  }
+
+  /** Records whether the API server answers, and returns whether that has changed. */
+  boolean updateApiReachable(boolean reachable) {
+    if (reachable == apiReachable) {
+      return false;
+    }
+    apiReachable = reachable;
+    log.info(
+        reachable
+            ? "API server answers"
+            : "API server does not answer: continuing with the last known state");
+    return true;
   }
 
   /** Returns whether the check is over. */
@@ -95,6 +116,10 @@ final class TermInputs {
   /** Empty until the term's watch has read the cluster. */
   Optional<ClusterSnapshot> snapshot() {
     return snapshot;
+  }
+
+  boolean isApiReachable() {
+    return apiReachable;
   }
 
   boolean isConfigured() {
@@ -143,5 +168,19 @@ final class TermInputs {
     return speakers.values().stream()
         .flatMap(report -> report.links().stream())
         .anyMatch(link -> link.macs().anyMatch(mac::equals));
+  }
+
+  /**
+   * Returns whether a Service may have several addresses of one IP family. That depends on how many
+   * cluster members run a release that supports such Services.
+   */
+  MultiAddressGate multiAddressGate() {
+    List<Member> members =
+        Members.byAge(cluster.state()).stream()
+            .filter(member -> member.status().equals(MemberStatus.up()))
+            .toList();
+    return MultiAddressGate.with(
+        members.size(),
+        members.stream().filter(member -> member.hasRole(MultiAddressGate.ROLE)).count());
   }
 }

@@ -1,86 +1,47 @@
 package io.herald.allocator;
 
-import io.herald.allocator.allocation.Allocation;
+import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.LastDecision;
 import io.herald.allocator.explain.ProblemEvents;
-import io.herald.allocator.plan.Planner;
 import io.herald.allocator.report.NodeReports;
 import io.herald.allocator.report.ProblemReports;
 import io.herald.allocator.report.StatusReports;
 import io.herald.allocator.report.Unconfigured;
 import io.herald.model.api.ConfigurationReport;
 import io.herald.model.api.KubernetesApi;
-import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.ClusterSnapshot;
-import io.herald.model.snapshot.Service;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Tells operators about one term, through events, status resources and {@link AllocatorStatus}. */
+/**
+ * Tells operators what the allocator has found, through Kubernetes events and status objects. The
+ * conditions of Services are written elsewhere, by {@link Decisions}. Not thread-safe.
+ */
 final class TermReports {
-
-  private static final Logger log = LoggerFactory.getLogger(TermReports.class);
 
   private final AllocatorSettings settings;
   private final KubernetesApi api;
   private final TermInputs inputs;
-  private final TermPlanning planning;
-  private final Consumer<AllocatorStatus> listener;
+  private final LastDecision decision;
   private final StatusReports resources;
   private final NodeReports nodes;
   private final ProblemReports problems;
   private final Unconfigured unconfigured;
   private final ProblemEvents events;
-  private final LastDecision decision = new LastDecision();
-  private boolean apiReachable;
-  private double planMessageShare;
-  private AllocatorStatus status;
 
   TermReports(
-      AllocatorSettings settings,
-      KubernetesApi api,
-      TermInputs inputs,
-      TermPlanning planning,
-      Consumer<AllocatorStatus> listener) {
-
+      AllocatorSettings settings, KubernetesApi api, TermInputs inputs, LastDecision decision) {
     this.settings = settings;
     this.api = api;
     this.inputs = inputs;
-    this.planning = planning;
-    this.listener = listener;
+    this.decision = decision;
     resources = new StatusReports(api::report, System.nanoTime());
     nodes = new NodeReports(api::publish);
     problems = new ProblemReports(api::publish, settings.node());
     unconfigured = new Unconfigured(api::publish, settings.node());
     events = new ProblemEvents(api::publish);
-    status = AllocatorStatus.waiting(0);
-  }
-
-  void recordPlanMessageShare(double share) {
-    planMessageShare = share;
-  }
-
-  void reportApiServer(boolean reachable) {
-    if (reachable != apiReachable) {
-      apiReachable = reachable;
-      log.info(
-          reachable
-              ? "API server answers"
-              : "API server does not answer: continuing with the last known state");
-      publishStatus();
-    }
-  }
-
-  boolean isApiReachable() {
-    return apiReachable;
   }
 
   void reportProblems() {
@@ -109,48 +70,19 @@ final class TermReports {
             inputs.speakers().keySet(), snapshot.nodes().keySet(), allProblems(snapshot)));
   }
 
-  void reportServices(ClusterSnapshot snapshot, Consumer<StatusUpdate> write) {
-    Predicate<Service> ours = service -> Allocation.isOurs(service, settings.loadBalancerClass());
-    unconfigured.update(snapshot, ours);
+  /** Publishes events on the Services that lack a configuration or have a lasting problem. */
+  void reportServices(ClusterSnapshot snapshot) {
+    unconfigured.update(snapshot, settings::manages);
     decision.pass().ifPresent(pass -> events.update(pass, System.nanoTime()));
-    if (!inputs.isConfigured() && planning.planner().filter(Planner::isFirst).isPresent()) {
-      Unconfigured.corrections(snapshot, ours).forEach(write);
-    }
   }
 
-  /** Updates the status resources, or runs {@code ifDelayed} if the rate limit prevents it. */
-  void reportPlan(Runnable ifDelayed) {
-    Optional<Plan> plan = planning.ownPlan();
-    if (plan.isPresent()
-        && api.lease().isHeld()
-        && resources.update(plan.get(), inputs.routing(), status.pools(), System.nanoTime())) {
-      ifDelayed.run();
-    }
-  }
-
-  void publishStatus() {
-    decision.recordPass(planning.outcome().pass());
-    AllocatorStatus next =
-        new AllocatorStatus(
-            true,
-            true,
-            api.lease().isHeld(),
-            api.lease().term(),
-            apiReachable,
-            inputs.isConfigured(),
-            planning.planner().map(Planner::plan).orElse(Plan.EMPTY),
-            inputs.snapshot().map(ClusterSnapshot::problems).orElse(List.of()),
-            planning.outcome().unassigned(),
-            planning.outcome().unannounced(),
-            inputs.snapshot().map(planning::pools).orElse(List.of()),
-            planning.quarantined(),
-            planning.planner().map(Planner::moves).orElse(Map.of()),
-            planMessageShare,
-            decision);
-    if (!next.equals(status)) {
-      status = next;
-      listener.accept(next);
-    }
+  /**
+   * Updates the ServiceL2Status and ServiceBGPStatus objects and the pools' statuses.
+   *
+   * @return whether the rate limit has held the update back, so that the caller must try again
+   */
+  boolean reportPlan(Plan plan, List<PoolUsage> pools) {
+    return resources.update(plan, inputs.routing(), pools, System.nanoTime());
   }
 
   private List<ConfigurationProblem> allProblems(ClusterSnapshot snapshot) {

@@ -2,6 +2,7 @@ package io.herald.allocator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.plan.Planner;
@@ -61,7 +62,6 @@ class DecisionsTest {
           update -> {},
           event -> {},
           routes -> {},
-          () -> MultiAddressGate.ALLOW,
           new ReportedClaims(event -> {}));
 
   @Test
@@ -107,15 +107,18 @@ class DecisionsTest {
                     BgpConfiguration.NONE)),
             List.of(),
             PendingConfiguration.NONE);
-    decisions.decide(
-        snapshot,
-        planner,
-        SPEAKERS,
-        true,
-        true,
-        Routers.of(Map.of()),
-        Map.of(),
-        Duration.ofSeconds(second).toNanos());
+    var pass =
+        new Decisions.Pass(
+            snapshot,
+            planner,
+            SPEAKERS,
+            true,
+            true,
+            Routers.of(Map.of()),
+            new AllocationSettings(Optional.empty(), "a", Map.of(), MultiAddressGate.ALLOW),
+            Duration.ofSeconds(second).toNanos());
+    Decisions.Allocated addresses = decisions.allocateAddresses(pass);
+    decisions.chooseOwners(pass, addresses, decisions.routeOverBgp(pass, addresses));
     return planner
         .plan()
         .assignment(IpAddress.parse(VIP))

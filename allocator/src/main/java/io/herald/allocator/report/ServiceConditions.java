@@ -26,8 +26,26 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the conditions {@code Allocated}, {@code Announced}, {@code Spread} and {@code
- * VirtualMAC}; allocator/DESIGN.md says when they are written. Not thread-safe.
+ * Decides which conditions to write into each Service's status, and when. The conditions are {@code
+ * Allocated} and {@code Announced}, and {@code Spread} and {@code VirtualMAC} on Services that ask
+ * for those features. A Service that is no longer a load balancer loses all four. Conditions of
+ * other types are left alone.
+ *
+ * <p>Every change costs a request to the API server, so conditions are written sparingly:
+ *
+ * <ul>
+ *   <li>When a Service's addresses change, its conditions are part of the same write ({@link
+ *       #complete}). {@code Announced} is then a prediction, made some milliseconds before the node
+ *       answers. It does not name the node, since every move would then cost a write.
+ *   <li>Otherwise they are written only when a problem appears, changes or ends ({@link #due}). A
+ *       Service must stay unannounced for a while before that is written ({@link GracePeriods}),
+ *       but the end of a problem is written at once.
+ *   <li>A missing condition counts as "no problem", so that adopting ten thousand Services does not
+ *       write to all of them. Since {@code kubectl wait} would wait forever for a missing
+ *       condition, {@link ConditionBackfill} adds it later.
+ * </ul>
+ *
+ * <p>Not thread-safe.
  */
 public final class ServiceConditions {
 
@@ -36,16 +54,104 @@ public final class ServiceConditions {
   private final ConditionBackfill backfill = new ConditionBackfill();
   private final Map<ServiceKey, StatusUpdate> pendingWrites = new HashMap<>();
 
-  /** The data path's conditions of each Service that needs any; empty while unknown. */
-  private Optional<Map<ServiceKey, List<ServiceCondition>>> spread = Optional.empty();
+  /**
+   * The conditions {@code Spread} and {@code VirtualMAC} that each Service should have. This is
+   * empty until they have first been computed, and until then Services keep the ones they have.
+   */
+  private Optional<Map<ServiceKey, List<ServiceCondition>>> nodeRuleConditions = Optional.empty();
 
   public ServiceConditions(Consumer<Event> publish, String node) {
     events = new FailureEvents(publish, node);
   }
 
   /**
-   * Adds assumed endpoints for new Services to the snapshot. A Service gets its address before
-   * Kubernetes has created its EndpointSlice, so a missing slice does not mean missing pods.
+   * Returns the status writes that change addresses, each with the Service's conditions added.
+   *
+   * @param unannounced the reason for each Service that will not be announced; an empty Optional if
+   *     the allocator cannot tell yet
+   */
+  public List<StatusUpdate> complete(
+      AllocationResult allocation, Optional<Map<ServiceKey, Unannounced>> unannounced) {
+    List<StatusUpdate> writes = new ArrayList<>();
+    for (StatusUpdate update : allocation.writes()) {
+      Service service = update.service();
+      Unassigned unassigned = allocation.unassigned().get(service.key());
+      Map<String, ServiceCondition> conditions =
+          CurrentConditions.both(update, unassigned, unannounced);
+      StatusUpdate write = update.withConditions(withNodeRuleConditions(service, conditions));
+      if (unannounced.isEmpty() && !update.ingress().isEmpty()) {
+        backfill.markIncomplete(service.key());
+      }
+      events.onWrite(write);
+      writes.add(write);
+    }
+    return writes;
+  }
+
+  /**
+   * Returns the status writes that change only conditions, and records them as pending. Services
+   * that have a pending write already are skipped.
+   *
+   * @param unannounced the reason for each Service that is not announced; an empty Optional if the
+   *     allocator has not made a plan yet
+   */
+  public List<StatusUpdate> due(
+      ClusterSnapshot snapshot,
+      Predicate<Service> isManaged,
+      AllocationResult allocation,
+      Optional<Map<ServiceKey, Unannounced>> unannounced,
+      long nanos) {
+    retainServices(snapshot);
+    backfill.beginPass(snapshot.services().keySet(), unannounced.isPresent(), nanos);
+    List<StatusUpdate> writes = new ArrayList<>();
+    for (Service service : snapshot.services().values()) {
+      ServiceKey key = service.key();
+      boolean isAddressWritePending = allocation.ledger().decisions().containsKey(key);
+      if (isAddressWritePending || isConditionWritePending(service)) {
+        continue;
+      }
+      Map<String, ServiceCondition> conditions = service.conditions();
+      if (!service.loadBalancer()) {
+        conditions = Map.of();
+      } else if (isManaged.test(service)) {
+        conditions =
+            hasNoProblem(service, unannounced)
+                ? ofHealthyService(service, unannounced)
+                : ofServiceWithProblem(
+                    service, allocation.unassigned().get(key), unannounced, nanos);
+        conditions = withNodeRuleConditions(service, conditions);
+      }
+      if (!conditions.equals(service.conditions())) {
+        StatusUpdate write = keepingAddresses(service).withConditions(conditions);
+        events.onWrite(write);
+        pendingWrites.put(key, write);
+        writes.add(write);
+      }
+    }
+    return writes;
+  }
+
+  /**
+   * Sets the conditions {@code Spread} and {@code VirtualMAC} that Services should have, and
+   * returns whether they differ from those of the last call.
+   */
+  public boolean spread(Map<ServiceKey, List<ServiceCondition>> next) {
+    boolean changed = !nodeRuleConditions.equals(Optional.of(next));
+    nodeRuleConditions = Optional.of(next);
+    return changed;
+  }
+
+  /** Records the result of a status write. If it failed, the next allocation pass repeats it. */
+  public void onWriteResult(StatusUpdate update, StatusResult result) {
+    if (result instanceof StatusResult.Failed) {
+      pendingWrites.remove(update.service().key(), update);
+    }
+  }
+
+  /**
+   * Returns the snapshot as if each Service in {@code writes} that has no EndpointSlice had a ready
+   * pod on every node. A new Service gets its address before Kubernetes has created its
+   * EndpointSlice, and must not be reported as having no pods for that reason.
    */
   public static ClusterSnapshot expectingEndpoints(
       ClusterSnapshot snapshot, List<StatusUpdate> writes) {
@@ -63,79 +169,94 @@ public final class ServiceConditions {
     return snapshot.withEndpoints(expected);
   }
 
-  /** Adds the conditions to the allocation's writes; {@code unannounced} is empty if unknown. */
-  public List<StatusUpdate> complete(
-      AllocationResult allocation, Optional<Map<ServiceKey, Unannounced>> unannounced) {
-    List<StatusUpdate> completed = new ArrayList<>();
-    for (StatusUpdate update : allocation.writes()) {
-      Unassigned unassigned = allocation.unassigned().get(update.service().key());
-      StatusUpdate complete =
-          update.withConditions(
-              withSpread(
-                  update.service(), CurrentConditions.both(update, unassigned, unannounced)));
-      if (unannounced.isEmpty() && !update.ingress().isEmpty()) {
-        backfill.markIncomplete(update.service().key());
-      }
-      events.onWrite(complete);
-      completed.add(complete);
-    }
-    return completed;
+  /**
+   * Returns whether the Service has an address, is announced, and shows no false condition. This is
+   * the fast path for nearly all Services.
+   */
+  private static boolean hasNoProblem(
+      Service service, Optional<Map<ServiceKey, Unannounced>> unannounced) {
+    return !service.ingress().isEmpty()
+        && unannounced.isPresent()
+        && !unannounced.get().containsKey(service.key())
+        && service.conditions().values().stream().allMatch(ServiceCondition::holds);
   }
 
-  /** Returns the writes that only change conditions; {@code unannounced} is empty if unknown. */
-  public List<StatusUpdate> due(
-      ClusterSnapshot snapshot,
-      Predicate<Service> ours,
-      AllocationResult allocation,
+  /**
+   * Returns a healthy Service's conditions as they are, unless it is its turn to get missing ones.
+   */
+  private Map<String, ServiceCondition> ofHealthyService(
+      Service service, Optional<Map<ServiceKey, Unannounced>> unannounced) {
+    grace.end(service.key());
+    return backfill.admit(service)
+        ? CurrentConditions.both(keepingAddresses(service), null, unannounced)
+        : service.conditions();
+  }
+
+  /** Returns the conditions of a Service that has a problem, may have one, or still shows one. */
+  private Map<String, ServiceCondition> ofServiceWithProblem(
+      Service service,
+      @Nullable Unassigned unassigned,
       Optional<Map<ServiceKey, Unannounced>> unannounced,
       long nanos) {
-    retainServices(snapshot);
-    backfill.beginPass(snapshot.services().keySet(), unannounced.isPresent(), nanos);
-    List<StatusUpdate> due = new ArrayList<>();
-    for (Service service : snapshot.services().values()) {
-      ServiceKey key = service.key();
-      if (allocation.ledger().decisions().containsKey(key) || isWritePending(service)) {
-        continue;
-      }
-      Map<String, ServiceCondition> conditions = service.conditions();
-      if (!service.loadBalancer()) {
-        conditions = Map.of();
-      } else if (ours.test(service)) {
-        conditions =
-            withSpread(
-                service, wanted(service, allocation.unassigned().get(key), unannounced, nanos));
-      }
-      if (!conditions.equals(service.conditions())) {
-        StatusUpdate update = unchanged(service).withConditions(conditions);
-        events.onWrite(update);
-        pendingWrites.put(key, update);
-        due.add(update);
-      }
+    Map<String, ServiceCondition> conditions = new HashMap<>(service.conditions());
+    Optional<ServiceCondition> allocated =
+        CurrentConditions.allocated(keepingAddresses(service), unassigned);
+    Optional<ServiceCondition> announced =
+        grace.filter(
+            service, CurrentConditions.announced(service, service.ingress(), unannounced), nanos);
+    updateIfProblem(conditions, ServiceCondition.ALLOCATED, allocated);
+    updateIfProblem(conditions, ServiceCondition.ANNOUNCED, announced);
+    if (!conditions.equals(service.conditions())) {
+      // The status is written anyway, so add any true condition that it lacks. Such a condition
+      // alone would not be worth a write.
+      Stream.of(allocated, announced)
+          .flatMap(Optional::stream)
+          .forEach(condition -> conditions.putIfAbsent(condition.type(), condition));
     }
-    return due;
+    return conditions;
   }
 
-  /** Updates the data path's conditions, and returns whether they have changed. */
-  public boolean spread(Map<ServiceKey, List<ServiceCondition>> next) {
-    boolean changed = !spread.equals(Optional.of(next));
-    spread = Optional.of(next);
-    return changed;
+  /**
+   * Replaces the condition of this type with {@code current} if either of the two is false. Removes
+   * the condition if {@code current} is empty.
+   */
+  private static void updateIfProblem(
+      Map<String, ServiceCondition> conditions, String type, Optional<ServiceCondition> current) {
+    ServiceCondition shown = conditions.get(type);
+    boolean wasFalse = shown != null && !shown.holds();
+    if (current.isEmpty()) {
+      conditions.remove(type);
+    } else if (wasFalse || !current.get().holds()) {
+      conditions.put(type, current.get());
+    }
   }
 
-  private Map<String, ServiceCondition> withSpread(
+  /** Returns the conditions with {@code Spread} and {@code VirtualMAC} brought up to date. */
+  private Map<String, ServiceCondition> withNodeRuleConditions(
       Service service, Map<String, ServiceCondition> conditions) {
     Collection<ServiceCondition> desired =
-        spread.isPresent()
-            ? spread.get().getOrDefault(service.key(), List.of())
+        nodeRuleConditions.isPresent()
+            ? nodeRuleConditions.get().getOrDefault(service.key(), List.of())
             : service.conditions().values();
     Map<String, ServiceCondition> all = new HashMap<>(conditions);
     ServiceCondition.OF_DATA_PATH.forEach(all::remove);
-    for (ServiceCondition each : desired) {
-      if (ServiceCondition.OF_DATA_PATH.contains(each.type())) {
-        all.put(each.type(), each);
+    for (ServiceCondition condition : desired) {
+      if (ServiceCondition.OF_DATA_PATH.contains(condition.type())) {
+        all.put(condition.type(), condition);
       }
     }
     return all.equals(conditions) ? conditions : all;
+  }
+
+  /**
+   * Returns whether conditions were written on the basis of this {@code resourceVersion} of the
+   * Service, so that the watch has yet to deliver the result.
+   */
+  private boolean isConditionWritePending(Service service) {
+    StatusUpdate update = pendingWrites.get(service.key());
+    return update != null
+        && update.service().resourceVersion().equals(service.resourceVersion())
+        && update.service().uid().equals(service.uid());
   }
 
   private void retainServices(ClusterSnapshot snapshot) {
@@ -145,79 +266,7 @@ public final class ServiceConditions {
     events.retain(services);
   }
 
-  /** Whether a write from this version was sent, so that the watch is about to show the result. */
-  private boolean isWritePending(Service service) {
-    StatusUpdate update = pendingWrites.get(service.key());
-    return update != null
-        && update.service().resourceVersion().equals(service.resourceVersion())
-        && update.service().uid().equals(service.uid());
-  }
-
-  /** Handles the result of a write; after a failure, the conditions are due again. */
-  public void onWriteResult(StatusUpdate update, StatusResult result) {
-    if (result instanceof StatusResult.Failed) {
-      pendingWrites.remove(update.service().key(), update);
-    }
-  }
-
-  private Map<String, ServiceCondition> wanted(
-      Service service,
-      @Nullable Unassigned unassigned,
-      Optional<Map<ServiceKey, Unannounced>> unannounced,
-      long nanos) {
-    if (!isHealthy(service, unannounced)) {
-      return updatedConditions(service, unassigned, unannounced, nanos);
-    }
-    grace.end(service.key());
-    return backfill.admit(service)
-        ? CurrentConditions.both(unchanged(service), null, unannounced)
-        : service.conditions();
-  }
-
-  /** Checks quickly whether there is nothing to report, as is true for nearly every Service. */
-  private static boolean isHealthy(
-      Service service, Optional<Map<ServiceKey, Unannounced>> unannounced) {
-    return !service.ingress().isEmpty()
-        && unannounced.isPresent()
-        && !unannounced.get().containsKey(service.key())
-        && service.conditions().values().stream().allMatch(ServiceCondition::holds);
-  }
-
-  private Map<String, ServiceCondition> updatedConditions(
-      Service service,
-      @Nullable Unassigned unassigned,
-      Optional<Map<ServiceKey, Unannounced>> unannounced,
-      long nanos) {
-    Map<String, ServiceCondition> conditions = new HashMap<>(service.conditions());
-    Optional<ServiceCondition> allocated =
-        CurrentConditions.allocated(unchanged(service), unassigned);
-    Optional<ServiceCondition> announced =
-        grace.filter(
-            service, CurrentConditions.announced(service, service.ingress(), unannounced), nanos);
-    put(conditions, ServiceCondition.ALLOCATED, allocated);
-    put(conditions, ServiceCondition.ANNOUNCED, announced);
-    if (!conditions.equals(service.conditions())) {
-      // A true condition does not justify a write of its own, but is added to this one.
-      Stream.of(allocated, announced)
-          .flatMap(Optional::stream)
-          .forEach(condition -> conditions.putIfAbsent(condition.type(), condition));
-    }
-    return conditions;
-  }
-
-  private static StatusUpdate unchanged(Service service) {
+  private static StatusUpdate keepingAddresses(Service service) {
     return new StatusUpdate(service, service.ingress(), Annotations.allocatedFrom(service));
-  }
-
-  /** Updates a condition if it is false now or was false before. */
-  private static void put(
-      Map<String, ServiceCondition> conditions, String type, Optional<ServiceCondition> now) {
-    ServiceCondition shown = conditions.get(type);
-    boolean wasFalse = shown != null && !shown.holds();
-    if (now.isEmpty()) {
-      conditions.remove(type);
-    } else if (wasFalse || !now.get().holds()) {
-      conditions.put(type, now.get());
-    }
   }
 }
