@@ -67,7 +67,7 @@ import org.slf4j.LoggerFactory;
  * a pass does:
  *
  * <pre>
- * starting    It lacks the Services, a valid configuration or the previous plan: it decides nothing.
+ * starting    It lacks the Services, a configuration or the previous plan: it decides nothing.
  * planning    It does not hold the Lease: it only chooses nodes for addresses that Services have.
  * allocating  It holds the Lease: it also assigns addresses, and writes the Services' statuses.
  * cut off     The API server does not answer: it leaves its last decisions as they are.
@@ -111,7 +111,7 @@ final class AllocatorActor {
   /** What the speakers report about DHCP leases and IPv6 prefixes, for the dynamic pools. */
   private record PoolsReported(Map<String, PoolReport> reports) implements AllocatorCommand {}
 
-  /** It is time to ask a node's kube-proxy again whether it sends traffic to a new pod. */
+  /** A timer message to ask a node's kube-proxy again whether it sends traffic to a new pod. */
   private record CheckProxy(LocalTraffic.ProxyCheck check) implements AllocatorCommand {}
 
   private record ProxyChecked(LocalTraffic.ProxyCheck check, boolean serves)

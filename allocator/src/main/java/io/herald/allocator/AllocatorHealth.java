@@ -7,8 +7,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether this process's allocator works, across its restarts. It recovers from a single
- * failure by restarting; repeated failures have to be reported. Thread-safe.
+ * Tracks whether this speaker's allocator works, across restarts of the allocator. After a single
+ * failure, the allocator simply starts over. Three failures within five minutes, or a minute
+ * without a sign of life, are a problem.
+ *
+ * <p>While there is a problem, the speaker is not ready, which stops a rolling update at the first
+ * bad node, and the event {@code AllocatorFailed} names the cause. The speaker stays alive, because
+ * a restart would move its addresses and repair nothing. Thread-safe.
  */
 public final class AllocatorHealth {
 
@@ -16,19 +21,24 @@ public final class AllocatorHealth {
 
   static final Duration FAILURE_WINDOW = Duration.ofMinutes(5);
 
-  /** The allocator sends a heartbeat every few seconds, and no single step takes this long. */
+  /**
+   * How long the allocator may go without calling {@link #heartbeat} before it counts as stuck. A
+   * working allocator calls it every 5 s, and no allocation pass takes a minute.
+   */
   static final Duration HEARTBEAT_TIMEOUT = Duration.ofMinutes(1);
 
   private final LongSupplier nanoTime;
 
-  /** The times of the most recent failures, the newest last. */
+  /** The times of the allocator's last three failures, the newest last. */
   private final Deque<Long> recentFailures = new ArrayDeque<>();
 
   private String lastFailure = "";
   private long failures;
   private long lastHeartbeat;
 
-  /** The time at which the allocator started; null while it is not running. */
+  /**
+   * The time at which this speaker began to contend for the Lease; null while it runs no allocator.
+   */
   private @Nullable Long runningSince;
 
   private long failuresBefore;
@@ -62,17 +72,23 @@ public final class AllocatorHealth {
     lastHeartbeat = nanoTime.getAsLong();
   }
 
-  /** Records a heartbeat. Waiting for the Lease or for CPU time also counts as being alive. */
+  /**
+   * Records a sign of life of the allocator, so that it does not count as stuck. This is also
+   * called while the allocator waits for the Lease, and after the whole process was starved of CPU
+   * time.
+   */
   public synchronized void heartbeat() {
     lastHeartbeat = nanoTime.getAsLong();
   }
 
-  /** The number of failures since the process started. */
+  /** Returns how often the allocator has failed since the process started. */
   public synchronized long failures() {
     return failures;
   }
 
-  /** Describes a lasting failure of the allocator; empty if it works. */
+  /**
+   * Returns a message if the allocator keeps failing or is stuck, and otherwise an empty string.
+   */
   public synchronized String problem() {
     if (recentFailures.size() >= MAX_FAILURES
         && nanoTime.getAsLong() - recentFailures.getFirst() <= FAILURE_WINDOW.toNanos()) {
@@ -83,7 +99,10 @@ public final class AllocatorHealth {
         : "";
   }
 
-  /** Whether the allocator keeps failing or is stuck, so that another one should take over. */
+  /**
+   * Returns whether this speaker should leave the Lease to another one, because its allocator is
+   * stuck or has failed three times since it began to contend.
+   */
   synchronized boolean shouldStepDown() {
     return runningSince != null
         && (failures - failuresBefore >= MAX_FAILURES

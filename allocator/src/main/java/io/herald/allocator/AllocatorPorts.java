@@ -6,10 +6,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The allocator's external dependencies.
+ * What the allocator needs from the rest of the speaker process. Tests supply fakes.
  *
- * @param api opens a connection to the Kubernetes API, once for each attempt to hold the Lease
+ * @param api opens a connection to the Kubernetes API, once for each attempt to acquire the Lease
  * @param status receives the allocator's status, for metrics and {@code /state}; must not block
+ * @param proxies asks a node's kube-proxy whether it sends traffic to a new pod
  */
 public record AllocatorPorts(
     Supplier<KubernetesApi> api,

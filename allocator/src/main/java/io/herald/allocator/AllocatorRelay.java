@@ -13,18 +13,32 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
 
-/** Forwards messages to the allocator wherever it runs, and buffers them while there is none. */
+/**
+ * An actor on every speaker that forwards messages to the allocator, on whichever node that runs.
+ * The relay finds the allocator through Akka's receptionist, and buffers messages while there is
+ * none.
+ */
 public final class AllocatorRelay {
 
-  /** The receptionist's key for allocators that plan. */
+  /**
+   * The receptionist key under which every running {@link AllocatorActor} registers, whether it
+   * holds the Lease or not.
+   */
   static final ServiceKey<AllocatorCommand> ACTING =
       ServiceKey.create(AllocatorCommand.class, "allocator");
 
-  /** The key for those among them that do not hold the Lease. Earlier releases have none. */
+  /**
+   * The receptionist key under which an {@link AllocatorActor} also registers while it does not
+   * hold the Lease. Allocators of earlier releases never register under this key.
+   */
   static final ServiceKey<AllocatorCommand> WITHOUT_LEASE =
       ServiceKey.create(AllocatorCommand.class, "allocator-without-lease");
 
-  /** A full buffer drops its oldest message. That is safe, since claims are resent. */
+  /**
+   * How many messages are buffered while there is no allocator. A full buffer drops its oldest
+   * message, which is safe because speakers repeat their messages about the addresses they
+   * announce.
+   */
   private static final int MAX_QUEUED_MESSAGES = 1000;
 
   private record Listed(Set<ActorRef<AllocatorCommand>> activeAllocators)
@@ -43,13 +57,13 @@ public final class AllocatorRelay {
                 context.messageAdapter(
                     Receptionist.Listing.class,
                     listing -> new Listed(listing.getServiceInstances(ACTING)))));
-    // This singleton is unused. But a leaving speaker of version 0.0.2 waits for 5 s unless another
-    // speaker takes its singleton over.
+    // Start a Cluster Singleton that does nothing, for compatibility with version 0.0.2. A speaker
+    // of that version ran its allocator as a singleton of this name, and waits 5 s when it shuts
+    // down unless another speaker takes the singleton over.
     ClusterSingleton.get(context.getSystem())
         .init(SingletonActor.of(Behaviors.ignore(), "allocator"));
   }
 
-  /** Creates the relay. Each speaker runs one. */
   public static Behavior<AllocatorCommand> create() {
     return Behaviors.setup(context -> new AllocatorRelay(context).receive());
   }
@@ -82,7 +96,10 @@ public final class AllocatorRelay {
     return Behaviors.same();
   }
 
-  /** Sends to all allocators: two may be listed briefly after the Lease has changed hands. */
+  /**
+   * Sends the message to every registered allocator. There can be two for a moment after the Lease
+   * has changed hands.
+   */
   private void tell(AllocatorCommand message) {
     activeAllocators.forEach(allocator -> allocator.tell(message));
   }

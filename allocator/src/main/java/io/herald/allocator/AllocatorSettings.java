@@ -10,11 +10,14 @@ import java.util.Optional;
 /**
  * The allocator's settings.
  *
- * @param node the Node that it runs on, for events
+ * @param node the name of this speaker's Node, which events name as their source
  * @param loadBalancerClass the class of the Services that Herald manages; empty for no class
- * @param honourExcludeLabelStrictly whether excluded nodes announce nothing even when no other can
- * @param moveOnCordon whether a cordoned node hands its addresses over if that keeps their
- *     connections
+ * @param ignoreExcludeLabel whether to disregard the Node label {@code
+ *     node.kubernetes.io/exclude-from-external-load-balancers}
+ * @param honourExcludeLabelStrictly whether nodes with that label announce nothing, even when no
+ *     other node can
+ * @param moveOnCordon whether a cordoned node hands its addresses over, provided that their
+ *     connections survive the move
  * @param quarantine how long an address is not allocated after another host was seen using it
  */
 public record AllocatorSettings(

@@ -13,17 +13,25 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The current state of the allocator.
+ * The state of this speaker's allocator, as shown by the metrics and {@code /state}.
  *
- * @param running whether the allocator runs on this node at all
- * @param planning whether it places addresses, which it may do without the Lease
- * @param holding whether it holds the Lease, and therefore allocates addresses too
- * @param term the term of the Lease, 0 before the first
+ * @param running whether this speaker holds the Lease, contends for it, or plans without it
+ * @param planning whether the allocator chooses owners for addresses, which it may do without the
+ *     Lease
+ * @param holding whether the allocator holds the Lease, and therefore also assigns addresses to
+ *     Services
+ * @param term the number under which the Lease was acquired, which grows with each new holder; 0
+ *     before it was acquired
  * @param configured whether a valid configuration was ever read
  * @param problems the problems of the newest configuration
- * @param quarantined pool addresses that are not allocated, and the hosts that use them
- * @param moves the last change of owner of each address in this term
- * @param planMessageShare the size of the plan's largest message as a fraction of the limit
+ * @param unassigned the reason for each Service that has no address
+ * @param unannounced the reason for each address that no node announces
+ * @param quarantined the pool addresses that are not allocated because a host uses them, with that
+ *     host
+ * @param moves the last change of owner that this allocator has made for each address
+ * @param planMessageShare the size of the plan's largest message, as a fraction of the size that
+ *     Akka can send
+ * @param decision the details of the last allocation pass, for {@code kubectl herald explain}
  */
 public record AllocatorStatus(
     boolean running,
@@ -45,7 +53,7 @@ public record AllocatorStatus(
   /** The status on a node that does not run the allocator. */
   public static final AllocatorStatus ELSEWHERE = inactive(false, 0);
 
-  /** The status while another allocator plans. */
+  /** Returns the status of a speaker that contends for the Lease, but does not plan yet. */
   static AllocatorStatus waiting(long term) {
     return inactive(true, term);
   }

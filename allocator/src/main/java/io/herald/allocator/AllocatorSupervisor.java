@@ -21,9 +21,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Contends for the Lease ({@link Elector} starts it), and runs an {@link AllocatorActor} while this
- * speaker should plan: when it holds the Lease, or when no other speaker renews it or plans. It
- * blocks while it opens and closes connections, so it runs on the dispatcher for blocking work.
+ * Contends for the Kubernetes Lease, and runs the {@link AllocatorActor} as its child while this
+ * speaker should plan. {@link Elector} starts the supervisor on at most a few speakers.
+ *
+ * <p>The child runs while the Lease is held. It also runs without the Lease if no other live
+ * speaker plans, and the Lease is <em>uncontested</em>: it can be read, and is free or has missed a
+ * renewal, which takes 2.6 s to see. Choosing owners needs no write to the API server, so it must
+ * not have to wait for one.
+ *
+ * <p>If the child or any of its own children fails, the supervisor releases the Lease and starts
+ * over after 1 to 15 s. Only the plan and the Services' statuses survive that, and the announcers
+ * continue meanwhile. The supervisor blocks while it opens and closes connections to the API
+ * server, so it runs on the dispatcher for blocking work.
  */
 final class AllocatorSupervisor {
 
@@ -34,13 +43,15 @@ final class AllocatorSupervisor {
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
 
   /**
-   * How long an uncontested Lease is given to be acquired before a term starts without it. A term
-   * reads the cluster again when it gains the Lease, which this delay spares a healthy API server.
+   * How long to wait for a free Lease to be acquired before the allocator starts without it. An
+   * allocator that acquires the Lease later has to list all objects a second time, which this short
+   * wait avoids when the API server is healthy.
    */
   private static final Duration ACQUISITION_TIME = Duration.ofMillis(250);
 
   /**
-   * Says whether another speaker has precedence in planning. The elector repeats it every second.
+   * Tells the supervisor whether another speaker's allocator is planning and takes precedence. If
+   * so, this speaker plans only while it holds the Lease. {@link Elector} sends this every second.
    */
   record Standing(boolean hasCompetitor) implements AllocatorCommand {}
 
@@ -52,10 +63,16 @@ final class AllocatorSupervisor {
 
   private record Lost(KubernetesApi api, String reason) implements AllocatorCommand {}
 
-  /** The status of a term. A stopping term may still send one. */
+  /**
+   * A status from the supervisor's child, with the child's serial number. The number lets the
+   * supervisor ignore a late status from a child that it has stopped.
+   */
   private record TermStatus(int termCount, AllocatorStatus status) implements AllocatorCommand {}
 
-  /** Requests a heartbeat from the allocator and, while it has one, from its term. */
+  /**
+   * Asks for a sign of life, which is recorded in {@link AllocatorHealth}. The supervisor passes
+   * the request on to the {@link AllocatorActor} if one is running, so that a stuck one is noticed.
+   */
   enum Heartbeat implements AllocatorCommand {
     REQUESTED
   }
@@ -70,7 +87,10 @@ final class AllocatorSupervisor {
   private boolean mayPlanWithoutLease;
   private long lastLeaseTerm;
 
-  /** Numbers the term actors. The Lease's own numbers repeat after it was deleted. */
+  /**
+   * The number of {@link AllocatorActor}s started so far, which gives each a unique name. The
+   * Lease's term number cannot serve for that, since it repeats if the Lease is deleted.
+   */
   private int termCount;
 
   private AllocatorSupervisor(
@@ -87,7 +107,10 @@ final class AllocatorSupervisor {
     timers.startTimerWithFixedDelay(Heartbeat.REQUESTED, HEARTBEAT_INTERVAL);
   }
 
-  /** Opens a new connection, since each can acquire the Lease only once. */
+  /**
+   * Opens a new connection to the API server and starts to contend for the Lease through it. A
+   * connection can acquire the Lease only once, so each attempt needs a new one.
+   */
   private KubernetesApi contend() {
     KubernetesApi opened = ports.api().get();
     ActorRef<AllocatorCommand> self = context.getSelf();
@@ -164,7 +187,10 @@ final class AllocatorSupervisor {
     return reconcile();
   }
 
-  /** Starts or stops the term, or has it look at the Lease again. */
+  /**
+   * Starts or stops the {@link AllocatorActor}, depending on the Lease and on whether another
+   * speaker plans. An actor that keeps running is told to check the Lease again.
+   */
   private Behavior<AllocatorCommand> reconcile() {
     AllocatorLease lease = api.lease();
     boolean acquired = lease.term() > 0;
@@ -177,9 +203,13 @@ final class AllocatorSupervisor {
       term.tell(AllocatorActor.CheckLease.NOW);
     } else if (term != null) {
       stopTerm(
-          hasCompetitor ? "another speaker plans" : "the Lease is renewed elsewhere or unreadable");
+          hasCompetitor
+              ? "another speaker's allocator is planning"
+              : "the Lease is renewed elsewhere or unreadable");
       if (acquired) {
-        // The next term must not share the Lease with pending writes that it does not know.
+        // Give up the Lease and contend again on a new connection. The stopped actor may have
+        // status writes under way, and the next actor must not allocate under the same Lease
+        // without knowing them.
         reconnect();
       }
     }
@@ -187,7 +217,7 @@ final class AllocatorSupervisor {
   }
 
   private void startTerm() {
-    log.atInfo().addKeyValue("term", api.lease().term()).log("allocator acts");
+    log.atInfo().addKeyValue("term", api.lease().term()).log("the allocator starts planning");
     int number = ++termCount;
     ActorRef<AllocatorCommand> self = context.getSelf();
     AllocatorPorts own =
@@ -205,7 +235,7 @@ final class AllocatorSupervisor {
       log.atWarn()
           .addKeyValue("term", lastLeaseTerm)
           .addKeyValue("reason", reason)
-          .log("allocator stops acting");
+          .log("the allocator stops planning");
       context.unwatch(term);
       context.stop(term);
       term = null;
@@ -214,7 +244,8 @@ final class AllocatorSupervisor {
   }
 
   private void reconnect() {
-    // Closing blocks on the network, which must not delay the next connection.
+    // Close the old connection on another thread, because closing waits for the network and must
+    // not delay the new connection.
     Threads.start("herald-close", api::close);
     mayPlanWithoutLease = false;
     api = contend();
@@ -236,9 +267,12 @@ final class AllocatorSupervisor {
     return Behaviors.same();
   }
 
-  /** A term stops by itself only if it fails. The allocator then restarts with a new Lease. */
+  /**
+   * Fails the supervisor because the {@link AllocatorActor} has stopped by itself, which happens
+   * only on a failure. The supervisor then restarts, and contends for the Lease again.
+   */
   private static Behavior<AllocatorCommand> onTermEnded(@Nullable Throwable cause) {
-    throw new IllegalStateException("the term ended: " + cause, cause);
+    throw new IllegalStateException("the allocator actor has stopped: " + cause, cause);
   }
 
   private Behavior<AllocatorCommand> onHeartbeat() {
@@ -251,7 +285,10 @@ final class AllocatorSupervisor {
     return Behaviors.same();
   }
 
-  /** Fails if the connection is broken, since it would not even report the loss of the Lease. */
+  /**
+   * Throws if the connection to the API server is broken for good, so that the supervisor restarts
+   * with a new one. A broken connection would not even report the loss of the Lease.
+   */
   private void checkConnection() {
     String problem = api.problem();
     if (!problem.isEmpty()) {
@@ -259,7 +296,10 @@ final class AllocatorSupervisor {
     }
   }
 
-  /** Waits until the Lease is released, because the next allocator starts once this one stops. */
+  /**
+   * Closes the connection to the API server, and blocks until that has released the Lease. The wait
+   * is needed because this speaker may start another supervisor as soon as this one has stopped.
+   */
   private Behavior<AllocatorCommand> onStop() {
     ports.status().accept(AllocatorStatus.ELSEWHERE);
     api.close();

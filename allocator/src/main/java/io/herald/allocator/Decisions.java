@@ -301,10 +301,10 @@ final class Decisions {
   }
 
   /**
-   * Handles the result of a write.
+   * Records and logs the result of writing a Service's status.
    *
-   * @return whether to run another pass now; a failed write waits for the next periodic pass, to
-   *     avoid more load on a struggling API server
+   * @return whether to run another allocation pass now. A failed write waits for the next periodic
+   *     pass, to avoid more load on a struggling API server
    */
   boolean onWriteResult(StatusUpdate update, StatusResult result, long nanos) {
     ServiceKey service = update.service().key();
@@ -337,26 +337,36 @@ final class Decisions {
     return true;
   }
 
-  /** Updates the {@code Spread} conditions, and returns whether a pass has to write them. */
+  /**
+   * Records the conditions {@code Spread} and {@code VirtualMAC} that Services should have. Returns
+   * whether they have changed, so that an allocation pass has to write them.
+   */
   boolean recordNodeRules(SpreadTerm.Report next) {
     leftOut = next.leftOut();
     return conditions.spread(next.conditions());
   }
 
-  /** Whether a later pass has to resolve a conflict between Services that share an address. */
+  /**
+   * Returns whether an edit has made Services that share an address incompatible, and the decision
+   * which of them keeps the address was put off to wait for further edits.
+   */
   boolean hasDeferredConflicts() {
     return ledger.holdings().values().stream()
         .anyMatch(holding -> holding.deferredAt().isPresent());
   }
 
-  /** Returns the addresses that Services have after the last pass. */
+  /** Returns the addresses that Services have after the last allocation pass. */
   Set<IpAddress> usedAddresses() {
     return Stream.concat(usage.held().values().stream(), usage.foreignAddresses().values().stream())
         .flatMap(List::stream)
         .collect(Collectors.toSet());
   }
 
-  /** Returns the usage of each pool; other hosts use the {@code occupied} addresses. */
+  /**
+   * Returns how many addresses of each pool are assigned and available.
+   *
+   * @param occupied the addresses that are unavailable because a host on the network uses them
+   */
   List<PoolUsage> pools(Optional<Configuration> configuration, Set<IpAddress> occupied) {
     return PoolUsage.of(configuration, usage, occupied);
   }

@@ -5,25 +5,39 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides whose allocator contends for the Lease, and which one plans while nobody holds it. The
- * oldest live speaker contends, unless another holds the Lease. If none gets the Lease for a while,
- * the next in line contend as well. The Lease itself makes sure that only one allocates. Pure.
+ * Decides which speakers contend for the Lease, and which one plans while nobody holds it. Normally
+ * only the oldest live speaker contends, so that only one speaker watches the API server. If nobody
+ * holds the Lease for 10 s, the second oldest contends as well, and after 20 s the third. Nobody
+ * starts to contend while a live speaker holds the Lease.
+ *
+ * <p>The election does not have to be exact, because the Lease ensures that only one speaker
+ * allocates addresses. This class does no I/O.
  */
 final class Election {
 
-  /** How long each speaker contends before the next one joins in. */
+  /**
+   * How long the Lease may be without a holder before the next oldest speaker contends for it too.
+   */
   static final Duration ESCALATION_DELAY = Duration.ofSeconds(10);
 
-  /** More candidates would add load to an API server that is already struggling. */
+  /**
+   * How many speakers contend for the Lease at most. More would only add load to an API server that
+   * is already struggling.
+   */
   static final int MAX_CANDIDATES = 3;
 
   private Election() {}
 
-  /** A cluster member; {@code lost} if either failure detector suspects it. */
+  /**
+   * A cluster member that could run the allocator.
+   *
+   * @param lost whether the member seems dead, because Akka cannot reach it or its heartbeats have
+   *     stopped
+   */
   record Voter<M>(M id, boolean lost) {}
 
   /**
-   * The members whose allocators plan.
+   * The cluster members that run an {@link AllocatorActor}. Normally there is exactly one.
    *
    * @param withoutLease those among them that do not hold the Lease
    */
@@ -34,10 +48,11 @@ final class Election {
   }
 
   /**
-   * Whether the allocator of {@code self} contends.
+   * Returns whether the cluster member {@code self} should contend for the Lease. A live member
+   * whose allocator is planning already always does.
    *
-   * @param byAge the members, the oldest first
-   * @param idle how long no allocator has held the Lease
+   * @param byAge the cluster members, the oldest first
+   * @param idle how long the Lease has been without a holder
    */
   static <M> boolean contends(M self, List<Voter<M>> byAge, Acting<M> acting, Duration idle) {
     List<M> alive = alive(byAge);
@@ -50,15 +65,15 @@ final class Election {
         && idle.compareTo(ESCALATION_DELAY.multipliedBy(place)) >= 0;
   }
 
-  /** Whether the allocator of a live member holds the Lease. */
+  /** Returns whether the allocator of a live cluster member holds the Lease. */
   static <M> boolean isHeld(List<Voter<M>> byAge, Acting<M> acting) {
     return alive(byAge).stream().anyMatch(acting::holds);
   }
 
   /**
-   * Whether {@code self} must leave planning to another member unless it holds the Lease. Whoever
-   * plans already continues. If several do, as after a partition, a holder wins, or else the
-   * oldest.
+   * Returns whether another live member's allocator is planning and takes precedence over that of
+   * {@code self}. An allocator that is planning takes precedence over one that is not. If several
+   * are planning, as after a network partition, the Lease's holder wins, or else the oldest member.
    */
   static <M> boolean hasCompetitor(M self, List<Voter<M>> byAge, Acting<M> acting) {
     List<M> planners = alive(byAge).stream().filter(acting.all()::contains).toList();

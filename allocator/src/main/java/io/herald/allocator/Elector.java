@@ -27,14 +27,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this speaker's {@link AllocatorSupervisor} while {@link Election} lets it contend for the
- * Lease.
+ * An actor on every speaker that starts an {@link AllocatorSupervisor} while {@link Election} says
+ * that this speaker should contend for the Lease, and stops it otherwise. A speaker whose allocator
+ * keeps failing or is stuck stops contending for a minute, so that another one takes over.
  */
 public final class Elector {
 
   private static final Logger log = LoggerFactory.getLogger(Elector.class);
 
-  /** How long a failing allocator leaves the Lease to others. */
+  /**
+   * How long a speaker does not contend for the Lease after its allocator kept failing or was
+   * stuck.
+   */
   private static final Duration STEP_DOWN_TIME = Duration.ofMinutes(1);
 
   public sealed interface Command {}
@@ -45,7 +49,9 @@ public final class Elector {
 
   private enum Event implements Command {
     RECONCILE,
-    /** The allocator has stopped, and its connection is closed. */
+    /**
+     * The {@link AllocatorSupervisor} has stopped, and has closed its connection to the API server.
+     */
     STOPPED
   }
 
@@ -80,7 +86,12 @@ public final class Elector {
     }
   }
 
-  /** Creates the elector; {@code listener} receives the speakers whose allocators plan. */
+  /**
+   * Creates the elector of this speaker.
+   *
+   * @param listener receives the Akka addresses of the speakers that run an {@link AllocatorActor},
+   *     whenever they change
+   */
   public static Behavior<Command> create(
       AllocatorSettings settings, AllocatorPorts ports, Consumer<Set<Address>> listener) {
     return Behaviors.setup(
@@ -133,7 +144,7 @@ public final class Elector {
     boolean others = byAge.stream().filter(member -> !member.lost()).count() > 1;
     if (allocator != null && !stopping && ports.health().shouldStepDown() && others) {
       log.warn(
-          "this speaker's allocator keeps failing or is stuck: leaving the Lease to the others for a while");
+          "this speaker's allocator keeps failing or is stuck: leaving the Lease to other speakers for a minute");
       steppedDownUntil = now + STEP_DOWN_TIME.toNanos();
     }
     Address self = cluster.selfMember().address();
@@ -176,7 +187,11 @@ public final class Elector {
     allocator = next;
   }
 
-  /** Resets the health, which outlives this actor system: the next one may run no allocator. */
+  /**
+   * Records in {@link AllocatorHealth} that no allocator runs here any more. That object outlives
+   * this actor system, and would otherwise report a stuck allocator after the speaker has rejoined
+   * the cluster with a new one.
+   */
   private Behavior<Command> onPostStop() {
     ports.health().recordStop();
     return Behaviors.same();

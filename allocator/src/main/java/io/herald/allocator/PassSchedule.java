@@ -8,31 +8,47 @@ import io.herald.allocator.report.StatusReports;
 import io.herald.model.threads.CpuThrottle;
 import java.time.Duration;
 
-/** Decides when the next pass of an {@link AllocatorActor} runs, and sets its timers. */
+/**
+ * Decides when the {@link AllocatorActor} runs its next allocation pass, and sets the actor's
+ * timers.
+ *
+ * <p>A pass normally follows a change at once. When changes keep coming, passes pause so that they
+ * use at most a fifth of a CPU core ({@link CpuThrottle}), and for up to a second while many
+ * statuses wait to be written ({@link WriteBacklog}). A periodic pass runs every 5 s in any case.
+ */
 final class PassSchedule {
 
   /**
-   * The delay of a pass that is not urgent. Thousands of takeovers, for example, are then handled
-   * in one pass that does not slow them down.
+   * The delay of an allocation pass that is not urgent. When a node dies, for example, the reports
+   * of thousands of takeovers are then handled in one pass, which does not slow the takeovers down.
    */
   private static final Duration PASS_DELAY = Duration.ofSeconds(1);
 
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
-  /** The interval of periodic passes, which end quarantines and retry failed writes. */
+  /** The interval of periodic allocation passes, which end quarantines and retry failed writes. */
   private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(5);
 
-  /** What the term has to do now. */
+  /** The timer messages of the {@link AllocatorActor}. Each names the work that is due. */
   enum Due implements AllocatorCommand {
     REQUESTED_PASS,
     PERIODIC_PASS,
-    /** The first plan no longer waits for further speakers. */
+    /** The wait for further speakers' reports is over, so the allocator makes its first plan. */
     FIRST_PLACEMENT,
-    /** A pass that was not urgent is to be requested. */
+    /**
+     * An allocation pass that was put off for a second, because it was not urgent, is to be
+     * requested.
+     */
     DELAYED_REQUEST,
-    /** Quarantined addresses that Services wait for may have to be probed. */
+    /**
+     * A timer message to check whether a quarantined address that a Service waits for needs another
+     * probe.
+     */
     PROBES,
-    /** A status report was delayed by the rate limit. */
+    /**
+     * A timer message to retry an update of the status objects, such as ServiceL2Status, that the
+     * rate limit held back.
+     */
     REPORT
   }
 
@@ -57,7 +73,10 @@ final class PassSchedule {
     timers.startTimerWithFixedDelay(Due.PERIODIC_PASS, RESYNC_INTERVAL);
   }
 
-  /** Schedules a pass after the queued messages, so that a burst of changes causes one pass. */
+  /**
+   * Schedules an allocation pass behind the messages that are in the actor's mailbox already, so
+   * that a burst of changes causes only one pass.
+   */
   void request() {
     if (state == State.PASS_REQUESTED) {
       return;
@@ -72,8 +91,9 @@ final class PassSchedule {
   }
 
   /**
-   * Runs the requested pass and counts its CPU time. Periodic passes are not counted: where a pass
-   * takes a second, they would leave no budget for any other.
+   * Runs the allocation pass that {@link #request} has scheduled, and charges its CPU time to the
+   * budget that throttles passes. Periodic passes are not charged: in a cluster so large that a
+   * pass takes a second, they alone would use up the budget.
    */
   void runRequested(Runnable pass) {
     state = State.IDLE;

@@ -13,7 +13,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Sends the probes of quarantined addresses to the speakers that support them. */
+/**
+ * Asks speakers to probe quarantined addresses with ARP or NDP, to find out whether the other host
+ * still uses them. Only speakers that have registered for such requests are asked, which those of
+ * earlier releases have not.
+ */
 final class QuarantineProbes {
 
   private final Quarantine quarantine;
@@ -27,7 +31,10 @@ final class QuarantineProbes {
     this.replyTo = replyTo;
   }
 
-  /** Sets the probers that the receptionist lists. */
+  /**
+   * Sets the actors that accept probe requests. Each speaker registers one with Akka's
+   * receptionist.
+   */
   void update(Set<ActorRef<ProbeRequest>> listed) {
     byHostPort =
         listed.stream()

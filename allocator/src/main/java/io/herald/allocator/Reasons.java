@@ -16,13 +16,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the layer 2 and BGP reasons why something is not announced. An address is announced if
- * either protocol announces it. Without a matching L2Advertisement, BGP's reason is used. Pure.
+ * Combines the reasons why a Service or an address is not announced on layer 2 and over BGP. It
+ * counts as announced if either protocol announces it. If neither does, users see the reason from
+ * layer 2, or the one from BGP if no L2Advertisement matches.
  */
 public final class Reasons {
   private Reasons() {}
 
-  /** Returns the reason for each Service that neither protocol announces. */
+  /** Returns the reason for each Service that is announced neither on layer 2 nor over BGP. */
   public static Map<ServiceKey, Unannounced> ofServices(
       Map<ServiceKey, Unannounced> layer2, RoutingResult bgp) {
     Set<ServiceKey> routed = bgp.services();
@@ -36,7 +37,11 @@ public final class Reasons {
     return reasons;
   }
 
-  /** Names an invalid object in the reasons that may be due to its absence. */
+  /**
+   * Returns the reasons, with the first invalid configuration object named in those that say that
+   * no advertisement or BGP peer matches. The invalid object may be the one that would have
+   * matched.
+   */
   public static Map<ServiceKey, Unannounced> withErrors(
       Map<ServiceKey, Unannounced> reasons, List<ConfigurationProblem> problems) {
     Map<ServiceKey, Unannounced> all = new HashMap<>(reasons);
@@ -56,7 +61,7 @@ public final class Reasons {
     return all;
   }
 
-  /** Returns the reason for each address that neither protocol announces. */
+  /** Returns the reason for each address that is announced neither on layer 2 nor over BGP. */
   static Map<IpAddress, Unannounced> ofAddresses(PlacementResult layer2, RoutingResult bgp) {
     Set<IpAddress> routed =
         bgp.addresses().stream()

@@ -23,17 +23,22 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The latest state of the cluster, the speakers and the routers that one term has seen. */
+/**
+ * The latest information that the {@link AllocatorActor} has received about the Kubernetes objects,
+ * the speakers, the nodes' health and the BGP routers. Each allocation pass starts from it. Not
+ * thread-safe.
+ */
 final class TermInputs {
 
   private static final Logger log = LoggerFactory.getLogger(TermInputs.class);
 
-  /** What a change of the nodes' health requires. */
+  /** How soon an allocation pass has to follow a change of the nodes' health. */
   enum Urgency {
     NO_PASS,
     THROTTLED_PASS,
     /**
-     * A node has started or stopped failing a check. Clients lose requests until the plan changes.
+     * A pass must run at once, without throttling, because a node has started or stopped failing a
+     * health check. Clients of a failing node lose requests until the plan changes.
      */
     IMMEDIATE_PASS
   }
@@ -54,7 +59,10 @@ final class TermInputs {
     this.view = view;
   }
 
-  /** Returns the kube-proxies that have to be asked about new pods. */
+  /**
+   * Stores a new snapshot of the Kubernetes objects. Returns the health checks to start, which ask
+   * kube-proxies whether they send traffic to the new pods in it yet.
+   */
   Collection<LocalTraffic.ProxyCheck> updateSnapshot(ClusterSnapshot next) {
     snapshot = Optional.of(next);
     return localTraffic.update(next, speakers, System.nanoTime());
@@ -73,7 +81,10 @@ final class TermInputs {
     return true;
   }
 
-  /** Returns whether the check is over. */
+  /**
+   * Records a kube-proxy's answer about a new pod. Returns false if the kube-proxy has to be asked
+   * again.
+   */
   boolean recordProxyAnswer(LocalTraffic.ProxyCheck check, boolean serves) {
     return localTraffic.answered(check, serves, System.nanoTime());
   }
@@ -100,20 +111,28 @@ final class TermInputs {
     return unchanged ? Urgency.NO_PASS : Urgency.THROTTLED_PASS;
   }
 
-  /** Returns whether the routers or their sessions have changed. */
+  /**
+   * Stores the state of BGP, and returns whether the nodes' routers or their sessions have changed.
+   */
   boolean updateRouting(RoutingTerm.State next) {
     boolean changed = !next.routers().equals(routing.routers());
     routing = next;
     return changed;
   }
 
-  /** Corrects the API server's picture with what the speakers and kube-proxies have shown. */
+  /**
+   * Returns the API server's snapshot with what Herald has observed itself. Nodes get their
+   * interfaces and failed health checks, and new pods are left out until their node's kube-proxy
+   * sends traffic to them.
+   */
   ClusterSnapshot addObservations(ClusterSnapshot read) {
     return observedNodes.addTo(
         localTraffic.withoutUnverified(read), live.links(), view.failures(), speakers.values());
   }
 
-  /** Empty until the term's watch has read the cluster. */
+  /**
+   * Returns the latest snapshot of the Kubernetes objects; empty until they have first been listed.
+   */
   Optional<ClusterSnapshot> snapshot() {
     return snapshot;
   }

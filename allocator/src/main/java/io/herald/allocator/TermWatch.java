@@ -11,12 +11,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A term's watch of the cluster. Only a watch that started after the Lease was acquired is sure to
- * show every address that the previous holder gave out, so gaining the Lease starts a new one. It
- * is used on the term's thread.
+ * The allocator's watch of the Kubernetes API, which delivers snapshots to the {@link
+ * AllocatorActor} and knows whether addresses may be allocated from them.
+ *
+ * <p>Only a watch that started after the Lease was acquired is sure to show every address that the
+ * previous holder gave out. So acquiring the Lease starts a new watch, and the allocator does not
+ * allocate until that watch has delivered a snapshot. Only the actor's thread may call this class.
  */
 final class TermWatch {
-  /** A new snapshot is waiting. */
+  /**
+   * Tells the allocator that a new snapshot of the Kubernetes objects is ready for {@link
+   * TermWatch#take}.
+   */
   record Changed(Source source) implements AllocatorCommand {}
 
   /** The API server has started or stopped answering. */
@@ -35,7 +41,10 @@ final class TermWatch {
     watch = api.watch(source);
   }
 
-  /** Reads the cluster again if the Lease has been acquired since the watch started. */
+  /**
+   * Restarts the watch, which lists all objects again, if the Lease was acquired after the watch
+   * started.
+   */
   void restartIfAcquired() {
     if (!source.afterAcquisition && api.lease().term() > 0) {
       watch.stop();
@@ -44,7 +53,10 @@ final class TermWatch {
     }
   }
 
-  /** Returns the newest snapshot, unless the message is from a watch that was replaced. */
+  /**
+   * Removes and returns the newest snapshot of the Kubernetes objects. Returns empty if the message
+   * comes from an earlier watch that has been stopped.
+   */
   Optional<ClusterSnapshot> take(Changed changed) {
     if (changed.source() != source) {
       return Optional.empty();
@@ -57,7 +69,10 @@ final class TermWatch {
     return changed.source() == source;
   }
 
-  /** Whether addresses may be allocated from the last snapshot that was taken. */
+  /**
+   * Returns whether addresses may be allocated: the Lease is held, and the last snapshot came from
+   * a watch that started after the Lease was acquired.
+   */
   boolean mayAllocate() {
     return readWithLease && api.lease().isHeld();
   }
@@ -66,13 +81,19 @@ final class TermWatch {
     watch.stop();
   }
 
-  /** The listener of one watch. */
+  /**
+   * Receives the callbacks of one watch of the API server, on the watch's thread, and turns them
+   * into messages to the allocator.
+   */
   static final class Source implements ClusterListener {
     private final ActorRef<AllocatorCommand> term;
     private final boolean afterAcquisition;
     private final ConfigurationMemory memory;
 
-    /** Only the newest snapshot is kept, so that none pile up during a long pass. */
+    /**
+     * The snapshot that the allocator has not taken yet. Only the newest is kept, so that snapshots
+     * do not pile up in the mailbox during a long allocation pass.
+     */
     private final AtomicReference<@Nullable ClusterSnapshot> latest = new AtomicReference<>();
 
     private Source(

@@ -34,7 +34,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Tests the state that one pass hands to the next. */
+/** Tests the state that one allocation pass hands to the next. */
 class DecisionsTest {
 
   private static final String VIP = "192.168.1.210";

@@ -154,7 +154,7 @@ final class FakeApiServer {
     changed();
   }
 
-  /** Takes the Lease from its holder; others can acquire it only after {@link #release}. */
+  /** Revokes the Lease from its holder; others can acquire it only after {@link #release}. */
   synchronized void seizeLease() {
     seized = true;
     term++;

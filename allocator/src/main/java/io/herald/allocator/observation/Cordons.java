@@ -14,16 +14,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Follows the cordons of nodes from pass to pass. A new allocator treats every cordon as new, which
- * at most causes one more move that keeps its connections. Not thread-safe.
+ * Tracks the cordoned nodes, and the addresses that each has owned since it was cordoned, so that
+ * placement can move those addresses to other nodes. A new allocator does not know this history and
+ * treats every cordon as new. At worst, that causes one more hand-over, which breaks no connection.
+ * Not thread-safe.
  */
 public final class Cordons {
 
   private Map<String, Cordon> byNode = Map.of();
 
   /**
-   * Returns the snapshot with a {@link Cordon} on each cordoned node that has verified its node
-   * rules. Without such rules a move would cut connections, so the cordon has no effect.
+   * Returns the snapshot with a {@link Cordon} on each cordoned node that has verified that its
+   * node rules can pass packets to other nodes. On any other node, moving an address would cut its
+   * connections, so the cordon is ignored.
    */
   public ClusterSnapshot addTo(
       ClusterSnapshot snapshot, Plan plan, Collection<SpeakerReport> speakers) {

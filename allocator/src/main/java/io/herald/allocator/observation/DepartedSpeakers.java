@@ -7,16 +7,23 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the speakers that left the cluster long ago. Their reports are kept for a while, since a
- * node on the other side of a network partition is rediscovered by its report. Not thread-safe.
+ * Finds the speakers that have been unreachable or out of the cluster for ten minutes, so that
+ * their replicated reports can be deleted. Until then the reports are kept, because they are how a
+ * node on the other side of a network partition is found again. Not thread-safe.
  */
 final class DepartedSpeakers {
-  /** How long a node keeps its planned addresses after its speaker has left the cluster. */
+  /**
+   * How long a node keeps its addresses in the plan after its speaker has become unreachable or
+   * left the cluster, unless another node takes them over.
+   */
   static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private final Map<String, Long> since = new HashMap<>();
 
-  /** Returns the nodes whose speakers departed longer ago than the timeout. */
+  /**
+   * Records which nodes' speakers are gone at present, and returns those that have been gone for
+   * longer than {@link #TIMEOUT}.
+   */
   List<String> forgotten(Set<String> departed, long nanoTime) {
     since.keySet().retainAll(departed);
     departed.forEach(node -> since.putIfAbsent(node, nanoTime));

@@ -12,19 +12,26 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Tracks the nodes whose kube-proxy is down, so that their rules are frozen. Not thread-safe. */
+/**
+ * Tracks the nodes whose kube-proxy is down. Such a node still forwards the addresses that its
+ * kube-proxy had programmed, but cannot serve any new ones. Not thread-safe.
+ */
 final class KubeProxyOutages {
 
-  /** An address of one Service, which is identified by its UID. */
+  /** An address that kube-proxy forwards to a Service, which is identified by its UID. */
   private record Rule(String service, IpAddress address) {}
 
-  /** Kept while a node's speaker restarts, since that gives the node no new rules. */
+  /**
+   * For each node whose kube-proxy is down, the Service addresses that existed when the outage was
+   * first seen. An entry is kept while the node's speaker restarts, since that does not update
+   * kube-proxy's rules.
+   */
   private final Map<String, Set<Rule>> rulesAtStart = new HashMap<>();
 
   /**
-   * Returns these nodes, each with the addresses that have had the same Service since its outage
-   * was first seen. There are none unless some kube-proxy is healthy, since the cluster may not use
-   * kube-proxy.
+   * Returns the nodes whose kube-proxy is down, each with the addresses that it can still forward:
+   * those that have belonged to the same Service since the outage was first seen. Returns no nodes
+   * if no kube-proxy is healthy, since the cluster may not use kube-proxy at all.
    */
   Map<String, Set<IpAddress>> update(ClusterSnapshot snapshot, Collection<SpeakerReport> speakers) {
     Set<String> healthy = nodes(speakers, KubeProxy.HEALTHY::equals);
@@ -34,7 +41,8 @@ final class KubeProxyOutages {
     if (!healthy.isEmpty()) {
       for (String node : nodes(speakers, KubeProxy::isMissing)) {
         Set<Rule> rules = rulesAtStart.computeIfAbsent(node, unused -> rules(snapshot));
-        // The rules of a deleted Service do not serve the next Service that gets its address.
+        // Drop the addresses that no longer belong to the same Service. The rules that kube-proxy
+        // left for a deleted Service do not work for the next Service that gets its address.
         rules.retainAll(rules(snapshot));
         outages.put(
             node, rules.stream().map(Rule::address).collect(Collectors.toUnmodifiableSet()));

@@ -19,32 +19,44 @@ import java.util.stream.Stream;
 
 /**
  * Tracks which nodes can receive the traffic of Services with {@code externalTrafficPolicy: Local}.
- * Until a node's kube-proxy knows about a new pod, which can take a second or more, the node drops
- * that traffic. So a node counts only once its kube-proxy is ready. Not thread-safe.
+ * When a node gets its first pod of such a Service, it drops the traffic until its kube-proxy has
+ * processed that pod, which can take a second or more. So the node is used only once it is
+ * <em>verified</em>: its kube-proxy reports the pod in each of the Service's IP families, or has
+ * failed to for 3 s. Not thread-safe.
  */
 public final class LocalTraffic {
 
-  /** If a kube-proxy has not answered by then, the node has none or a firewall blocks it. */
+  /**
+   * How long to wait for a kube-proxy to report a new pod. After this time the pod's node is used
+   * anyway, since the node probably has no kube-proxy, or a firewall blocks the health check.
+   */
   static final Duration PROXY_TIMEOUT = Duration.ofSeconds(3);
 
   /**
-   * A health check of a node's kube-proxy, at the Service's {@code healthCheckNodePort} on all of
-   * these hosts.
+   * A health check that asks a node's kube-proxy whether it sends a Service's traffic to a local
+   * pod.
+   *
+   * @param hosts the node's addresses to ask, one for each of the Service's IP families
+   * @param port the Service's {@code healthCheckNodePort}
    */
   public record ProxyCheck(ServiceKey service, String node, List<String> hosts, int port) {}
 
-  /** The nodes whose kube-proxy knows a ready pod. */
+  /** For each Service, the nodes whose kube-proxy is known to send traffic to a ready local pod. */
   private final Map<ServiceKey, Set<String>> readyNodes = new HashMap<>();
 
-  /** Those, and the nodes whose kube-proxy still uses a terminating pod. */
+  /**
+   * For each Service, the nodes whose kube-proxy is known to send traffic to a local pod, even if
+   * that pod is terminating.
+   */
   private final Map<ServiceKey, Set<String>> servingNodes = new HashMap<>();
 
   private final Map<ProxyCheck, Long> pendingChecks = new HashMap<>();
   private boolean initialized;
 
   /**
-   * Updates the state from a snapshot and returns the new checks to run. Pods that are ready in the
-   * first snapshot are assumed to be known to their kube-proxy.
+   * Finds the nodes that have got their first ready pod of a Service, and returns the checks of
+   * their kube-proxies that are not running yet. Pods that are ready in the allocator's first
+   * snapshot need no check.
    */
   public List<ProxyCheck> update(
       ClusterSnapshot snapshot, Map<String, SpeakerReport> speakers, long nanos) {
@@ -80,8 +92,9 @@ public final class LocalTraffic {
   }
 
   /**
-   * kube-proxy syncs each IP family on its own, up to a second apart, and answers for the family in
-   * which it is asked.
+   * Returns the node's addresses at which to ask its kube-proxy, one for each of the Service's IP
+   * families. kube-proxy syncs each family on its own, up to a second apart, and its health check
+   * answers only for the family in which it is asked.
    */
   private static List<String> hosts(
       Service service, SpeakerReport speaker, ClusterSnapshot snapshot) {
@@ -102,7 +115,13 @@ public final class LocalTraffic {
     return hosts.isEmpty() ? List.of(primary) : hosts;
   }
 
-  /** Forgets the verified nodes that are not among the current ones, and returns the others. */
+  /**
+   * Returns the Service's nodes whose kube-proxy has passed its check, after removing from {@code
+   * known} those that no longer have a pod.
+   *
+   * @param current the nodes that have a pod of the Service; in the first snapshot, all of them
+   *     count as having passed
+   */
   private Set<String> verified(
       Map<ServiceKey, Set<String>> known, ServiceKey service, Set<String> current) {
     Set<String> nodes =
@@ -111,7 +130,12 @@ public final class LocalTraffic {
     return nodes;
   }
 
-  /** Handles the result of a check; returns false if the check has to be repeated. */
+  /**
+   * Records the result of a kube-proxy's health check, and returns false if the check has to be
+   * repeated.
+   *
+   * @param serves whether the kube-proxy has reported a ready pod on its node
+   */
   public boolean answered(ProxyCheck check, boolean serves, long nanos) {
     Long since = pendingChecks.get(check);
     if (since == null) {
@@ -122,8 +146,9 @@ public final class LocalTraffic {
     }
     markVerified(check);
     if (!serves) {
-      // The Service's other checks that began no later have timed out too. Waiting for their next
-      // results would briefly move the address away from their nodes.
+      // This check has timed out, so end the Service's other checks that are at least as old. If
+      // each ended only with its own next result, this node would for a moment be the only usable
+      // one, and the address would move to it needlessly.
       List.copyOf(pendingChecks.entrySet()).stream()
           .filter(other -> other.getKey().service().equals(check.service()))
           .filter(other -> other.getValue() - since <= 0)
@@ -138,7 +163,10 @@ public final class LocalTraffic {
     servingNodes.computeIfAbsent(check.service(), key -> new HashSet<>()).add(check.node());
   }
 
-  /** Removes the endpoints on nodes that are not verified yet, unless no others would remain. */
+  /**
+   * Returns the snapshot without the endpoints on nodes whose kube-proxy has not reported its new
+   * pod yet. A Service keeps all its endpoints if none would remain.
+   */
   public ClusterSnapshot withoutUnverified(ClusterSnapshot snapshot) {
     if (pendingChecks.isEmpty()) {
       return snapshot;

@@ -8,20 +8,30 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Ignores a brief {@code NetworkUnavailable}. Calico sets that condition whenever its pod is
- * replaced, while the node goes on forwarding. A node that really stops forwarding fails the
- * forwarding check sooner. Not thread-safe.
+ * Ignores a Node's condition {@code NetworkUnavailable} for its first two minutes. Calico sets that
+ * condition whenever its pod is replaced, although the node goes on forwarding. A node that really
+ * stops forwarding fails the forwarding check well before the two minutes are over. Not
+ * thread-safe.
  */
 final class NetworkGrace {
-  /** Long enough to pull and start the network plug-in's next pod. */
+  /**
+   * How long {@code NetworkUnavailable} is ignored. This is long enough to pull and start the
+   * network plugin's next pod.
+   */
   static final Duration GRACE = Duration.ofMinutes(2);
 
-  /** The nodes whose network has worked before. A new node gets no grace period. */
+  /**
+   * The nodes that this allocator has seen without {@code NetworkUnavailable}. Only these get the
+   * grace period, because the network of a new node has never worked.
+   */
   private final Set<String> wasAvailable = new HashSet<>();
 
   private final Map<String, Long> unavailableSince = new HashMap<>();
 
-  /** Returns the node without the condition, if the condition was set only recently. */
+  /**
+   * Returns the node without the condition {@code NetworkUnavailable} if that appeared less than
+   * {@link #GRACE} ago, and otherwise the node as it is.
+   */
   Node apply(Node node, long nanos) {
     if (!node.networkUnavailable()) {
       wasAvailable.add(node.name());

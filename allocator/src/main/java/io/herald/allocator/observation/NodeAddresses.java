@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks the addresses of nodes. A node would be cut off if another node announced its main
- * address. Its other addresses may change, since programs like keepalived put addresses on
+ * Tracks the IP addresses that the nodes themselves use, so that they are not allocated to
+ * Services. A node would be cut off if another node announced its main address. Its other addresses
+ * are marked as additional: they may come and go, since programs like keepalived put addresses on
  * interfaces, even those of Services. Not thread-safe.
  */
 final class NodeAddresses {
@@ -24,12 +25,20 @@ final class NodeAddresses {
 
   private record Seen(SpeakerReport report, long at) {}
 
-  /** Keeps a report for {@code retention} after its speaker is gone, since it may be restarting. */
+  /**
+   * Creates an instance that knows no nodes yet.
+   *
+   * @param retention how long a node's addresses stay known after its speaker's last report, since
+   *     the speaker may only be restarting
+   */
   NodeAddresses(Duration retention) {
     this.retention = retention;
   }
 
-  /** Returns all addresses of nodes, with the node that has each. */
+  /**
+   * Records the speakers' current reports, and returns every IP address that a node uses, with that
+   * node.
+   */
   Map<IpAddress, Occupant> update(
       Map<String, Node> nodes, Collection<SpeakerReport> speakers, long now) {
     speakers.forEach(report -> reports.put(report.node(), new Seen(report, now)));
@@ -62,8 +71,9 @@ final class NodeAddresses {
   }
 
   /**
-   * Adds the addresses in the Node object, which covers nodes that are down. A kubelet may report a
-   * floating address that was present when it started, so the speaker's report takes precedence.
+   * Adds the addresses from the Node's {@code status.addresses}, which are known even while the
+   * node is down. A kubelet may list a floating address that the node had when the kubelet started,
+   * so the speaker's report decides which address is the main one.
    */
   private void addNamed(Node node, Map<IpAddress, Occupant> addresses) {
     Seen seen = reports.get(node.name());

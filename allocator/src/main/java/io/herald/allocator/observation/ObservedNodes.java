@@ -14,10 +14,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** Adds what the speakers know about each node to the snapshot. Not thread-safe. */
+/**
+ * Adds what the speakers have observed about each node, such as its interfaces and failed health
+ * checks, to the Nodes in the API server's snapshot. Not thread-safe.
+ */
 public final class ObservedNodes {
 
-  /** Kept while the Node exists, so that a subnet is not forgotten with its last speaker. */
+  /**
+   * The last known network interfaces of each node. They are kept for as long as the Node exists,
+   * so that the allocator still knows a subnet after the last speaker in it has stopped.
+   */
   private final Map<String, List<Link>> links = new HashMap<>();
 
   private final NetworkGrace grace = new NetworkGrace();
@@ -33,8 +39,9 @@ public final class ObservedNodes {
   }
 
   /**
-   * The snapshot with each Node's failed check, frozen rules and last known interfaces, and without
-   * a brief {@code NetworkUnavailable}.
+   * Returns the snapshot in which each Node has its failed health check, its last known interfaces
+   * and, if its kube-proxy is down, the addresses that it still forwards. A {@code
+   * NetworkUnavailable} condition that has only just appeared is removed.
    *
    * @param reported the interfaces in the speakers' reports, by node
    * @param speakers the reports of the live speakers

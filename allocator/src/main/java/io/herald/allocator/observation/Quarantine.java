@@ -23,15 +23,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Addresses that hosts on the network use. A node's address stays in quarantine as long as the node
- * has it. Another host's address is probed while a Service waits for it, and stays until that host
- * is gone, or until nothing has been heard of it for a fixed time. Not thread-safe.
+ * The pool addresses that must not be allocated, because a host on the network uses them.
+ *
+ * <ul>
+ *   <li>A node's own address stays in quarantine while the node has it. If the node's speaker
+ *       stops, its last report counts for the quarantine's duration, ten minutes. A Service that
+ *       has such an address already keeps it.
+ *   <li>Another host's address stays in quarantine for that duration after the host's last ARP or
+ *       NDP answer. While a Service waits for the address, it is probed about every 3 s, and
+ *       released early if the host is gone ({@link QuarantinedAddress}).
+ * </ul>
+ *
+ * <p>The quarantine is not replicated. A new allocator may allocate the address again, and the
+ * owner's probe then finds the host again. Not thread-safe.
  */
 public final class Quarantine {
 
   private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
 
-  /** This many addresses are probed at a time, since switches limit the rate of ARP frames. */
+  /**
+   * How many quarantined addresses are probed at the same time. The number is small because
+   * switches limit the rate of ARP frames.
+   */
   private static final int MAX_ROUNDS = 3;
 
   private final LongSupplier nanoTime;
@@ -41,17 +54,28 @@ public final class Quarantine {
   private Map<IpAddress, Occupant> ofNodes = Map.of();
   private long lastRound;
 
-  /** A probe that the speaker of {@code node} is to make. */
+  /**
+   * An ARP or NDP probe of a quarantined address, which the speaker of {@code node} is to send.
+   *
+   * @param link the name of the interface to send the probe on
+   * @param round a number shared by the probes of one address that start together, by which late
+   *     results are recognized
+   */
   public record Probe(IpAddress address, String node, String link, long round) {}
 
-  /** Creates a quarantine that keeps another host's address for {@code duration}. */
+  /**
+   * Creates an empty quarantine.
+   *
+   * @param duration how long an address stays in quarantine after another host was last seen using
+   *     it
+   */
   public Quarantine(LongSupplier nanoTime, Duration duration) {
     this.nanoTime = nanoTime;
     this.duration = duration;
     nodes = new NodeAddresses(duration);
   }
 
-  /** Records that another host was seen using the address. */
+  /** Quarantines an address that another host was seen using, or extends its quarantine. */
   public void add(Conflict conflict) {
     long now = nanoTime.getAsLong();
     IpAddress address = conflict.address();
@@ -68,10 +92,11 @@ public final class Quarantine {
   }
 
   /**
-   * Returns the probes that are due, and counts them as started.
+   * Returns the ARP or NDP probes of quarantined addresses that are due, and records them as
+   * started. The caller sends them.
    *
-   * @param awaited the addresses that Services wait for
-   * @param probers the reports of the speakers that can be asked
+   * @param awaited the addresses that Services wait for; no others are probed
+   * @param probers the reports of the speakers that accept probe requests
    */
   public List<Probe> startProbes(Set<IpAddress> awaited, Collection<SpeakerReport> probers) {
     long now = nanoTime.getAsLong();
@@ -116,8 +141,9 @@ public final class Quarantine {
   }
 
   /**
-   * Updates the nodes' addresses that are in a pool. A single-node cluster is exempt, since it
-   * often has no other address to allocate (metallb#2700).
+   * Quarantines the pool addresses that nodes use themselves, and releases those that they no
+   * longer use. A single-node cluster is exempt, since the node's own address is often the only one
+   * that it can allocate.
    */
   public void update(ClusterSnapshot snapshot, Collection<SpeakerReport> speakers) {
     Map<IpAddress, Occupant> present =
@@ -132,20 +158,23 @@ public final class Quarantine {
             log.atWarn()
                 .addKeyValue("address", address)
                 .addKeyValue("holder", occupant)
-                .log("address of a pool on a node");
+                .log("a node uses an address of a pool, so that address is not allocated");
           }
         });
     ofNodes = next;
   }
 
-  /** Whether all Nodes are one machine. A renamed machine leaves its old Node behind. */
+  /**
+   * Returns whether all Node objects describe the same machine. There can be several, because
+   * renaming a machine leaves its old Node behind.
+   */
   private static boolean isOneMachine(Collection<Node> nodes) {
     return nodes.size() < 2
         || (nodes.stream().noneMatch(node -> node.addresses().isEmpty())
             && nodes.stream().map(Node::addresses).distinct().count() == 1);
   }
 
-  /** Returns the addresses of hosts that are not nodes. */
+  /** Returns the quarantined addresses that are used by hosts other than the cluster's nodes. */
   public Set<IpAddress> ofOtherHosts() {
     return Set.copyOf(entries.keySet());
   }

@@ -15,19 +15,30 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What is known of the other host that uses one address. The host counts as gone when an interface
- * that has heard it before reports silence in two rounds of probes in a row. The silence of any
- * other interface means nothing, because it may be on another segment. Not thread-safe.
+ * One quarantined address, and the evidence of whether the other host still uses it.
+ *
+ * <p>The address is probed with ARP or NDP in <em>rounds</em>, each from up to three interfaces of
+ * nodes. The host counts as gone when an interface that has received its answers before gets none
+ * in two rounds in a row. Silence on any other interface means nothing, because that interface may
+ * be on another network segment. A speaker that is cut off, late or of an earlier release reports
+ * nothing, and the quarantine then lasts its full time. Not thread-safe.
  */
 final class QuarantinedAddress {
 
-  /** The pause before the next round after the host has answered. */
+  /** How long to wait after the other host has answered before its address is probed again. */
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** A round without a result ends after this time. A later report of silence is ignored. */
+  /**
+   * How long the speakers have to report the result of a round of probes. A later report that no
+   * host answered is ignored.
+   */
   private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(6);
 
-  /** The messages keep a MAC address for this long, so that alternating ones cause no writes. */
+  /**
+   * How long the other host's recorded MAC address is kept although a different one answers. The
+   * MAC address appears in the Service's condition, so two that alternate would otherwise cause a
+   * status write each time.
+   */
   private static final Duration MAC_LIFETIME = Duration.ofMinutes(1);
 
   private static final int MAX_PROBERS = 3;
@@ -65,7 +76,10 @@ final class QuarantinedAddress {
     return roundStartedAt;
   }
 
-  /** Records that a host has answered, which voids all silence so far. */
+  /**
+   * Records that a host has answered for the address. This ends the current round of probes, and
+   * earlier unanswered probes no longer count.
+   */
   void recordAnswer(String node, String link, MacAddress holder, long now) {
     heardOn.add(new NodeLink(node, link));
     heardAt = now;
@@ -77,7 +91,10 @@ final class QuarantinedAddress {
     silent.clear();
   }
 
-  /** Records a report of silence, and returns whether the host is gone. */
+  /**
+   * Records that no host has answered a probe. Returns whether the other host counts as gone,
+   * because the same interface got no answer in the previous round of probes either.
+   */
   boolean recordSilence(AddressProbed report, long now) {
     NodeLink prober = new NodeLink(report.node(), report.link());
     if (!isInRound(now) || report.round() != round || !heardOn.contains(prober)) {
@@ -91,12 +108,17 @@ final class QuarantinedAddress {
     return roundOpen && now - roundStartedAt < ROUND_TIMEOUT.toNanos();
   }
 
-  /** Whether a round is running that has no result yet. */
+  /**
+   * Returns whether probes of the address are under way, and no result that counts has arrived yet.
+   */
   boolean awaitsResult(long now) {
     return isInRound(now) && silent.isEmpty();
   }
 
-  /** Whether the current round was silent, so that the next one can confirm it. */
+  /**
+   * Returns whether the latest round of probes got no answer, so that one more unanswered round
+   * would end the quarantine.
+   */
   boolean awaitsConfirmation(long now) {
     return isInRound(now) && !silent.isEmpty();
   }
@@ -106,8 +128,9 @@ final class QuarantinedAddress {
   }
 
   /**
-   * Starts a round on the interfaces that have heard the host. A few others that may hear it take
-   * part too, so that they can replace a speaker that stops or is of an earlier release.
+   * Starts a round of probes, and returns up to three to send. Interfaces that have received the
+   * other host's answers come first. Others on the same network fill the remaining places, so that
+   * they can continue if the first speaker stops or is of a release that cannot probe.
    */
   List<Quarantine.Probe> startRound(long number, Collection<SpeakerReport> probers, long now) {
     silentBefore = isInRound(now) ? silent : Set.of();

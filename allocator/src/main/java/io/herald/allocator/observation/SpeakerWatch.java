@@ -37,25 +37,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the speakers to plan with: those that have reported and are members of the cluster. An
- * unreachable member does not lose its addresses, because the observer itself may be stalled or cut
- * off, and a standby replaces a dead speaker long before the next plan. See {@link
- * io.herald.allocator.placement.UnreachableOwners}. The actor notifies its owner at the start and
- * on each change, and removes the reports of speakers that are gone permanently.
+ * A child actor of the allocator that tracks which speakers it can plan with: those that are
+ * cluster members and have replicated a report about their node. It sends a {@link Live} to the
+ * allocator at the start and after each change. It also deletes the reports of speakers that have
+ * been gone for ten minutes.
+ *
+ * <p>A speaker does not lose its addresses merely because it is unreachable. The allocator's own
+ * node may be the one that is stalled or cut off, and if the speaker's node is really dead, a
+ * standby takes over without waiting for a new plan. See {@link
+ * io.herald.allocator.placement.UnreachableOwners}.
  */
 public final class SpeakerWatch {
 
   private static final Logger log = LoggerFactory.getLogger(SpeakerWatch.class);
 
   /**
-   * The state that is sent to the owner.
+   * The speakers' reports, sorted by whether the allocator can plan with each speaker.
    *
    * @param reports the reports of the live speakers, by node name
-   * @param missingSpeakers the last reports of the speakers that have been unreachable for a while,
-   *     or were removed from the cluster, without having announced their shutdown
-   * @param departed the nodes among those whose speakers are leaving or have left the cluster
-   * @param links the interfaces in every report, including those of speakers that have left
-   * @param allReported whether every reachable speaker has reported
+   * @param missingSpeakers the last reports of the speakers that have been unreachable for 5 s, or
+   *     were removed from the cluster, without having announced their shutdown
+   * @param departed the nodes of those missing speakers that are leaving or have left the cluster
+   * @param links the network interfaces of each node that has a report, even if its speaker has
+   *     left
+   * @param allReported whether every reachable cluster member has a report
    */
   public record Live(
       Map<String, SpeakerReport> reports,
@@ -67,9 +72,10 @@ public final class SpeakerWatch {
     public static final Live NONE = new Live(Map.of(), Map.of(), Set.of(), Map.of(), false);
 
     /**
-     * Returns the missing speakers whose nodes are alive: this speaker stands in for them, or they
-     * have left the cluster and their hosts are not silent. The second case covers rollouts in
-     * large clusters, where a speaker watches only some nodes.
+     * Returns the reports of the missing speakers whose nodes are still alive. A node counts as
+     * alive if the local speaker is a stand-in for it. It also does if its speaker has left the
+     * cluster and the node is not known to be silent. That covers a rolling update of a large
+     * cluster, where each speaker exchanges heartbeats with only some nodes.
      */
     public List<SpeakerReport> missingOnLiveNodes(NodeView nodes) {
       Set<String> silent = nodes.silentHosts();
@@ -85,7 +91,10 @@ public final class SpeakerWatch {
 
   public interface Command {}
 
-  /** The names of all Nodes in Kubernetes. The owner sends this every few seconds. */
+  /**
+   * The names of all Nodes in Kubernetes. The allocator sends this every 5 s, so that the speakers
+   * of deleted Nodes can be removed from the cluster.
+   */
   public record Nodes(Set<String> names) implements Command {}
 
   private record Reports(Map<String, SpeakerReport> reports) implements Command {}
@@ -96,11 +105,17 @@ public final class SpeakerWatch {
 
   private enum Timer implements Command {
     SWEEP,
-    /** A member may have been unreachable for longer than the timeout. */
+    /**
+     * A timer message to read the cluster's membership again, because an unreachable member may
+     * have exceeded its timeout, or Akka may have updated its state late.
+     */
     RECHECK
   }
 
-  /** A speaker that is unreachable for longer is reported in {@code missingSpeakers}. */
+  /**
+   * How long a speaker may be unreachable before the allocator treats it as missing instead of
+   * live.
+   */
   private static final Duration UNREACHABLE_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration SWEEP = Duration.ofMinutes(1);
@@ -129,7 +144,8 @@ public final class SpeakerWatch {
     system = context.getSystem();
     cluster = Cluster.get(system);
     ActorRef<Command> me = context.getSelf();
-    // The child's termination is not handled, so it stops this actor too.
+    // Follow the speakers' replicated reports in a child actor. There is no handler for {@code
+    // Terminated}, so this actor fails if the child stops.
     context.watch(
         context.spawn(
             ReplicatedReports.SPEAKERS.follow(all -> me.tell(new Reports(all))), "reports"));
@@ -167,7 +183,10 @@ public final class SpeakerWatch {
     return tell();
   }
 
-  /** Akka may update {@code cluster.state()} after this event, so it is read again later. */
+  /**
+   * Handles a change of the cluster's membership. Akka may update {@code cluster.state()} only
+   * after it has sent the event, so the state is read at once and again a second later.
+   */
   private Behavior<Command> onMembers() {
     timers.startSingleTimer(MembersChanged.CHANGED, Timer.RECHECK, Duration.ofSeconds(1));
     return tell();
@@ -190,7 +209,10 @@ public final class SpeakerWatch {
     return members;
   }
 
-  /** Downs the unreachable members whose Nodes were deleted. A live speaker would rejoin. */
+  /**
+   * Removes from the Akka cluster each speaker that has been unreachable for 5 s and whose Node was
+   * deleted. A mistake does no lasting harm, because a speaker that is still alive rejoins.
+   */
   private Behavior<Command> onNodes(Nodes nodes) {
     Set<Lane> timedOut = timedOut(unreachable());
     Set<Lane> deleted =
@@ -203,7 +225,7 @@ public final class SpeakerWatch {
       if (deleted.contains(Members.lane(member.uniqueAddress()))) {
         log.atInfo()
             .addKeyValue("member", member.address().hostPort())
-            .log("removing the member of a node that was deleted");
+            .log("removing an unreachable speaker from the cluster, because its Node was deleted");
         cluster.manager().tell(new Down(member.address()));
       }
     }
@@ -237,7 +259,10 @@ public final class SpeakerWatch {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the members that are unreachable for longer than a load spike or a brief outage. */
+  /**
+   * Returns the cluster members that have been unreachable for {@link #UNREACHABLE_TIMEOUT}, which
+   * is longer than a load spike lasts. Schedules another check if others are unreachable too.
+   */
   private Set<Lane> timedOut(Set<Lane> unreachable) {
     long now = System.nanoTime();
     unreachableSince.keySet().retainAll(unreachable);
@@ -250,16 +275,27 @@ public final class SpeakerWatch {
     return timedOut;
   }
 
-  /** What a speaker's last report counts for in the next plan. */
+  /**
+   * The state of a speaker in the Akka cluster, which decides whether the allocator plans with it.
+   */
   private enum Presence {
     REACHABLE,
-    /** It keeps its addresses, because the observer itself may be cut off. */
+    /**
+     * The speaker has been unreachable for less than 5 s. It still counts as live, because the
+     * allocator's own node may be the one that is cut off.
+     */
     BRIEFLY_UNREACHABLE,
-    /** It has been unreachable for longer than the timeout. */
+    /** The speaker has been unreachable for 5 s or more, and counts as missing. */
     TIMED_OUT,
-    /** It is no longer a member, and did not announce a handover. */
+    /**
+     * The speaker is no longer a full cluster member, but has not announced a shutdown. It counts
+     * as missing.
+     */
     DEPARTED,
-    /** It has handed over and left. */
+    /**
+     * The speaker has announced its shutdown and left the cluster, so the allocator plans without
+     * it.
+     */
     SHUT_DOWN;
 
     static Presence of(

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The last change of owner of each address since the Lease was acquired. Not thread-safe. */
+/**
+ * Records the last change of owner that this allocator has made for each address, to show it to
+ * operators. Not thread-safe.
+ */
 final class Moves {
 
   private final Map<IpAddress, Move> last = new TreeMap<>();

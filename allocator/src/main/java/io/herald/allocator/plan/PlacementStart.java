@@ -3,13 +3,17 @@ package io.herald.allocator.plan;
 import java.time.Duration;
 
 /**
- * Decides when a new allocator may first place addresses. A speaker that has not reported yet would
- * count as dead and lose its addresses. And the first speaker of a new cluster would get every
- * address and keep it. So it waits a little for the others. Not thread-safe.
+ * Decides when a newly started allocator may make its first plan. It waits for a report from every
+ * reachable speaker, because a speaker without one would count as dead and lose its addresses. The
+ * very first plan of a cluster waits for a speaker on every Node, because the first speaker would
+ * otherwise get all addresses and keep them. Either wait ends after 3 s. Not thread-safe.
  */
 public final class PlacementStart {
 
-  /** How long the first plan waits for further speakers after the first one. */
+  /**
+   * How long the allocator's first plan waits for the reports of further speakers, once one speaker
+   * has reported.
+   */
   public static final Duration WAIT = Duration.ofSeconds(3);
 
   private enum State {
@@ -26,12 +30,20 @@ public final class PlacementStart {
     }
   }
 
-  /** Whether this term has made plans. */
+  /**
+   * Returns whether the wait for the speakers' reports is over, and the allocator has begun to make
+   * plans.
+   */
   public boolean hasStarted() {
     return state == State.STARTED;
   }
 
-  /** Whether a plan may be made; {@code complete} is true once all expected speakers reported. */
+  /**
+   * Returns whether the allocator may make a plan. It never may while no speaker has reported.
+   *
+   * @param speakers the number of live speakers that have reported
+   * @param complete whether all expected speakers have reported
+   */
   public boolean tryStart(int speakers, boolean complete) {
     if (speakers == 0) {
       return false;

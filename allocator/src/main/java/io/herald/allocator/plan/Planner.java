@@ -31,7 +31,16 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Recomputes the {@link Plan} in each pass, and publishes it if it changed. Not thread-safe. */
+/**
+ * Recomputes the {@link Plan} in each allocation pass, and publishes it if it has changed. {@link
+ * Placement} makes the decisions; this class keeps what they need from earlier passes, and gives
+ * each plan its version.
+ *
+ * <p>A version consists of a term number and a sequence number. The Lease's holder uses the Lease's
+ * term number, which is higher than that of any earlier plan. An allocator without the Lease
+ * continues the term of the plan that it found, after a random gap in the sequence, so that two
+ * such allocators do not use the same version. Not thread-safe.
+ */
 public final class Planner {
 
   private static final Logger log = LoggerFactory.getLogger(Planner.class);
@@ -52,9 +61,13 @@ public final class Planner {
   private Set<Event> publishedEvents = Set.of();
 
   /**
-   * Continues from the plan of another allocator, or from {@link Plan#EMPTY}.
+   * Creates a planner that continues from another allocator's plan, or from {@link Plan#EMPTY}.
    *
-   * @param term the current term of the Lease, which is 0 while it has not been acquired
+   * @param term supplies the Lease's term number, which is 0 while the Lease has not been acquired
+   * @param missingSpeakers supplies the nodes whose speakers are unreachable, or have left without
+   *     announcing their shutdown
+   * @param speakersDown supplies the last reports of those missing speakers whose nodes are still
+   *     alive
    */
   public Planner(
       LongSupplier term,
@@ -79,12 +92,15 @@ public final class Planner {
     return plan;
   }
 
-  /** Returns the plan with standbys in place of owners that may be dead. */
+  /**
+   * Returns the plan as the nodes probably carry it out. The published plan keeps an unreachable
+   * owner, which may only be cut off; this one names the node that would take over from it.
+   */
   public Plan observedPlan() {
     return observedPlan;
   }
 
-  /** The last change of owner of each address in this term. */
+  /** Returns the last change of owner that this planner has made for each address. */
   public Map<IpAddress, Move> moves() {
     return moves.last();
   }
@@ -93,20 +109,25 @@ public final class Planner {
     return steadyPods.stablePodNodes(nanos);
   }
 
-  /** The addresses that should move, each with a node through which its Service answers. */
+  /**
+   * Returns the addresses that should move because the forwarding check gets no answer from their
+   * Service through the owner. Each maps to a node through which the Service does answer.
+   */
   public Map<IpAddress, String> unservedAddresses(Collection<SpeakerReport> speakers, long nanos) {
     return unserved.update(speakers, plan, nanos);
   }
 
-  /** Whether the cluster never had a plan. */
+  /** Returns whether no allocator has made a plan in this cluster yet. */
   public boolean isFirst() {
     return plan.version().equals(PlanVersion.NONE);
   }
 
   /**
-   * Makes the next plan; {@code input} has this planner's plan as the previous one.
+   * Computes the next plan, and publishes it if it differs from the current one.
    *
-   * @param routed the addresses announced over BGP, which may be probed as well
+   * @param input the input of placement, whose previous plan must be {@link #plan()}
+   * @param routed the addresses that are announced over BGP, which the forwarding check may use as
+   *     targets too
    */
   public PlacementResult place(PlacementInput input, List<RoutedAddress> routed, long nanos) {
     PlacementResult placed = Placement.place(input, settings, nextVersion());
@@ -138,14 +159,18 @@ public final class Planner {
     return placement;
   }
 
-  /** Predicts which Services would not be announced at unplanned addresses. Changes nothing. */
+  /**
+   * Predicts which Services would not be announced if they had the addresses in {@code input}. This
+   * neither changes nor publishes the plan.
+   */
   public Map<ServiceKey, Unannounced> preview(PlacementInput input) {
     return Placement.place(input, settings, nextVersion()).unannouncedServices();
   }
 
   /**
-   * Returns the next version, in the Lease's term if that is higher than the plan's. Otherwise
-   * counting continues in the plan's term, since speakers ignore a lower version.
+   * Returns the version for the next plan. It has the Lease's term number if that is higher than
+   * the current plan's. Otherwise it continues the current plan's sequence, since speakers ignore a
+   * plan with a lower version.
    */
   private PlanVersion nextVersion() {
     long own = term.getAsLong();

@@ -23,9 +23,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Picks the Service ports for the forwarding check: that of the API server, and a few of the
- * tenants'. The oldest Services are taken, so that new ones do not change the choice. Pure, and
- * linear in the number of Services and their nodes.
+ * Picks the Service ports that the forwarding check probes, which the plan then lists for all
+ * speakers.
+ *
+ * <p>The targets are the API server's Service and, for each IP family, four Services with {@code
+ * externalTrafficPolicy: Cluster} and two with {@code Local} on each node; 64 at most. The oldest
+ * Services of each namespace are preferred, so that new Services do not change the choice. Services
+ * with source ranges or session affinity, or without a TCP port or a ready pod, are not probed. The
+ * time taken is linear in the number of Services and their nodes.
  */
 final class ProbeTargets {
 
@@ -36,10 +41,20 @@ final class ProbeTargets {
 
   private record Option(Service service, IpAddress address) {}
 
-  /** A scope that needs targets: one node with policy Local, or all nodes with policy Cluster. */
+  /**
+   * A group of Services of one IP family from which a few are picked as targets of the forwarding
+   * check.
+   *
+   * @param node the node on which the Services with {@code externalTrafficPolicy: Local} have pods;
+   *     empty for the Services with {@code Cluster}, which can be probed through any node
+   */
   private record Slot(IpFamily family, Optional<String> node) {}
 
-  /** Policy Cluster comes first, since such a target covers every node. */
+  /**
+   * The order of preference among possible probe targets: first Services with {@code
+   * externalTrafficPolicy: Cluster}, since they can be probed through every node, and then the
+   * oldest.
+   */
   private static final Comparator<Option> ORDER =
       Comparator.comparing((Option option) -> option.service().localTrafficOnly())
           .thenComparing(option -> option.service().created())
@@ -48,7 +63,10 @@ final class ProbeTargets {
 
   private ProbeTargets() {}
 
-  /** The targets among the addresses that are announced at layer 2 or over BGP. */
+  /**
+   * Returns the targets of the forwarding check: the API server's Service, followed by a few of the
+   * Services that are announced on layer 2 or over BGP.
+   */
   static List<ProbeTarget> pick(ClusterSnapshot snapshot, Plan plan, List<RoutedAddress> routed) {
     Map<Slot, TreeSet<Option>> slots = new HashMap<>();
     for (Assignment assignment : plan.assignments().values()) {
@@ -93,7 +111,8 @@ final class ProbeTargets {
     for (Optional<String> node : nodes) {
       TreeSet<Option> oldest =
           slots.computeIfAbsent(new Slot(address.family(), node), unused -> new TreeSet<>(ORDER));
-      // Further addresses of a Service in the same family compare equal, and are not added.
+      // Add the Service as a possible target. If it has several addresses of this IP family, they
+      // compare as equal, so only the first is added.
       oldest.add(new Option(service, address));
       if (oldest.size() > (local ? LOCAL_PER_NODE : CLUSTER_PER_FAMILY)) {
         oldest.remove(mostDispensable(oldest));
@@ -101,7 +120,11 @@ final class ProbeTargets {
     }
   }
 
-  /** The newest of a namespace that has several, so that no tenant crowds out the others. */
+  /**
+   * Returns the probe target to drop when there are too many: the newest Service whose namespace
+   * has an older one among them, or else the newest of all. This keeps one namespace from crowding
+   * out the others.
+   */
   private static Option mostDispensable(TreeSet<Option> options) {
     Set<String> namespaces = new HashSet<>();
     Option dispensable = options.last();
@@ -113,7 +136,11 @@ final class ProbeTargets {
     return dispensable;
   }
 
-  /** If there are too many nodes, those for which the Service was chosen come first. */
+  /**
+   * Returns the probe target for a Service. With {@code externalTrafficPolicy: Local}, the target
+   * lists up to 32 nodes that have a ready pod, starting with those in {@code chosenFor}, which
+   * rely on this Service for their check.
+   */
   private static ProbeTarget target(
       ClusterSnapshot snapshot, Option option, Set<String> chosenFor) {
     Service service = option.service();

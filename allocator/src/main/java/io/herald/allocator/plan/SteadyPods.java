@@ -8,17 +8,25 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tracks how long other nodes have had pods that an address's owner lacks, so that no address moves
- * because of a restart, a rollout or a failing probe. Not thread-safe.
+ * Delays the move of an address that follows its pods, as with {@code trafficDistribution:
+ * PreferSameNode}. When the owner has no pod of the Service, the address moves only to a node that
+ * has had one for ten seconds since then. So a pod's restart, a rollout or a briefly failing
+ * readiness probe moves nothing. Not thread-safe.
  */
 final class SteadyPods {
 
-  /** Longer than most pods take to restart, and longer than detecting a dead node takes. */
+  /**
+   * How long a Service's pods must have been on other nodes than the owner before the address
+   * follows them. This is longer than most pods take to restart, and longer than it takes to detect
+   * a dead node.
+   */
   static final Duration STABILIZATION_TIMEOUT = Duration.ofSeconds(10);
 
   private Map<IpAddress, Map<String, Long>> since = Map.of();
 
-  /** Records which nodes have pods that the addresses' owners lack. */
+  /**
+   * Records, for each address whose owner lacks a pod of its Service, which other nodes have one.
+   */
   void update(Map<IpAddress, Set<String>> nodesWithLocalPods, long nanos) {
     Map<IpAddress, Map<String, Long>> now = new HashMap<>();
     nodesWithLocalPods.forEach(
@@ -33,7 +41,10 @@ final class SteadyPods {
     since = now;
   }
 
-  /** Returns the nodes that have had these pods for long enough. */
+  /**
+   * Returns, for each address whose owner lacks a pod of its Service, the nodes that have had one
+   * throughout the last {@link #STABILIZATION_TIMEOUT}.
+   */
   Map<IpAddress, Set<String>> stablePodNodes(long nanos) {
     Map<IpAddress, Set<String>> stable = new HashMap<>();
     since.forEach(

@@ -9,25 +9,35 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Decides which addresses move because their Service answers through another node but not through
- * their owner. An overload follows the address, so each address moves only once until its trouble
- * has ended. Not thread-safe.
+ * Decides which addresses move because the forwarding check gets no answer from their Service
+ * through the owner, but does through another node. The cause may be an overload, which would
+ * follow the address from node to node. So an address moves only once, and may move again only
+ * after ten minutes without such a failure. Not thread-safe.
  */
 final class UnservedAddresses {
 
-  /** The trouble has ended when no owner has reported it for this long. */
+  /**
+   * How long no owner must have reported that an address's Service fails to answer, before the
+   * address may move again for that reason.
+   */
   static final Duration QUIET_PERIOD = Duration.ofMinutes(10);
 
   /**
-   * The trouble of one address.
+   * A period in which the owners of an address keep reporting that its Service does not answer
+   * through them.
    *
-   * @param moved whether the address has left the node on which the trouble began
+   * @param firstOwner the owner that reported the failure first
+   * @param moved whether the address has left that node since
+   * @param reportedAt the time of the latest report
    */
   private record Trouble(String firstOwner, boolean moved, long reportedAt) {}
 
   private final Map<IpAddress, Trouble> troubles = new HashMap<>();
 
-  /** Returns the addresses that should move, each with the node through which it answers. */
+  /**
+   * Returns the addresses that should move because their Service does not answer through the owner.
+   * Each maps to a node through which the Service does answer.
+   */
   Map<IpAddress, String> update(Collection<SpeakerReport> speakers, Plan plan, long now) {
     troubles.keySet().retainAll(plan.assignments().keySet());
     troubles.values().removeIf(trouble -> now - trouble.reportedAt() > QUIET_PERIOD.toNanos());

@@ -1,4 +1,7 @@
-/** Computes a term's plan from that of earlier terms, and writes it to every speaker. */
+/**
+ * Computes each new plan from the previous one, and keeps the history and timing that placement
+ * needs between allocation passes.
+ */
 @NullMarked
 package io.herald.allocator.plan;
 

@@ -7,21 +7,42 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Limits how fast healthy Services get the conditions that they lack. Not thread-safe. */
+/**
+ * Limits how fast the conditions {@code Allocated} and {@code Announced} are added to healthy
+ * Services that lack them. Only {@code kubectl wait} needs them there, so these writes must not
+ * load the API server.
+ *
+ * <p>There are two kinds of such Services. An <em>incomplete</em> one got its address from this
+ * allocator before the first plan was made, and is completed as soon as possible. An
+ * <em>adopted</em> one had its address already, for example from MetalLB. Starting a minute after
+ * the first plan, ten of those are written every 5 s. Not thread-safe.
+ */
 final class ConditionBackfill {
-  /** How long a term waits before it adds conditions to adopted Services. */
+  /**
+   * How long after its first plan the allocator starts to add missing conditions to Services that
+   * had their address before it started.
+   */
   static final Duration ADOPTION_DELAY = Duration.ofMinutes(1);
 
-  /** The interval between batches of adopted Services that get their conditions. */
+  /** The interval between two batches of existing Services that get their missing conditions. */
   static final Duration ADOPTION_INTERVAL = Duration.ofSeconds(5);
 
-  /** This is two per second, so ten thousand Services take an hour and a half. */
+  /**
+   * How many existing Services get their missing conditions in one batch. With a batch every 5 s,
+   * ten thousand Services take an hour and a half.
+   */
   static final int ADOPTION_BATCH = 10;
 
-  /** Limits the incomplete Services that one pass completes, since new addresses come first. */
+  /**
+   * How many Services that got their address before the first plan may get their missing condition
+   * in one allocation pass. The limit keeps these writes from delaying those of new addresses.
+   */
   static final int COMPLETION_BATCH = 50;
 
-  /** Services whose address this term wrote before it knew whether it would be announced. */
+  /**
+   * The Services whose address was written without the condition {@code Announced}, because the
+   * allocator had not made a plan yet.
+   */
   private final Set<ServiceKey> incomplete = new HashSet<>();
 
   private long nextAdoption;
@@ -33,14 +54,23 @@ final class ConditionBackfill {
     incomplete.add(service);
   }
 
-  /** Renews the allowances. Adoption begins only once there is a plan. */
+  /**
+   * Sets how many Services may get their missing conditions in the allocation pass that begins.
+   *
+   * @param services all Services that exist
+   * @param planned whether this pass has made a plan; if not, Services that had their address
+   *     before this allocator started have to wait
+   */
   void beginPass(Set<ServiceKey> services, boolean planned, long nanos) {
     incomplete.retainAll(services);
     adoptionsLeft = planned ? adoptionsDue(nanos) : 0;
     completionsLeft = COMPLETION_BATCH;
   }
 
-  /** Returns whether the Service lacks a condition and may get it in this pass. */
+  /**
+   * Returns whether the Service lacks a condition and may get it in this allocation pass. If so,
+   * the Service counts towards the pass's limit.
+   */
   boolean admit(Service service) {
     if (service.conditions().containsKey(ServiceCondition.ALLOCATED)
         && service.conditions().containsKey(ServiceCondition.ANNOUNCED)) {

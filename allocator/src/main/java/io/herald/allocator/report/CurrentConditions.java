@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Words the conditions {@code Allocated} and {@code Announced} as they are now. Pure. */
+/**
+ * Builds the conditions {@code Allocated} and {@code Announced} that describe a Service's current
+ * state. {@link ServiceConditions} decides whether they are worth a write.
+ */
 final class CurrentConditions {
   private static final int MAX_MESSAGE_LENGTH = 1000;
 
@@ -45,7 +48,8 @@ final class CurrentConditions {
               "IPAllocated",
               update.pool().map(pool -> "from pool \"" + pool + "\"").orElse("")));
     }
-    // Without a reason the decision is still pending, so an earlier failure is kept.
+    // The Service has no address. If there is no reason for that, allocation has not decided yet,
+    // so keep the false condition that the Service may already have.
     return unassigned == null
         ? Optional.ofNullable(update.service().conditions().get(ServiceCondition.ALLOCATED))
             .filter(shown -> !shown.holds())

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * Limits the logging of failed status writes: once for each reason, however many Services and
- * attempts it affects, and again if it persists for a while. Not thread-safe.
+ * Limits the logging of failed status writes. Each reason is logged at most once in ten minutes,
+ * however many Services and attempts it affects. Not thread-safe.
  */
 public final class FailedWrites {
 
@@ -29,10 +29,10 @@ public final class FailedWrites {
   }
 
   /**
-   * Records a failure.
+   * Records that a Service's status could not be written.
    *
-   * @return empty if it should not be logged; else the number of suppressed failures with this
-   *     reason
+   * @return empty if the failure should not be logged; otherwise the number of failures with this
+   *     reason that were suppressed since the last log line
    */
   public OptionalInt add(ServiceKey service, String reason, long nanos) {
     String key = withoutNames(service, reason);
@@ -48,7 +48,10 @@ public final class FailedWrites {
     return OptionalInt.of(before == null ? 0 : before.suppressed);
   }
 
-  /** Removes the Service's name from the reason, so that it is the same for all Services. */
+  /**
+   * Returns the error message without the Service's name and namespace, so that the same error has
+   * the same text for all Services.
+   */
   private static String withoutNames(ServiceKey service, String reason) {
     return reason
         .replace(service.toString(), "")

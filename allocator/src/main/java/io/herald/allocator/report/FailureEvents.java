@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Publishes the event {@code announceFailed} when a condition turns false. Not thread-safe. */
+/**
+ * Publishes the event {@code announceFailed} when a Service's condition {@code Announced} becomes
+ * false. Not thread-safe.
+ */
 final class FailureEvents {
   private static final Set<String> WITHOUT_EVENT =
       Set.of(
@@ -29,9 +32,10 @@ final class FailureEvents {
   }
 
   /**
-   * Publishes one event that explains why the Service is not announced. Some causes get none: pods
-   * that do not serve are the user's concern, missing interfaces have their own event, and a lack
-   * of usable interfaces is reported for the node rather than for each Service.
+   * Publishes {@code announceFailed} if this status write sets {@code Announced} to false, or
+   * changes the explanation. Three reasons get no such event: {@code NoEndpoints} is the user's
+   * concern, {@code NoSuchInterface} has an event of its own with MetalLB's text, and {@code
+   * NoUsableInterface} is reported once on the Node instead of on each Service.
    */
   void onWrite(StatusUpdate update) {
     Service service = update.service();

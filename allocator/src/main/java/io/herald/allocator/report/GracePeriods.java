@@ -11,18 +11,34 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps short problems out of the condition {@code Announced}. Not thread-safe. */
+/**
+ * Delays setting a Service's condition {@code Announced} to false, so that a short problem causes
+ * no write. The delay is 5 s, or 15 s if no BGP session is up, or a minute if no pod serves. A
+ * failed health check of a node is reported at once. Not thread-safe.
+ */
 final class GracePeriods {
-  /** The delay before a problem is reported. Replaced pods and speakers are back by then. */
+  /**
+   * How long a Service is normally unannounced before its condition says so. A replaced pod or
+   * speaker is back within this time.
+   */
   static final Duration GRACE = Duration.ofSeconds(5);
 
-  /** How long pods may take to start and pull their images before a lack of them is reported. */
+  /**
+   * How long a Service may have no serving pod before its condition says so. Pods need this time to
+   * pull their images and start.
+   */
   static final Duration POD_START_GRACE = Duration.ofMinutes(1);
 
-  /** A session that was reset is back by then, with the default {@code connectTime}. */
+  /**
+   * How long a Service may lack an established BGP session before its condition says so. With the
+   * default {@code connectTime}, a session that was reset is back within this time.
+   */
   static final Duration SESSION_GRACE = Duration.ofSeconds(15);
 
-  /** A false condition, and since when its reason and its message have been the same. */
+  /**
+   * A Service's current false condition {@code Announced}, with the times at which its reason and
+   * its message last changed.
+   */
   private record Pending(ServiceCondition condition, long reasonSince, long messageSince) {
     Pending next(ServiceCondition now, long nanos) {
       return new Pending(
@@ -34,7 +50,11 @@ final class GracePeriods {
 
   private final Map<ServiceKey, Pending> pending = new HashMap<>();
 
-  /** Returns {@code now} unless it is a problem in its grace period; then the condition stays. */
+  /**
+   * Returns the condition {@code Announced} that the Service's status should have. That is the
+   * given one, unless it is false and its grace period is still running. In that case it is the one
+   * that the status has already.
+   */
   Optional<ServiceCondition> filter(Service service, Optional<ServiceCondition> now, long nanos) {
     if (now.isEmpty() || now.get().holds()) {
       end(service.key());
@@ -46,7 +66,9 @@ final class GracePeriods {
             .next(now.get(), nanos);
     pending.put(service.key(), problem);
     ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
-    // A message that keeps changing must neither hide the problem nor cause a write each time.
+    // Count the grace period from the last change of the reason, so that a message that keeps
+    // changing cannot hide the problem. Once the status shows that reason, count from the last
+    // change of the message, so that not every change causes a write.
     long since =
         shown == null || !shown.reason().equals(now.get().reason())
             ? problem.reasonSince()
@@ -62,10 +84,17 @@ final class GracePeriods {
     pending.keySet().retainAll(services);
   }
 
-  /** Returns the grace period. The long ones apply only to Services that were healthy. */
+  /**
+   * Returns how long a problem must last before it is written to the condition {@code Announced}.
+   * The longer periods for missing pods and BGP sessions apply only if the status shows no problem
+   * yet.
+   *
+   * @param shown the condition that the Service's status has, if any
+   */
   private static Duration grace(ServiceCondition problem, @Nullable ServiceCondition shown) {
     if (problem.reason().equals(Cause.NODE_CHECK_FAILED.toString())) {
-      // The speakers have confirmed the failure already.
+      // Report a node's failed health check at once, because the speakers have already waited to
+      // confirm the failure.
       return Duration.ZERO;
     }
     boolean wasHealthy = shown == null || shown.holds();

@@ -17,7 +17,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports a node that cannot announce or fails a check, once per failure. Not thread-safe. */
+/**
+ * Publishes an event on a Node when it has no usable interface, its kube-proxy is down, or it fails
+ * a health check. Each failure is reported once. Not thread-safe.
+ */
 public final class NodeReports {
 
   private static final Logger log = LoggerFactory.getLogger(NodeReports.class);
@@ -56,7 +59,8 @@ public final class NodeReports {
   }
 
   /**
-   * Reports new failures of checks, and recoveries.
+   * Publishes an event on each Node that has begun to fail the forwarding check or the kubelet
+   * check, or passes it again.
    *
    * @param nodes the names of all Nodes
    * @param speakers the nodes with a live speaker
@@ -75,7 +79,8 @@ public final class NodeReports {
               }
             });
     for (String node : List.copyOf(failures.keySet())) {
-      // A failure also disappears when the node dies, which is not a recovery.
+      // Report a recovery only if the node is alive. A failed check also disappears from the view
+      // when the node dies.
       NodeStatus status = view.status(node);
       boolean alive =
           status == NodeStatus.UNKNOWN ? speakers.contains(node) : status != NodeStatus.NODE_DOWN;
@@ -90,7 +95,7 @@ public final class NodeReports {
     }
   }
 
-  /** Reports the nodes whose kube-proxy has gone down. */
+  /** Publishes an event on each Node whose kube-proxy has gone down since the last call. */
   public void reportKubeProxies(Collection<Node> nodes) {
     Set<String> down =
         nodes.stream()
@@ -112,7 +117,10 @@ public final class NodeReports {
     };
   }
 
-  /** Publishes an event. As in the kubelet's events, the uid is the node's name, for kubectl. */
+  /**
+   * Logs and publishes an event on a Node. As in the kubelet's events, the node's name serves as
+   * its UID, which lets {@code kubectl describe node} find the event.
+   */
   private void report(String node, Event.Type type, String reason, String message) {
     (type == Event.Type.WARNING ? log.atWarn() : log.atInfo())
         .addKeyValue("node", node)

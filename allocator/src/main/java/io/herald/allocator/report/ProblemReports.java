@@ -9,7 +9,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports each configuration problem once, and again only if it recurs. Not thread-safe. */
+/**
+ * Logs each configuration problem and publishes it as an event. A problem is reported once, and
+ * again only if it goes away and comes back. Not thread-safe.
+ */
 public final class ProblemReports {
 
   private static final Logger log = LoggerFactory.getLogger(ProblemReports.class);
@@ -23,7 +26,11 @@ public final class ProblemReports {
     this.node = node;
   }
 
-  /** Reports new problems; {@code configured} is true if a valid configuration is active. */
+  /**
+   * Reports the configuration problems that were not in the list of the last call.
+   *
+   * @param configured whether a valid configuration is in force
+   */
   public void report(List<ConfigurationProblem> problems, boolean configured) {
     for (ConfigurationProblem problem : problems) {
       if (!reported.contains(problem)) {

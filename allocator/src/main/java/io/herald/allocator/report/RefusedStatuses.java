@@ -13,7 +13,10 @@ import java.util.function.Consumer;
  */
 public final class RefusedStatuses {
 
-  /** The number of rejections that causes an event. A single one may be transient. */
+  /**
+   * How often the API server must reject a Service's status before an event is published. A single
+   * rejection may be transient.
+   */
   private static final int EVENT_THRESHOLD = 2;
 
   private final Consumer<Event> publish;
@@ -25,7 +28,10 @@ public final class RefusedStatuses {
     this.node = node;
   }
 
-  /** Records that the server rejected the status. The caller retries the write. */
+  /**
+   * Records that the API server has rejected a Service's status, and publishes an event at the
+   * second rejection. The caller retries the write.
+   */
   public void refused(StatusUpdate update, String reason) {
     if (refusals.merge(update.service().key(), 1, Integer::sum) == EVENT_THRESHOLD) {
       publish.accept(
@@ -42,7 +48,10 @@ public final class RefusedStatuses {
     }
   }
 
-  /** Resets the count after the server accepted a status or the Service has changed. */
+  /**
+   * Resets the count of a Service's rejected status writes, after one was accepted or the Service
+   * has changed.
+   */
   public void reset(ServiceKey service) {
     refusals.remove(service);
   }

@@ -15,7 +15,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Tracks each speaker's {@link Claim} on an address, and publishes events. Not thread-safe. */
+/**
+ * Tracks the claims, which are the nodes' messages that they announce an address, so that the plan
+ * can follow takeovers. Also publishes the events {@code nodeAssigned} and {@code AddressConflict}
+ * on the Services. Not thread-safe.
+ */
 public final class ReportedClaims {
 
   private final Consumer<Event> publish;
@@ -24,7 +28,10 @@ public final class ReportedClaims {
 
   private record Reported(String uid, IpAddress address, String node) {
 
-    /** Whether the address has moved, or the Service was replaced by one of the same name. */
+    /**
+     * Returns whether a newer announcement replaces this one, because the same address is on
+     * another node, or the Service was recreated under the same name.
+     */
     boolean isSupersededBy(Reported now) {
       return !uid.equals(now.uid) || (address.equals(now.address) && !node.equals(now.node));
     }
@@ -34,7 +41,10 @@ public final class ReportedClaims {
     this.publish = publish;
   }
 
-  /** Returns the claims that are newer than the plan, which result from takeovers. */
+  /**
+   * Returns the nodes' claims on addresses whose epoch is higher than the plan's, and discards all
+   * others. Such a claim comes from a takeover that the plan does not show yet.
+   */
   public Set<Claim> ahead(Plan plan) {
     claims
         .values()
@@ -62,7 +72,10 @@ public final class ReportedClaims {
         .forEach(key -> reportOnce(key, claim, snapshot));
   }
 
-  /** Publishes one event for each Service and node, whichever of its addresses is announced. */
+  /**
+   * Publishes the event {@code nodeAssigned}, unless the node is already known to announce an
+   * address of this Service.
+   */
   private void reportOnce(ServiceKey key, Claim claim, ClusterSnapshot snapshot) {
     Service service = snapshot.services().get(key);
     if (service == null) {
@@ -70,8 +83,8 @@ public final class ReportedClaims {
     }
     Reported now = new Reported(service.uid(), claim.address(), claim.node());
     Set<Reported> known = reported.computeIfAbsent(key, unused -> new HashSet<>());
-    known.removeIf(one -> one.isSupersededBy(now));
-    boolean nodeKnown = known.stream().anyMatch(one -> one.node().equals(claim.node()));
+    known.removeIf(earlier -> earlier.isSupersededBy(now));
+    boolean nodeKnown = known.stream().anyMatch(earlier -> earlier.node().equals(claim.node()));
     known.add(now);
     if (!nodeKnown) {
       publish.accept(
@@ -99,7 +112,7 @@ public final class ReportedClaims {
             .formatted(conflict.address(), conflict.mac(), conflict.node(), conflict.link());
     String consequence =
         conflict.announced()
-            ? "it is defended; find that host and give it another address"
+            ? "Herald continues to announce it; find that host and give it another address"
             : "it is not announced and is kept out of allocation for now; remove it from the pool"
                 + " or from that host";
     return new Event(

@@ -21,7 +21,14 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the desired state of the status objects, at most once a second. Not thread-safe. */
+/**
+ * Computes the desired ServiceL2Status and ServiceBGPStatus objects and the statuses of the
+ * IPAddressPools, and passes them on to be written. It does so at most once a second, so a pool
+ * costs at most one patch a second for any number of Services.
+ *
+ * <p>A ServiceL2Status or ServiceBGPStatus is created or deleted when a node starts or stops
+ * announcing a Service, and updated when the node uses other interfaces. Not thread-safe.
+ */
 public final class StatusReports {
 
   public static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -38,13 +45,16 @@ public final class StatusReports {
   }
 
   /**
-   * Reports the current state if it changed.
+   * Passes on the desired status objects if the plan, the BGP routes or the pools' usage have
+   * changed.
    *
-   * @param now the term's own plan, since the one before may name speakers that are gone
-   * @return whether a change has to wait until {@link #INTERVAL} has passed
+   * @param plan a plan that this allocator has made, since the previous allocator's plan may name
+   *     speakers that are gone
+   * @return whether the rate limit has held a change back, so that the caller must call again after
+   *     {@link #INTERVAL}
    */
-  public boolean update(Plan now, RoutingTerm.State routes, List<PoolUsage> usage, long nanos) {
-    State state = new State(now, routes, usage);
+  public boolean update(Plan plan, RoutingTerm.State routes, List<PoolUsage> usage, long nanos) {
+    State state = new State(plan, routes, usage);
     if (state.equals(reported)) {
       return false;
     }
@@ -55,13 +65,17 @@ public final class StatusReports {
     lastReportAt = nanos;
     report.accept(
         new StatusReport(
-            announcements(now),
+            announcements(plan),
             BgpAnnouncements.of(routes.routing(), routes.routers().nodes().orElse(Set.of())),
             poolStatuses(usage)));
     return false;
   }
 
-  /** Lists the plan's owners, since announcers follow the plan and the plan follows takeovers. */
+  /**
+   * Returns which node announces each Service on which interfaces, for the ServiceL2Status objects.
+   * The plan's owners are accurate enough for that, since nodes announce what the plan says, and
+   * the plan is updated after each takeover.
+   */
   static Set<L2Announcement> announcements(Plan plan) {
     Map<ServiceKey, Map<String, LinkSelection>> links = new HashMap<>();
     for (Assignment assignment : plan.assignments().values()) {
@@ -77,7 +91,9 @@ public final class StatusReports {
     Set<L2Announcement> announcements = new HashSet<>();
     links.forEach(
         (service, nodes) ->
-            nodes.forEach((node, of) -> announcements.add(new L2Announcement(service, node, of))));
+            nodes.forEach(
+                (node, selection) ->
+                    announcements.add(new L2Announcement(service, node, selection))));
     return announcements;
   }
 

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Publishes an event on each pending Service while there is no configuration, since that is where
- * users look. Not thread-safe.
+ * Tells users that Herald has no valid configuration, through an event on each Service that waits
+ * for an address, since that is where they look. Not thread-safe.
  */
 public final class Unconfigured {
   private static final int MAX_WRITES = 50;
@@ -47,8 +47,9 @@ public final class Unconfigured {
   }
 
   /**
-   * Returns some of the writes that end {@code Announced=True}, for a cluster in which no speaker
-   * has a plan.
+   * Returns up to 50 status writes that change {@code Announced} from true to false. Call it only
+   * if there is neither a valid configuration nor a plan, as after all speakers have restarted with
+   * an invalid configuration. Nothing is announced then, whatever the statuses say.
    */
   public static List<StatusUpdate> corrections(
       ClusterSnapshot snapshot, Predicate<Service> isManaged) {

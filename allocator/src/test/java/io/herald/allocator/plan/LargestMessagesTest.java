@@ -57,6 +57,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Replicated values fit into Akka's frame with 24 speakers, 100 nodes and 10,000 Services. The
  * addresses are IPv6 and the names are long and random, which is the worst for compression.
+ *
+ * <p>Akka discards a message above {@code maximum-frame-size}, which leaves 127 kB for a value.
+ * This test and {@code LargestCommandsTest} print the largest sizes:
+ *
+ * <ul>
+ *   <li>Plan: 118 kB, or 23 kB without shared addresses. It names only the first Services of an
+ *       address.
+ *   <li>Part of the routing table: 68 kB. It names one Service of each address.
+ *   <li>Part of the spread table: 92 kB. If it is too large, its buckets list fewer former nodes,
+ *       and the search for a connection covers more nodes instead.
+ *   <li>Speaker's report: 112 kB, or 32 kB without spreading. It confirms 4,444 new IPv6 addresses
+ *       at a time. A node that has more than that on its interfaces does not spread.
+ *   <li>Claims: 116 kB. A message has at most 400.
+ *   <li>Hand-over: 34 kB. It names only the first Services.
+ *   <li>Node list: 5 kB. It is empty beyond 2,000 nodes.
+ * </ul>
+ *
+ * <p>Pools, BGP peers, extra FRR configuration, ports and a node's interfaces are never left out,
+ * and neither are addresses that hash to the same part. If a plan or a table is still too large,
+ * the allocator logs an error.
  */
 @Tag("scale")
 class LargestMessagesTest {

@@ -149,7 +149,7 @@ class MigrationIT {
   private void assertIsDefended(String address, String mac) {
     var expect = new Expectations(lab, WAIT_TIMEOUT);
     var conflict = expect.awaitEvent("default", HELD, "AddressConflict");
-    assertThat(Json.text(conflict, "message")).contains(mac, "it is defended");
+    assertThat(Json.text(conflict, "message")).contains(mac, "Herald continues to announce it");
     expect.awaitMetric("herald_address_conflict{ip=\"%s\",mac=\"%s\"} 1.0".formatted(address, mac));
   }
 
