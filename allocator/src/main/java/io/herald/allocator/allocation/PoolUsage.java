@@ -29,12 +29,6 @@ public record PoolUsage(
 
   private static final BigInteger MAX = BigInteger.valueOf(Long.MAX_VALUE);
 
-  /** Creates the usage of a pool with fixed ranges. */
-  public PoolUsage(
-      String pool, long assignedIpv4, long assignedIpv6, long availableIpv4, long availableIpv6) {
-    this(pool, assignedIpv4, assignedIpv6, availableIpv4, availableIpv6, NetworkState.NONE);
-  }
-
   /**
    * Computes the usage of one pool.
    *

@@ -8,6 +8,7 @@ import io.herald.allocator.ServiceBuilder;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.BgpConfiguration;
 import io.herald.model.config.Configuration;
+import io.herald.model.config.NetworkState;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.IpRange;
@@ -40,7 +41,7 @@ class PoolUsageTest {
   void freeAddresses_withUnusualEntries_areCountedCorrectly(String ranges, long ipv4, long ipv6) {
     PoolUsage usage = usage(avoidingBuggy(pool("p", ranges.split(" "))));
 
-    assertThat(usage).isEqualTo(new PoolUsage("p", 0, 0, ipv4, ipv6));
+    assertThat(usage).isEqualTo(new PoolUsage("p", 0, 0, ipv4, ipv6, NetworkState.NONE));
   }
 
   @Test
@@ -50,14 +51,14 @@ class PoolUsageTest {
         PoolUsage.of(
             pool("p", "10.0.0.0/29"), Set.copyOf(ServiceBuilder.addresses("10.0.0.1")), others);
 
-    assertThat(usage).isEqualTo(new PoolUsage("p", 1, 0, 6, 0));
+    assertThat(usage).isEqualTo(new PoolUsage("p", 1, 0, 6, 0, NetworkState.NONE));
   }
 
   @Test
   void bothFamilies_inUseAndNot_areCounted() {
     AddressPool pool = pool("p", "10.0.0.0/24", "fd00::/120", "10.1.0.1-10.1.0.3");
     PoolUsage usage = usage(pool, "10.0.0.1", "10.1.0.3", "fd00::1", "9.9.9.9");
-    assertThat(usage).isEqualTo(new PoolUsage("p", 2, 1, 257, 255));
+    assertThat(usage).isEqualTo(new PoolUsage("p", 2, 1, 257, 255, NetworkState.NONE));
     assertThat(usage(pool).total()).isEqualTo(259 + 256);
   }
 
@@ -93,14 +94,14 @@ class PoolUsageTest {
   void hugeIpv6Range_followedByMoreRanges_saturates() {
     AddressPool pool = pool("p", "fd00::/64", "fd01::/120", "::/1", "10.0.0.0/31");
     PoolUsage usage = usage(pool, "fd00::5");
-    assertThat(usage).isEqualTo(new PoolUsage("p", 0, 1, 2, Long.MAX_VALUE));
+    assertThat(usage).isEqualTo(new PoolUsage("p", 0, 1, 2, Long.MAX_VALUE, NetworkState.NONE));
     assertThat(usage(pool).total()).isEqualTo(Long.MAX_VALUE);
     assertThat(usage(pool).totalIpv4()).isEqualTo(2);
   }
 
   @Test
   void totals_bothFamilies_addUpAndSaturate() {
-    PoolUsage usage = new PoolUsage("p", 2, 1, 257, Long.MAX_VALUE);
+    PoolUsage usage = new PoolUsage("p", 2, 1, 257, Long.MAX_VALUE, NetworkState.NONE);
     assertThat(usage.totalIpv4()).isEqualTo(259);
     assertThat(usage.totalIpv6()).isEqualTo(Long.MAX_VALUE);
     assertThat(usage.total()).isEqualTo(Long.MAX_VALUE);
@@ -126,7 +127,9 @@ class PoolUsageTest {
             Map.of());
 
     assertThat(PoolUsage.of(Optional.of(configuration), ledger, Set.of()))
-        .containsExactly(new PoolUsage("a", 1, 0, 3, 0), new PoolUsage("b", 0, 0, 2, 0));
+        .containsExactly(
+            new PoolUsage("a", 1, 0, 3, 0, NetworkState.NONE),
+            new PoolUsage("b", 0, 0, 2, 0, NetworkState.NONE));
     assertThat(PoolUsage.of(Optional.empty(), ledger, Set.of())).isEmpty();
   }
 }

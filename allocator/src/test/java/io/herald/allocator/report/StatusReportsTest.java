@@ -7,6 +7,7 @@ import io.herald.allocator.routing.RoutingTerm;
 import io.herald.model.api.L2Announcement;
 import io.herald.model.api.StatusReport;
 import io.herald.model.api.StatusReport.PoolStatus;
+import io.herald.model.config.NetworkState;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
@@ -24,7 +25,8 @@ class StatusReportsTest {
   private static final ServiceKey WEB = new ServiceKey("default", "web");
   private static final ServiceKey DNS = new ServiceKey("default", "dns");
   private static final long SECOND = 1_000_000_000;
-  private static final List<PoolUsage> POOLS = List.of(new PoolUsage("lan", 1, 2, 3, 4));
+  private static final List<PoolUsage> POOLS =
+      List.of(new PoolUsage("lan", 1, 2, 3, 4, NetworkState.NONE));
 
   private final List<StatusReport> reported = new ArrayList<>();
   private final StatusReports reports = new StatusReports(reported::add, 0);
@@ -98,13 +100,13 @@ class StatusReportsTest {
   void update_manyChangesInASecond_areOneReport() {
     reports.update(Plan.EMPTY, RoutingTerm.State.NONE, POOLS, 0);
     for (int i = 1; i <= 50; i++) {
-      List<PoolUsage> usage = List.of(new PoolUsage("lan", i, 0, 50 - i, 0));
+      List<PoolUsage> usage = List.of(new PoolUsage("lan", i, 0, 50 - i, 0, NetworkState.NONE));
       assertThat(reports.update(Plan.EMPTY, RoutingTerm.State.NONE, usage, i * SECOND / 100))
           .isTrue();
     }
     assertThat(reported).hasSize(1);
 
-    List<PoolUsage> last = List.of(new PoolUsage("lan", 50, 0, 0, 0));
+    List<PoolUsage> last = List.of(new PoolUsage("lan", 50, 0, 0, 0, NetworkState.NONE));
     assertThat(reports.update(Plan.EMPTY, RoutingTerm.State.NONE, last, SECOND)).isFalse();
     assertThat(reported).hasSize(2);
     assertThat(reported.get(1).pools()).containsEntry("lan", new PoolStatus(50, 0, 0, 0));

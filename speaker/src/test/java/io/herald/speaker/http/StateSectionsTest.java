@@ -13,6 +13,7 @@ import io.herald.health.heartbeat.ClusterIdentity;
 import io.herald.health.heartbeat.PeerStatus;
 import io.herald.health.heartbeat.PeerView;
 import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.config.NetworkState;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
@@ -85,7 +86,7 @@ class StateSectionsTest {
                 new ServiceKey("b", "dns"), "no pool has a free address",
                 new ServiceKey("a", "web"), "pool \"x\" does not exist"),
             Map.of(VIP, new Unannounced(Unannounced.Cause.NO_ELIGIBLE_NODE, "no node is eligible")),
-            List.of(new PoolUsage("lan", 2, 0, 9, 0)),
+            List.of(new PoolUsage("lan", 2, 0, 9, 0, NetworkState.NONE)),
             Map.of(VIP, new Occupant(new MacAddress(9), Optional.empty())),
             Map.of(VIP, new Move("n1", "n2", Instant.EPOCH, "n2 stood by for n1")),
             0.1,

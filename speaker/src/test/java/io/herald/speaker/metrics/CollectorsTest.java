@@ -17,6 +17,7 @@ import io.herald.health.heartbeat.PeerStatus;
 import io.herald.health.heartbeat.PeerView;
 import io.herald.health.heartbeat.Rejection;
 import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.config.NetworkState;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
@@ -91,7 +92,7 @@ class CollectorsTest {
   @Test
   void allocator_holdingTheLease_exportsPoolsConfigurationAndTerm() {
     AllocatorMetrics.register(registrar, speakerState::allocator, speakerState.trend());
-    speakerState.allocator(holding(List.of(new PoolUsage("lan", 2, 1, 9, 255))));
+    speakerState.allocator(holding(List.of(new PoolUsage("lan", 2, 1, 9, 255, NetworkState.NONE))));
 
     Scrape scrape = scrape();
 
@@ -122,7 +123,7 @@ class CollectorsTest {
   @Test
   void allocator_poolRemovedAndLeaseLost_seriesAreRemoved() {
     AllocatorMetrics.register(registrar, speakerState::allocator, speakerState.trend());
-    speakerState.allocator(holding(List.of(new PoolUsage("lan", 2, 1, 9, 255))));
+    speakerState.allocator(holding(List.of(new PoolUsage("lan", 2, 1, 9, 255, NetworkState.NONE))));
     assertThat(scrape().of(Catalogue.POOL_ADDRESSES)).hasSize(1);
 
     speakerState.allocator(holding(List.of()));
@@ -154,11 +155,11 @@ class CollectorsTest {
   @Test
   void pools_full_exportZeroSecondsToExhaustionUntilThePoolIsRemoved() {
     AllocatorMetrics.register(registrar, speakerState::allocator, speakerState.trend());
-    speakerState.allocator(holding(List.of(new PoolUsage("full", 4, 0, 0, 0))));
+    speakerState.allocator(holding(List.of(new PoolUsage("full", 4, 0, 0, 0, NetworkState.NONE))));
     assertThat(scrape().series())
         .containsEntry("herald_pool_exhaustion_seconds{pool=\"full\"}", 0.0);
 
-    speakerState.allocator(holding(List.of(new PoolUsage("free", 4, 0, 9, 0))));
+    speakerState.allocator(holding(List.of(new PoolUsage("free", 4, 0, 9, 0, NetworkState.NONE))));
     assertThat(scrape().of(Catalogue.EXHAUSTION)).isEmpty();
   }
 

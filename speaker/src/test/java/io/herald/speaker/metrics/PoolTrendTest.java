@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.herald.allocator.allocation.PoolUsage;
+import io.herald.model.config.NetworkState;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,9 @@ class PoolTrendTest {
   private final PoolTrend trend = new PoolTrend();
 
   private void use(long minute, long assignedIpv4, long availableIpv4) {
-    trend.observe(List.of(new PoolUsage("lan", assignedIpv4, 0, availableIpv4, 0)), nanos(minute));
+    trend.observe(
+        List.of(new PoolUsage("lan", assignedIpv4, 0, availableIpv4, 0, NetworkState.NONE)),
+        nanos(minute));
   }
 
   private static long nanos(long minute) {
@@ -66,8 +69,10 @@ class PoolTrendTest {
 
   @Test
   void secondsToExhaustion_oneFamilyFills_usesThatFamily() {
-    trend.observe(List.of(new PoolUsage("lan", 10, 10, 90, Long.MAX_VALUE)), nanos(0));
-    trend.observe(List.of(new PoolUsage("lan", 20, 20, 80, Long.MAX_VALUE)), nanos(10));
+    trend.observe(
+        List.of(new PoolUsage("lan", 10, 10, 90, Long.MAX_VALUE, NetworkState.NONE)), nanos(0));
+    trend.observe(
+        List.of(new PoolUsage("lan", 20, 20, 80, Long.MAX_VALUE, NetworkState.NONE)), nanos(10));
 
     assertThat(minutesLeft(10)).isCloseTo(80, within(0.01));
   }
@@ -77,7 +82,7 @@ class PoolTrendTest {
     use(0, 10, 90);
     for (int second = 0; second < 50; second++) {
       trend.observe(
-          List.of(new PoolUsage("lan", 11 + second, 0, 89 - second, 0)),
+          List.of(new PoolUsage("lan", 11 + second, 0, 89 - second, 0, NetworkState.NONE)),
           nanos(10) + Duration.ofSeconds(second).toNanos());
     }
 
