@@ -15,27 +15,35 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Allocates the additional addresses of Services that request several with {@code
- * herald.io/addresses}. They come from the pool of the primary addresses. Without the annotation,
- * only the first address of each family in a status is kept. Used for one pass.
+ * Allocates the additional addresses of Services that request several per IP family with {@code
+ * herald.io/addresses}. Each allocation pass creates its own instance.
+ *
+ * <p>A Service's first address of each family is its <em>primary</em> address, and follows the
+ * normal allocation rules. Additional addresses come from the same pool. A Service keeps them only
+ * after every Service has kept its primary addresses. New ones are allocated at the very end of a
+ * pass, unless the Service names them in {@code metallb.io/loadBalancerIPs}. Without the annotation
+ * {@code herald.io/addresses}, a Service keeps only its primary addresses.
  */
 final class AdditionalAddresses {
 
-  /** Each address is meant for a different node, so more would not be useful. */
+  /**
+   * The most addresses of one IP family that a Service can request. Each address is meant to be
+   * announced by a different node, so more would not be useful.
+   */
   static final int MAX_ADDRESSES = 16;
 
   private static final String FIELD = "metadata.annotations." + Annotations.ADDRESSES;
 
   private static final String UPDATE_ADVICE =
-      "update the speakers of an earlier release, then it gets the others";
+      "update the speakers that run an earlier release, and the Service will get its other addresses";
 
-  /** Finds addresses that a Service lacks. */
+  /** A way to find the additional addresses that a Service has requested but does not have yet. */
   interface Search {
     /**
-     * Searches for the missing addresses.
+     * Passes each additional address that is found for the Service to {@code take}.
      *
-     * @param held the Service's addresses, which are from {@code pool}
-     * @param take must record each address at once, so that the next search finds another one
+     * @param held the addresses that the Service already has, which are from {@code pool}
+     * @param take must reserve each address at once, or the next search would find the same one
      */
     void add(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take);
   }
@@ -51,8 +59,9 @@ final class AdditionalAddresses {
   }
 
   /**
-   * Returns the Service with only its primary addresses, to which all other rules apply: for each
-   * family the requested address, or else the first one that it may keep.
+   * Returns a copy of the Service's state with only one address of each IP family, so that the
+   * rules for Services without additional addresses can be applied to it. For each family, that is
+   * the address that the Service requests, or else the first one that it may keep.
    */
   Subject first(Subject subject) {
     List<IpAddress> current = subject.current();
@@ -76,10 +85,11 @@ final class AdditionalAddresses {
   }
 
   /**
-   * Returns the addresses that the Service keeps, in the order of its status.
+   * Returns the addresses that the Service keeps, in the order of its status: those in {@code
+   * held}, and as many of its other current addresses as it still requests and may still use.
    *
-   * @param subject the Service with all its addresses
-   * @param held its primary addresses, which are from {@code pool}
+   * @param subject the Service with all its current addresses
+   * @param held the addresses that this allocation pass has already given it, from {@code pool}
    */
   List<IpAddress> retainedAddresses(Subject subject, List<IpAddress> held, String pool) {
     int max = max(subject.service());
@@ -109,13 +119,17 @@ final class AdditionalAddresses {
     if (gate == MultiAddressGate.REMOVE) {
       return 1;
     }
-    // An invalid annotation must not remove any address.
+    // If the annotation herald.io/addresses is invalid, allow the maximum, so that a typo does not
+    // cost the Service any address.
     return Annotations.addresses(service).isEmpty()
         ? 1
         : requestedCount(service).orElse(MAX_ADDRESSES);
   }
 
-  /** Returns the requested number of addresses; empty if the annotation is missing or invalid. */
+  /**
+   * Returns the number of addresses per IP family that {@code herald.io/addresses} requests, or
+   * empty if that annotation is missing or invalid.
+   */
   static Optional<Integer> requestedCount(Service service) {
     return Annotations.addresses(service)
         .filter(text -> text.matches("[0-9]{1,3}"))
@@ -123,7 +137,11 @@ final class AdditionalAddresses {
         .filter(number -> number >= 1 && number <= MAX_ADDRESSES);
   }
 
-  /** The {@link Search} for additional addresses that the Service requests explicitly. */
+  /**
+   * Passes to {@code take} each additional address that the Service names in {@code
+   * metallb.io/loadBalancerIPs} and does not have yet. Publishes a warning for each one that is
+   * unavailable or not in {@code pool}.
+   */
   void addRequested(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
     Service service = subject.service();
     for (IpAddress address : missingAddresses(subject, held)) {
@@ -156,14 +174,20 @@ final class AdditionalAddresses {
     }
   }
 
-  /** Returns the requested additional addresses that are missing. No others replace them. */
+  /**
+   * Returns the additional addresses that the Service requests by name and that are not in {@code
+   * held}. If one of them is unavailable, Herald does not allocate another in its place.
+   */
   private static List<IpAddress> missingAddresses(Subject subject, List<IpAddress> held) {
     return subject.request().additional().stream()
         .filter(address -> !held.contains(address))
         .toList();
   }
 
-  /** The {@link Search} for additional addresses that Herald may choose. */
+  /**
+   * Passes free addresses of {@code pool} to {@code take} until the Service has as many of each IP
+   * family as {@code herald.io/addresses} requests. Publishes a warning if there are too few.
+   */
   void add(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
     Service service = subject.service();
     Optional<Integer> count = requestedCount(service);

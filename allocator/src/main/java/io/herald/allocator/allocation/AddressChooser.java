@@ -16,8 +16,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Finds addresses for one Service, and validates its current ones against the pools and other
- * Services. It does not reserve any address.
+ * Finds addresses for a Service that needs some, and checks whether the pools and the other
+ * Services still allow the addresses that a Service has. The caller reserves the result in the
+ * {@link AddressTable}.
  */
 final class AddressChooser {
 
@@ -38,17 +39,25 @@ final class AddressChooser {
     network = new NetworkAddresses(table, snapshot);
   }
 
-  /** Returns the Services that were told to wait for a DHCP lease, by pool. */
+  /** Returns the Services that wait for a DHCP lease, by the name of the pool. */
   Map<String, Set<ServiceKey>> waitingForLeases() {
     return network.waiting();
   }
 
-  /** Returns why a Service cannot start to use an address that is leased for another one. */
+  /**
+   * Returns a refusal if {@code address} is unused, but its DHCP lease was obtained for another
+   * Service. Returns empty otherwise.
+   */
   Optional<Choice.None> reservation(Service service, IpAddress address) {
     return pools.covering(address).flatMap(pool -> network.reservation(pool, service, address));
   }
 
-  /** Finds addresses for a Service without any; {@code stack} is that of its cluster IPs. */
+  /**
+   * Finds addresses for a Service that has none. If there are none to be had and a new
+   * configuration is about to become active, returns {@link Choice.Later} instead of a failure.
+   *
+   * @param stack the IP families of the Service's cluster IPs
+   */
   Choice choose(Service service, Request request, Stack stack) {
     Choice choice = chooseInActivePools(service, request, stack);
     if (!(choice instanceof Choice.None none)) {
@@ -106,7 +115,10 @@ final class AddressChooser {
     };
   }
 
-  /** Checks whether {@code service}, which has exactly these addresses, may keep them. */
+  /**
+   * Checks whether a Service may keep these addresses: they must be in one pool that allows the
+   * Service, and must not conflict with another Service or with a host that is not a node.
+   */
   Choice checkAddresses(Service service, List<IpAddress> addresses) {
     return checkAddresses(service, addresses, true);
   }
@@ -144,7 +156,13 @@ final class AddressChooser {
         .or(() -> has ? Optional.empty() : reservation(service, address));
   }
 
-  /** Objects if a host uses the address. A Service that {@code has} a node's address keeps it. */
+  /**
+   * Returns a refusal if a node or another host on the network uses the address, and records that a
+   * Service waits for that address.
+   *
+   * @param has whether the Service already has the address. If so, a node that uses the address is
+   *     no reason to refuse it
+   */
   private Optional<Choice.None> occupation(IpAddress address, boolean has) {
     Optional<Occupant> occupant =
         table.occupant(address).filter(host -> !(has && host.node().isPresent()));
@@ -165,7 +183,10 @@ final class AddressChooser {
                 "remove the address from that host, or " + otherAddress));
   }
 
-  /** Whether the Service could keep these addresses of {@code pool} if it had them to itself. */
+  /**
+   * Returns whether the Service could keep these addresses of {@code pool} if conflicts with other
+   * Services were ignored.
+   */
   boolean mayKeepAlone(Service service, List<IpAddress> addresses, String pool) {
     return pools
             .owning(addresses)
@@ -184,7 +205,8 @@ final class AddressChooser {
           requested + " does not match the ipFamily of the service",
           "ask for one address of each of spec.ipFamilies in " + WHERE_REQUESTED);
     }
-    // A suffix that is still incomplete belongs to a pool without a prefix.
+    // Wait if the Service requests only an IPv6 suffix, such as ::1000, from a pool that has no
+    // prefix yet. If the pool had one, the suffix would already have been completed to an address.
     Optional<AddressPool> withoutPrefix =
         wanted.stream()
             .flatMap(address -> pools.ofSuffix(address, service, request.pool()).stream())
@@ -225,8 +247,10 @@ final class AddressChooser {
   }
 
   /**
-   * Tries the pools in order. A Service waits for a pool that expects an address from the network.
-   * One that only prefers dual stack takes either family meanwhile, and gets the other one later.
+   * Tries the candidate pools in order, and returns the result of the first one that has an address
+   * or expects one from the network (a DHCP lease or an IPv6 prefix). In the latter case, the
+   * Service waits instead of using the next pool. A Service with {@code PreferDualStack} does not
+   * wait if the pool has an address of either family, and gets the other family later.
    */
   private Optional<Choice> search(
       Service service, Request request, Supplier<Stream<AddressPool>> candidates, Stack stack) {
@@ -261,7 +285,11 @@ final class AddressChooser {
     return partial.isPresent() ? partial : wait;
   }
 
-  /** Makes the Service wait if the network can provide all that the pool lacks for it. */
+  /**
+   * Registers the Service as waiting if every address that the pool lacks for it can still come
+   * from a DHCP lease or an IPv6 prefix. Returns the reason for waiting, or empty if the Service
+   * should not wait for this pool.
+   */
   Optional<Choice.None> await(Service service, AddressPool pool, Stack stack) {
     if (!pool.network().isUsed() || !pendingPools.mayGrow(pool)) {
       return Optional.empty();
@@ -276,7 +304,11 @@ final class AddressChooser {
         : Optional.empty();
   }
 
-  /** The acceptable families, the best first. Only PreferDualStack leaves a choice. */
+  /**
+   * Returns the combinations of IP families that the Service accepts, the best first. A dual-stack
+   * Service with {@code PreferDualStack} accepts both families, then its first family, then the
+   * other one. Any other Service accepts only {@code stack}.
+   */
   static List<Stack> alternatives(Service service, Stack stack) {
     if (stack != Stack.DUAL || service.ipFamilyPolicy() != IpFamilyPolicy.PREFER_DUAL_STACK) {
       return List.of(stack);
@@ -337,7 +369,12 @@ final class AddressChooser {
             + occupied(pools.named(pool).stream()));
   }
 
-  /** Records that these pools had no address, and explains why one of them seems to have some. */
+  /**
+   * Records that the searched pools had no address for a Service, and returns a hint to append to
+   * the error message, or an empty string. The hint explains why a pool can be exhausted although
+   * it seems to have room: a host uses one of its addresses, or the pool has reached its limit of
+   * DHCP leases.
+   */
   private String occupied(Stream<AddressPool> searched) {
     List<AddressPool> all = searched.toList();
     all.forEach(table::recordExhausted);

@@ -19,9 +19,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The addresses that are in use so far in the current pass. Addresses are only added, so the search
- * for a free one resumes where the last one ended, and the cost of a pass depends on the number of
- * addresses in use, not on the size of the pools. Not thread-safe.
+ * The addresses that the current allocation pass has given to Services so far. Addresses are only
+ * added, so the search for a free one resumes where the last search ended. The cost of a pass
+ * therefore depends on the number of addresses in use, not on the size of the pools. Not
+ * thread-safe.
  */
 final class AddressTable {
 
@@ -43,7 +44,7 @@ final class AddressTable {
     }
   }
 
-  /** The position at which the search resumes in one range. */
+  /** The position in an address range at which the search for a free address resumes. */
   private static final class Cursor {
     final IpRange range;
     boolean exhausted;
@@ -68,8 +69,11 @@ final class AddressTable {
   private final Map<IpRange, Cursor> cursors = new HashMap<>();
   private final Map<IpAddress, Occupant> quarantined;
 
-  /** A cache, since thousands of Services may be waiting for an address of one pool. */
-  private final Map<AddressPool, Optional<String>> occupied = new IdentityHashMap<>();
+  /**
+   * For each pool, the cached text that names a host on the network that uses one of the pool's
+   * addresses. Thousands of Services that wait for a full pool may need the same text.
+   */
+  private final Map<AddressPool, Optional<String>> occupantMessages = new IdentityHashMap<>();
 
   private final Set<IpAddress> awaited = new HashSet<>();
   private final Set<AddressPool> exhausted = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -82,19 +86,28 @@ final class AddressTable {
     return uses.containsKey(address);
   }
 
-  /** Returns the host on the network that uses {@code address}, so that no Service gets it. */
+  /**
+   * Returns the node or other host on the network that uses {@code address}, if there is one. Such
+   * an address is not allocated.
+   */
   Optional<Occupant> occupant(IpAddress address) {
     return Optional.ofNullable(quarantined.get(address));
   }
 
-  /** Describes the host that uses {@code address}, if there is one. */
+  /**
+   * Returns a message such as {@code "10.0.0.1" is in use by node "n2"}, or empty if no host on the
+   * network uses the address.
+   */
   Optional<String> occupied(IpAddress address) {
     return occupant(address).map(occupant -> Texts.quoted(address) + " is in use by " + occupant);
   }
 
-  /** Describes the first address of the pool that a host uses, if there is one. */
+  /**
+   * Returns a message that names the pool's lowest address that a host on the network uses, and
+   * that host. Returns empty if there is no such address.
+   */
   Optional<String> occupied(AddressPool pool) {
-    return occupied.computeIfAbsent(
+    return occupantMessages.computeIfAbsent(
         pool,
         searched ->
             quarantined.keySet().stream()
@@ -103,7 +116,10 @@ final class AddressTable {
                 .flatMap(address -> occupied(address).map(text -> text + probing(address))));
   }
 
-  /** Says what Herald does about another host's address. Returns nothing for a node's. */
+  /**
+   * Returns text to append to an error message, which tells the user that Herald keeps probing the
+   * address until the host that uses it is gone. Returns an empty string if that host is a node.
+   */
   private String probing(IpAddress address) {
     return occupant(address).flatMap(Occupant::node).isPresent() ? "" : "; " + Occupant.PROBING;
   }
@@ -136,7 +152,10 @@ final class AddressTable {
     return use == null ? Set.of() : use.services.keySet();
   }
 
-  /** Returns the conflict with other Services that prevents the use of {@code address}. */
+  /**
+   * Returns why the Service cannot share {@code address} with the Services that already use it:
+   * their sharing keys differ, or a port is taken. Returns empty if there is no conflict.
+   */
   Optional<Choice.None> conflict(
       IpAddress address, ServiceKey service, SharingKey key, Collection<ServicePort> ports) {
     Use use = uses.get(address);
@@ -168,7 +187,10 @@ final class AddressTable {
                     "change the port in spec.ports of one of the two Services, or ask for another address"));
   }
 
-  /** Refuses to share {@code address} if a Service has too many ports to compare them. */
+  /**
+   * Returns a refusal if {@code address} is in use, and either the new Service or one that uses the
+   * address has more ports than Herald reads. A port conflict cannot be ruled out then.
+   */
   Optional<Choice.None> unknownPorts(IpAddress address, Collection<ServicePort> ports) {
     Use use = uses.get(address);
     if (use == null
@@ -188,7 +210,7 @@ final class AddressTable {
             "list fewer ports in its spec.ports, or ask for another address"));
   }
 
-  /** Records the use without checking whether it is allowed. */
+  /** Records that the Service uses the address and these ports, without checking for conflicts. */
   void reserve(
       IpAddress address, ServiceKey service, SharingKey key, Collection<ServicePort> ports) {
     Use use = uses.computeIfAbsent(address, unused -> new Use());
@@ -199,7 +221,10 @@ final class AddressTable {
     }
   }
 
-  /** The pool's first address that a Service with this key and these ports may use. */
+  /**
+   * Returns the pool's first address that is free, or that a Service with this sharing key and
+   * these ports can share with others.
+   */
   Optional<IpAddress> firstFor(
       AddressPool pool, IpFamily family, SharingKey key, Set<ServicePort> ports) {
     return pool.ranges().stream()
@@ -220,7 +245,10 @@ final class AddressTable {
     return cursor.exhausted ? Optional.empty() : Optional.of(cursor.next);
   }
 
-  /** The lowest address in use that the Service can share, if it is below the lowest free one. */
+  /**
+   * Returns the lowest address of {@code range} that is in use and that a Service with this sharing
+   * key and these ports can share. Addresses above the lowest {@code free} one are not considered.
+   */
   private Optional<IpAddress> firstShared(
       AddressPool pool,
       IpRange range,

@@ -23,7 +23,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** One pass over every Service. Used once, by one thread. */
+/**
+ * One allocation pass: decides the addresses of all Services in a snapshot, and collects the
+ * resulting status writes and events. {@link Allocation} describes the rules. An instance is used
+ * once, by one thread.
+ */
 final class AllocationPass {
 
   private final ClusterSnapshot snapshot;
@@ -94,7 +98,12 @@ final class AllocationPass {
         events.remarks());
   }
 
-  /** Earlier steps have the first claim on an address, so their order is the specification. */
+  /**
+   * Decides the addresses of all Services. An address goes to the first step that reserves it, so
+   * the order of the steps defines the precedence: current addresses, addresses from other
+   * controllers and {@code externalIPs}, a missing second IP family, addresses requested by name,
+   * and finally any free address.
+   */
   private void decide(List<Subject> managedServices, List<Service> others) {
     List<Subject> keeping = new ArrayList<>();
     List<Subject> waiting = new ArrayList<>();
@@ -107,7 +116,10 @@ final class AllocationPass {
     allocateAutomatically(waiting, all);
   }
 
-  /** Sorts the Services into those that keep their addresses and those that need new ones. */
+  /**
+   * Reserves the current addresses of each Service that may keep them, and adds that Service to
+   * {@code keeping}. Adds the Services that need new addresses to {@code waiting}.
+   */
   private void adoptCurrentAddresses(
       List<Subject> services, List<Subject> keeping, List<Subject> waiting) {
     grace.recordEdits(services);
@@ -127,9 +139,11 @@ final class AllocationPass {
                 kept -> deferred.add(Map.entry(subject, kept)), () -> judge.accept(subject));
       }
     }
-    // This comes after adoption, so that no Service loses its only address to an additional one.
+    // Reserve additional addresses only after each Service's first ones, so that no Service loses
+    // its only address to a Service that has several.
     keeping.forEach(this::keepAdditional);
-    // Deferred Services come last, so that their conflicts cost no other Service an address.
+    // Handle the Services whose sharing conflict is in its grace period last, so that their
+    // conflicts cost no other Service an address.
     for (Map.Entry<Subject, Holding> entry : deferred) {
       if (grace.haveNoNewUser(entry.getValue().addresses())) {
         keepDeferred(entry.getKey(), entry.getValue());
@@ -140,7 +154,12 @@ final class AllocationPass {
     keeping.forEach(this::reportLost);
   }
 
-  /** Addresses that Herald must not announce come before those that a Service asks it to. */
+  /**
+   * Reserves the addresses that Herald has not allocated: those of other load-balancer classes, and
+   * the {@code externalIPs} that Services want announced. Other classes' Services without {@code
+   * herald.io/announce-foreign} come first, so that no other Service can make Herald announce their
+   * addresses.
+   */
   private void reserveForeignAddresses(List<Service> others) {
     others.stream()
         .filter(service -> !Annotations.announcesForeign(service))
@@ -149,7 +168,10 @@ final class AllocationPass {
     others.forEach(this::reserveForeign);
   }
 
-  /** Serves the requests for specific addresses, which no other address satisfies. */
+  /**
+   * Allocates the addresses that Services request by name. This precedes automatic allocation,
+   * which could otherwise give such an address to a Service that accepts any.
+   */
   private void allocateRequested(List<Subject> waiting, List<Subject> all) {
     waiting.stream().filter(Subject::isSpecific).forEach(this::allocate);
     all.stream()
@@ -158,7 +180,10 @@ final class AllocationPass {
         .forEach(subject -> addAdditional(subject, additionalAddresses::addRequested));
   }
 
-  /** Gives every Service its first address before any gets an additional one. */
+  /**
+   * Allocates free addresses to the Services that accept any. Every Service gets its first address
+   * before any Service gets an additional one.
+   */
   private void allocateAutomatically(List<Subject> waiting, List<Subject> all) {
     waiting.stream().filter(subject -> !subject.isSpecific()).forEach(this::allocate);
     all.stream()
@@ -169,7 +194,8 @@ final class AllocationPass {
 
   private void keepAdditional(Subject subject) {
     Holding holding = holdings.get(subject.key());
-    // This shortcut applies to nearly every Service.
+    // Return early unless the Service has addresses that are not reserved yet. Hardly any Service
+    // does, since most have only one address per IP family.
     if (holding == null || holding.addresses().containsAll(subject.current())) {
       return;
     }
@@ -186,7 +212,10 @@ final class AllocationPass {
     }
   }
 
-  /** Reports the addresses that a Service with several of them has to give up. */
+  /**
+   * Publishes an event for each address that a Service may no longer use, although it keeps other
+   * addresses.
+   */
   private void reportLost(Subject subject) {
     Holding holding = holdings.get(subject.key());
     for (IpAddress address : subject.current()) {
@@ -222,7 +251,10 @@ final class AllocationPass {
         });
   }
 
-  /** Clears the status of a Service that was a load balancer before. */
+  /**
+   * Removes the addresses from the status of a Service that is no longer of type LoadBalancer, if
+   * Herald may have allocated them.
+   */
   private void clearFormer(Service service) {
     boolean wasOurs = Annotations.allocatedFrom(service).isPresent();
     boolean mayBeOurs = settings.loadBalancerClass().isEmpty();
@@ -231,7 +263,10 @@ final class AllocationPass {
     }
   }
 
-  /** Warns about fields that are too large to be read. The Service keeps its addresses. */
+  /**
+   * Publishes a warning if the Service has more labels or ports than Herald reads. The Service
+   * keeps its addresses.
+   */
   private void warnOfUnread(Subject subject) {
     Service service = subject.service();
     if (Labels.areUnread(service.labels())) {
@@ -239,8 +274,8 @@ final class AllocationPass {
           subject,
           "ServiceNotRead",
           ("metadata.labels has more than %d labels or %d characters, too many to read: the Service"
-                  + " keeps the address that it has, and gets none of a pool that selects Services;"
-                  + " remove some")
+                  + " keeps the address that it has, but gets no new one from a pool with serviceSelectors;"
+                  + " remove some labels")
               .formatted(Labels.MAX_LABELS, Labels.MAX_CHARACTERS));
     }
     if (service.ports().contains(ServicePort.UNREAD)) {
@@ -262,7 +297,8 @@ final class AllocationPass {
   }
 
   /**
-   * Lets a Service keep its addresses, because its conflict may be due to a half-applied change.
+   * Lets a Service keep its addresses although an edit has made it conflict with the Services that
+   * share them. Those may be about to get the same edit (see {@link SharingGrace}).
    */
   private void keepDeferred(Subject subject, Holding holding) {
     Service service = subject.service();
@@ -280,7 +316,11 @@ final class AllocationPass {
         && chooser.mayKeepAlone(subject.service(), holding.addresses(), holding.pool());
   }
 
-  /** Returns the families that the Service needs; empty if it cannot have an address at all. */
+  /**
+   * Returns the IP families of the Service's cluster IPs, for which it needs addresses. If the
+   * cluster IPs are missing or unsuitable, records why the Service gets no address and returns
+   * empty.
+   */
   private Optional<Stack> stack(Subject subject) {
     Service service = subject.service();
     List<IpAddress> clusterIps = service.clusterIps();
@@ -291,7 +331,7 @@ final class AllocationPass {
               Unassigned.Cause.IMPOSSIBLE_REQUEST,
               "spec.clusterIP",
               "the Service has no cluster IP",
-              "leave the field out and create the Service again, so that the cluster assigns one"));
+              "create the Service again without spec.clusterIP, so that the cluster assigns one"));
       return Optional.empty();
     }
     if (service.ipFamilyPolicy() == IpFamilyPolicy.REQUIRE_DUAL_STACK && clusterIps.size() < 2) {
@@ -322,14 +362,19 @@ final class AllocationPass {
     return stack;
   }
 
-  /** Records a refusal. The event has exactly MetalLB's error text, which alerts match on. */
+  /**
+   * Records why a Service gets no address, and publishes a warning event. The event has exactly
+   * MetalLB's error text, because users' alerts match on it.
+   */
   private void refuse(Subject subject, String reason, Unassigned why) {
     warn(subject, reason, why.error());
     unassigned.put(subject.key(), why);
   }
 
   /**
-   * A Service whose IPv4 address has left a pool that follows the network keeps its IPv6 address.
+   * Returns the Service with only its IPv6 address if its IPv4 address is no longer in any pool, as
+   * after the loss of a DHCP lease. A dual-stack Service would otherwise lose both addresses. This
+   * applies only to pools that get their addresses from DHCP or an IPv6 prefix.
    */
   private Subject withoutLostLease(Subject subject) {
     if (!pools.followNetwork()) {
@@ -344,6 +389,7 @@ final class AllocationPass {
     return pools.isIndependentIpv6(addresses, subject.service(), subject.request().pool());
   }
 
+  /** Reserves the Service's current addresses if it may keep them, and returns whether it may. */
   private boolean adopt(Subject subject) {
     Service service = subject.service();
     List<IpAddress> current = subject.current();
@@ -370,7 +416,7 @@ final class AllocationPass {
     return true;
   }
 
-  /** Warns if a node has an address that the Service keeps. */
+  /** Publishes a warning if an address that the Service keeps is also on an interface of a node. */
   private void warnOfOccupant(Subject subject, IpAddress address) {
     Optional<Occupant> occupant = table.occupant(address);
     if (occupant.isEmpty()) {
@@ -403,7 +449,10 @@ final class AllocationPass {
             || new HashSet<>(request.addresses()).equals(new HashSet<>(found.addresses())));
   }
 
-  /** Warns if the status has several addresses of one family without a request for them. */
+  /**
+   * Publishes MetalLB's warning if a Service's status has several addresses of one IP family,
+   * although the Service does not request them with {@code herald.io/addresses}.
+   */
   private void warnOfStatus(Subject subject) {
     List<IpAddress> current = subject.current();
     if (subject.priority() == Subject.Priority.STATUS
@@ -439,7 +488,10 @@ final class AllocationPass {
     }
   }
 
-  /** Adds the second family, once it is available, to a dual-stack Service that has only one. */
+  /**
+   * Gives a dual-stack Service that has an address of only one IP family an address of the other
+   * family, if its pool has one.
+   */
   private void addMissingFamily(Subject subject) {
     Service service = subject.service();
     Holding holding = holdings.get(subject.key());
@@ -456,7 +508,8 @@ final class AllocationPass {
     if (choice instanceof Choice.Found found) {
       IpAddress added = found.addresses().get(0);
       List<IpAddress> all = new ArrayList<>(holding.addresses());
-      // With RequireDualStack, the IPv4 address is always the first in the status.
+      // With RequireDualStack, only the IPv4 address can be missing, and it belongs first in the
+      // status. With PreferDualStack, append the new address, so that the first one stays first.
       all.add(required ? 0 : all.size(), added);
       hold(subject, new Choice.Found(all, found.pool()));
       events.oneTime(service, "IPAllocated", "Assigned additional IP " + Texts.quoted(added));
@@ -477,7 +530,10 @@ final class AllocationPass {
     }
   }
 
-  /** Reports an invalid request. A Service that has an address keeps it. */
+  /**
+   * Publishes a warning that the Service's request for addresses is invalid, and returns the
+   * reason. A Service that has an address keeps it.
+   */
   private Unassigned reportInvalid(Subject subject, Choice.None problem) {
     Unassigned why = Unassigned.of(subject.service(), problem);
     warn(subject, "LoadBalancerFailed", why.toString());
@@ -511,7 +567,8 @@ final class AllocationPass {
       }
       unassigned.put(subject.key(), why);
     } else {
-      // Earlier warnings may still apply, so they are kept until the decision is made.
+      // The decision is postponed. Keep the Service's earlier warnings on record, so that they are
+      // not published again if they still apply afterwards.
       events.unchanged(service);
     }
   }
@@ -525,10 +582,15 @@ final class AllocationPass {
     }
   }
 
-  /** Writes the decision if the status differs from it. */
+  /**
+   * Adds a status write to the result if the Service's status differs from the addresses that this
+   * allocation pass has decided on, and publishes the events that depend on that outcome.
+   */
   private void finish(Subject subject) {
     Holding holding = holdings.get(subject.key());
-    // A write in flight would give a Service in conflict the first claim on its addresses.
+    // Write nothing while an earlier write is under way, or while the Service's sharing conflict is
+    // in its grace period. In the latter case, a pending write would give the conflicting Service
+    // the highest priority for its addresses in the next allocation pass.
     if (subject.priority() == Subject.Priority.IN_FLIGHT
         || (holding != null && holding.deferredAt().isPresent())) {
       return;
@@ -544,10 +606,14 @@ final class AllocationPass {
     }
   }
 
+  /**
+   * Adds a status write to the result and returns true, unless the status is up to date or another
+   * write is under way.
+   */
   private boolean write(Service service, List<IpAddress> ingress, Optional<String> pool) {
     StatusUpdate update = new StatusUpdate(service, ingress, pool);
-    PendingWrite decision = PendingWrite.of(update);
-    if (decision.isShownBy(service)) {
+    PendingWrite intended = PendingWrite.of(update);
+    if (intended.isShownBy(service)) {
       return false;
     }
     PendingWrite pending = ledger.decisions().get(service.key());
@@ -555,7 +621,7 @@ final class AllocationPass {
       decisions.put(service.key(), pending);
       return false;
     }
-    decisions.put(service.key(), decision);
+    decisions.put(service.key(), intended);
     writes.add(update);
     return true;
   }

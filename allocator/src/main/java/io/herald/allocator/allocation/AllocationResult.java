@@ -12,18 +12,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of one pass.
+ * The result of one allocation pass over all Services.
  *
- * @param ledger the ledger for the next pass
- * @param events the events to publish now
+ * @param ledger the state to pass to the next allocation pass
+ * @param writes the Service statuses to write
+ * @param events the events to publish
  * @param addressesByService the addresses of each Service, whether its status shows them yet or not
- * @param adoptedAddresses the held addresses that were in a status before this allocator knew them
- * @param unassigned the reason for each managed Service that has no address
+ * @param adoptedAddresses the addresses that this pass found in a Service's status, and that this
+ *     allocator had not allocated
+ * @param unassigned for each of Herald's Services that has no address, the reason
  * @param foreignAddresses other controllers' addresses and {@code externalIPs} that Herald
  *     announces
- * @param foreignRefused the reasons why other foreign addresses are not announced
- * @param waitingForLeases the Services that need a DHCP lease, by pool
- * @param awaitedAddresses the addresses of other hosts that Services wait for
+ * @param foreignRefused for each Service, why Herald refuses to announce some of those addresses
+ * @param waitingForLeases the Services that need a DHCP lease, by the name of the pool
+ * @param awaitedAddresses the addresses that other hosts use and that Services wait for
+ * @param remarks the requests that were only partly met, and why Services lost addresses
  */
 public record AllocationResult(
     Ledger ledger,
@@ -38,12 +41,18 @@ public record AllocationResult(
     Set<IpAddress> awaitedAddresses,
     Remarks remarks) {
 
-  /** Returns the addresses to announce: the held and the foreign ones. */
+  /**
+   * Returns each Service's addresses to announce: those that Herald has allocated, and those from
+   * other controllers or {@code externalIPs}.
+   */
   public Map<ServiceKey, List<IpAddress>> announced() {
     return withForeign(addressesByService);
   }
 
-  /** Returns the given addresses together with the foreign ones. */
+  /**
+   * Returns the given addresses of each Service, together with the addresses from other controllers
+   * or {@code externalIPs} that Herald announces.
+   */
   public Map<ServiceKey, List<IpAddress>> withForeign(Map<ServiceKey, List<IpAddress>> some) {
     if (foreignAddresses.isEmpty()) {
       return some;
@@ -58,7 +67,10 @@ public record AllocationResult(
     return all;
   }
 
-  /** The held addresses that are being written, with all Services that share them. */
+  /**
+   * Returns the addresses of each Service that this allocation pass writes an address for, and of
+   * each Service that shares such an address.
+   */
   public Map<ServiceKey, List<IpAddress>> heldBeingWritten() {
     Set<IpAddress> addresses =
         writes.stream().flatMap(update -> update.ingress().stream()).collect(Collectors.toSet());

@@ -9,8 +9,9 @@ import java.util.Optional;
  *
  * @param loadBalancerClass the class of the Services that Herald manages; empty for no class
  * @param node the node that events name as their source
- * @param quarantined addresses that hosts on the network use. They are never allocated, and are
- *     removed from Services that have them, unless the host is a node
+ * @param quarantined the addresses that nodes or other hosts on the network use. They are never
+ *     allocated. A Service that has one loses it, unless the host is a node
+ * @param gate whether a Service may have several addresses of one IP family
  */
 public record AllocationSettings(
     Optional<String> loadBalancerClass,
@@ -18,7 +19,7 @@ public record AllocationSettings(
     Map<IpAddress, Occupant> quarantined,
     MultiAddressGate gate) {
 
-  /** Creates settings for a cluster whose speakers all support several addresses per Service. */
+  /** Creates settings that allow a Service to have several addresses of one IP family. */
   public AllocationSettings(
       Optional<String> loadBalancerClass, String node, Map<IpAddress, Occupant> quarantined) {
     this(loadBalancerClass, node, quarantined, MultiAddressGate.ALLOW);

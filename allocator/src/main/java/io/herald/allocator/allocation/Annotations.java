@@ -15,25 +15,34 @@ public final class Annotations {
 
   public static final String DEPRECATED_PREFIX = "metallb.universe.tf/";
 
-  /** The pool that an address comes from. The allocator writes this annotation. */
+  /** The annotation in which the allocator records the pool of a Service's addresses. */
   public static final String ALLOCATED_FROM = PREFIX + "ip-allocated-from-pool";
 
-  /** The node that should announce the Service's addresses, unless others are better suited. */
+  /**
+   * The annotation that names the node that should announce the Service's addresses, unless other
+   * nodes are better suited.
+   */
   public static final String PREFERRED_NODE = "herald.io/preferred-node";
 
   /**
-   * Announces addresses that Herald did not give the Service: those in {@code spec.externalIPs},
-   * and those from the controller of another class.
+   * The annotation that asks Herald to announce addresses that it did not allocate: those in {@code
+   * spec.externalIPs}, and those from the controller of another load-balancer class.
    */
   public static final String ANNOUNCE_FOREIGN = "herald.io/announce-foreign";
 
-  /** The requested number of addresses of each family, each on a different node. */
+  /**
+   * The annotation with the number of addresses that a Service requests for each IP family. Herald
+   * tries to announce each of them from a different node.
+   */
   public static final String ADDRESSES = "herald.io/addresses";
 
-  /** Whether connections should be spread over all nodes that can serve them. */
+  /** The annotation that asks Herald to spread connections over all nodes that can serve them. */
   public static final String SPREAD = "herald.io/spread";
 
-  /** Whether the address should have a MAC address that moves with it. */
+  /**
+   * The annotation that asks for a virtual MAC address, which moves between nodes with the
+   * Service's address.
+   */
   public static final String VIRTUAL_MAC = "herald.io/virtual-mac";
 
   static final String LOAD_BALANCER_IPS = "loadBalancerIPs";
@@ -41,7 +50,7 @@ public final class Annotations {
   static final String ALLOW_SHARED_IP = "allow-shared-ip";
   private static final String DEPRECATED_DOMAIN = "metallb.universe.tf";
 
-  /** MetalLB's annotations that users write. */
+  /** The names, without a prefix, of the MetalLB annotations that users set on a Service. */
   private static final List<String> USER_ANNOTATIONS =
       List.of(LOAD_BALANCER_IPS, ADDRESS_POOL, ALLOW_SHARED_IP);
 
@@ -51,7 +60,10 @@ public final class Annotations {
     return value(service, ADDRESS_POOL).filter(pool -> !pool.isEmpty());
   }
 
-  /** The requested addresses, as written; empty for any. */
+  /**
+   * Returns the unparsed value of {@code metallb.io/loadBalancerIPs}, or empty if that annotation
+   * requests no address.
+   */
   public static Optional<String> loadBalancerIps(Service service) {
     return value(service, LOAD_BALANCER_IPS).filter(addresses -> !addresses.isEmpty());
   }
@@ -60,7 +72,10 @@ public final class Annotations {
     return service.sharingKey();
   }
 
-  /** Whether the sharing annotation is present, even if empty. */
+  /**
+   * Returns whether the Service has the annotation {@code metallb.io/allow-shared-ip}, even with an
+   * empty value.
+   */
   public static boolean mentionsSharing(Service service) {
     return value(service, ALLOW_SHARED_IP).isPresent();
   }
@@ -74,7 +89,10 @@ public final class Annotations {
     return "true".equalsIgnoreCase(service.annotations().get(ANNOUNCE_FOREIGN));
   }
 
-  /** The number of addresses requested, as written; empty for one. */
+  /**
+   * Returns the unparsed value of {@code herald.io/addresses}. Returns empty if that annotation is
+   * missing or blank, which means one address per IP family.
+   */
   public static Optional<String> addresses(Service service) {
     return Optional.ofNullable(service.annotations().get(ADDRESSES))
         .map(String::strip)

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Collects the events of one pass. One-time events are always published. A persistent problem is
- * published once for each message, and again only if it recurs. Not thread-safe.
+ * Collects the Kubernetes events of one allocation pass. A one-time event, such as {@code
+ * IPAllocated}, is always published. The event for a persistent problem is published once for each
+ * distinct message, and again only if the problem ends and recurs. Not thread-safe.
  */
 final class EventRecorder {
 
@@ -41,7 +42,10 @@ final class EventRecorder {
     current.computeIfAbsent(service.ref(), unused -> new HashSet<>()).add(published);
   }
 
-  /** Reports a part of the Service's request that is not met, and returns the message. */
+  /**
+   * Publishes a warning that a part of the Service's request is not met, and returns the warning's
+   * message.
+   */
   String unmet(Service service, String reason, String field, String what, String fix) {
     String message = (field.isEmpty() ? "" : field + " ") + what + "; " + fix;
     persistent(service, Event.Type.WARNING, reason, message);
@@ -73,7 +77,10 @@ final class EventRecorder {
     return previousEvents.getOrDefault(service.ref(), Set.of()).contains(published);
   }
 
-  /** Carries over the problems of a Service that this pass skips. */
+  /**
+   * Keeps the record of the events that were published for a Service that this allocation pass
+   * skips, so that the next pass does not publish them again.
+   */
   void unchanged(Service service) {
     Set<PublishedEvent> published = previousEvents.get(service.ref());
     if (published != null) {
@@ -85,7 +92,10 @@ final class EventRecorder {
     return events;
   }
 
-  /** Returns the published events of problems that persist, for the next pass. */
+  /**
+   * Returns the events that were published for problems that still exist, by Service. The next
+   * allocation pass does not publish these again.
+   */
   Map<ObjectRef, Set<PublishedEvent>> published() {
     current.forEach(
         (object, now) -> {

@@ -15,9 +15,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the foreign addresses that Services ask Herald to announce. Herald neither allocates nor
- * removes them, and announces only those that are in a pool and that no other Service or host uses.
- * An address on a node's interface is announced by that node. Used for one pass.
+ * Selects the foreign addresses that Services ask Herald to announce with {@code
+ * herald.io/announce-foreign}: those in {@code spec.externalIPs}, and those that the controller of
+ * another load-balancer class has assigned. Each allocation pass creates its own instance.
+ *
+ * <p>Herald neither allocates nor removes such an address. It announces one only if it is in a
+ * pool, and if no other host or conflicting Service uses it. The address stays with the Service
+ * that had it first. An address on a node's interface is announced by that node.
  */
 final class ForeignAddresses {
 
@@ -42,8 +46,9 @@ final class ForeignAddresses {
   }
 
   /**
-   * Reserves the addresses that may be announced. A Service keeps those that it had {@code before};
-   * otherwise the oldest Service wins.
+   * Reserves the foreign addresses that Herald may announce. If several Services want one address
+   * and cannot share it, the Service that had it {@code before} keeps it. Otherwise the oldest
+   * Service gets it.
    */
   void reserve(
       Collection<Service> services,
@@ -97,7 +102,7 @@ final class ForeignAddresses {
       refuse(
           service,
           "spec.externalIPs",
-          "has more than %d addresses, and only these are announced"
+          "has too many addresses, and Herald announces only the first %d"
               .formatted(Service.MAX_EXTERNAL_IPS),
           "remove the other addresses");
     }
@@ -127,7 +132,10 @@ final class ForeignAddresses {
     announced.computeIfAbsent(service.key(), unused -> new ArrayList<>()).add(address);
   }
 
-  /** Replaces the fixes that only suit Services whose address Herald allocates. */
+  /**
+   * Returns the advice for a foreign address that Herald refuses to announce. The usual advice,
+   * such as to request another address, often suits only addresses that Herald allocates.
+   */
   private static String fix(Unassigned why) {
     return switch (why.cause()) {
       case OUTSIDE_POOLS -> "add it to an IPAddressPool";

@@ -8,14 +8,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The addresses of one Service and how it uses them.
+ * The addresses that are allocated to one Service, with the sharing key and the ports that the
+ * Service uses on them.
  *
- * @param uid the Service's uid, since a new Service of the same name inherits nothing
- * @param addresses in the order of the status
- * @param pool the pool that they come from
- * @param ports the ports in use on them
- * @param deferredAt set while {@link SharingGrace} defers a conflict of the Service: the time of
- *     the last edit at its addresses. The other fields then describe the Service before its edit
+ * @param uid the Service's UID, since a new Service of the same name inherits nothing
+ * @param addresses the addresses, in the order of the Service's status
+ * @param pool the name of the pool that the addresses come from
+ * @param deferredAt present while an edit has made the Service conflict with others that share its
+ *     addresses, and {@link SharingGrace} tolerates that. It is the time of the latest edit of any
+ *     of those Services. The other components then describe the Service before its edit
  */
 public record Holding(
     String uid,
@@ -48,7 +49,10 @@ public record Holding(
     return new Holding(uid, addresses, pool, sharing, ports, OptionalLong.of(nanos));
   }
 
-  /** Whether the Service still wants the same sharing and no further ports. */
+  /**
+   * Returns whether {@code wanted} has the same sharing key as this and no further ports, so that
+   * it cannot cause a new conflict at a shared address.
+   */
   boolean covers(Holding wanted) {
     return sharing.equals(wanted.sharing) && ports.containsAll(wanted.ports);
   }

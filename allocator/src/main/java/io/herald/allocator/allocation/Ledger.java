@@ -14,12 +14,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The state that the allocator carries from one pass to the next. It may be lost: a new allocator
- * starts with {@link #EMPTY} and recovers the rest from the Services' statuses.
+ * The state that the allocator carries from one allocation pass to the next. It adds what the watch
+ * does not show yet, and may be lost: {@link #EMPTY} is always a correct start, because the
+ * allocator recovers the addresses from the Services' statuses.
  *
- * @param holdings the addresses of each Service, including those that are being written
- * @param decisions statuses that the watch does not show yet
- * @param publishedEvents the persistent problems that were already published, by Service
+ * @param holdings the addresses of each Service, including those that are still being written
+ * @param decisions the status writes that the watch does not show yet
+ * @param publishedEvents the events that were already published for persistent problems, by Service
+ * @param foreignAddresses the addresses from other controllers or {@code externalIPs} that Herald
+ *     announces for each Service
  */
 public record Ledger(
     Map<ServiceKey, Holding> holdings,
@@ -29,7 +32,11 @@ public record Ledger(
 
   public static final Ledger EMPTY = new Ledger(Map.of(), Map.of(), Map.of(), Map.of());
 
-  /** Creates a term's first ledger. Only the plan records which Service has a foreign address. */
+  /**
+   * Returns the initial state of an allocator that takes over from another one. The state has only
+   * the addresses of the last plan, because nothing else records for which of several competing
+   * Services Herald announces an address that it did not allocate, such as an external IP.
+   */
   public static Ledger after(Plan plan) {
     Map<ServiceKey, List<IpAddress>> planned = new HashMap<>();
     plan.assignments()
@@ -45,7 +52,11 @@ public record Ledger(
     return new Ledger(Map.of(), Map.of(), Map.of(), planned);
   }
 
-  /** Records a write's result, except conflicts and deletions, which the watch will show. */
+  /**
+   * Returns this state with a pending status write marked as done or failed. The state stays the
+   * same if the write is outdated, met a conflict, or found the Service deleted, since the watch
+   * will show what has happened.
+   */
   public Ledger withWriteResult(StatusUpdate update, StatusResult result) {
     ServiceKey key = update.service().key();
     PendingWrite decision = PendingWrite.of(update);
@@ -66,8 +77,9 @@ public record Ledger(
   }
 
   /**
-   * Returns the held addresses that are in the Services' statuses. Only these may be announced,
-   * since a pending write may still be rejected or conflict with another one.
+   * Returns those allocated addresses of each Service that its status shows, or that have been
+   * written successfully. Only these may be announced, since a pending write may still be rejected
+   * or conflict with another one.
    */
   public Map<ServiceKey, List<IpAddress>> named(ClusterSnapshot snapshot) {
     Map<ServiceKey, List<IpAddress>> named = held();
@@ -82,7 +94,10 @@ public record Ledger(
     return named;
   }
 
-  /** Returns a ledger with only the {@linkplain #named named} addresses. */
+  /**
+   * Returns a copy with only the addresses that have reached the Services' statuses, and without
+   * pending writes and published events.
+   */
   public Ledger onlyNamed(ClusterSnapshot snapshot) {
     Map<ServiceKey, Holding> kept = new HashMap<>();
     named(snapshot)

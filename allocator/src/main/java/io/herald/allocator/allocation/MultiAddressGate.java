@@ -1,23 +1,30 @@
 package io.herald.allocator.allocation;
 
 /**
- * Controls whether a Service may have several addresses of one family. An allocator of version
- * 0.0.2 would replace all of them with a new one, so there must be none when it takes over.
+ * Controls whether a Service may have several addresses of one IP family. An allocator of release
+ * 0.0.2 would replace all of them with one new address, so no Service may have several when such an
+ * allocator takes over.
  */
 public enum MultiAddressGate {
   ALLOW,
-  /** Services keep their additional addresses, but get no new ones. */
+  /** Services keep the additional addresses that they have, but get no new ones. */
   KEEP_EXISTING,
   /** Services keep only the first address of each family. */
   REMOVE;
 
-  /** The cluster role of speakers whose allocators support such Services. */
+  /**
+   * The Akka cluster role of the speakers whose allocator supports several addresses of one IP
+   * family per Service.
+   */
   public static final String ROLE = "several-addresses";
 
   /**
-   * Returns the mode that is safe for a cluster. The newest speakers are the last to run the
-   * allocator, so while few have the role, none of them is next.
+   * Returns the mode that is safe while some speakers run a release that supports only one address
+   * per IP family. During a rollback, those speakers are the newest cluster members, and so the
+   * last in line to run the allocator. Services therefore keep their additional addresses as long
+   * as a majority of the speakers supports them.
    *
+   * @param speakers the number of all speakers
    * @param supporting the number of speakers that have the {@link #ROLE}
    */
   public static MultiAddressGate with(long speakers, long supporting) {

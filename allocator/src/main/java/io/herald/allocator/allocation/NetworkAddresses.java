@@ -18,9 +18,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The rules for choosing from a pool that follows the network. A lease is reserved for the Service
- * or the sharing key that it was requested for, and a Service waits for an address that is still to
- * come. Used for one pass.
+ * The rules for allocating from a pool whose addresses come from DHCP leases or an IPv6 prefix. A
+ * DHCP lease is reserved for the Service or the sharing key that it was requested for. A Service
+ * waits for a lease or a prefix that is still to come instead of using the next pool, unless the
+ * pool has reached its limit of leases. Each allocation pass creates its own instance.
  */
 final class NetworkAddresses {
   private final AddressTable table;
@@ -28,7 +29,10 @@ final class NetworkAddresses {
   private final Map<String, Set<ServiceKey>> waiting = new HashMap<>();
   private final Map<String, Integer> newLeases = new HashMap<>();
 
-  /** Only the first Service with a sharing key asks for a lease, since the others may share it. */
+  /**
+   * Why Services wait for a DHCP lease, by pool name and sharing key. Only the first Service with a
+   * sharing key requests a lease, since the others may be able to share its address.
+   */
   private final Map<Map.Entry<String, SharingKey>, Choice.None> sharedWaits = new HashMap<>();
 
   NetworkAddresses(AddressTable table, ClusterSnapshot snapshot) {
@@ -36,12 +40,15 @@ final class NetworkAddresses {
     this.table = table;
   }
 
-  /** Returns the Services that need a lease, by pool. */
+  /** Returns the Services that need a DHCP lease, by the name of the pool. */
   Map<String, Set<ServiceKey>> waiting() {
     return waiting;
   }
 
-  /** Returns the part of a DHCP pool that the Service may use, with shared addresses first. */
+  /**
+   * Returns a copy of a DHCP pool with only the addresses that the Service may use: first those
+   * that other Services use, if this Service has a sharing key, and then those of its own leases.
+   */
   AddressPool usablePart(AddressPool pool, Service service) {
     boolean shares = SharingKey.of(service).isShareable();
     Stream<IpAddress> shared =
@@ -51,7 +58,10 @@ final class NetworkAddresses {
     return pool.with(Stream.concat(shared, own).map(IpRange::of).toList(), pool.network());
   }
 
-  /** Refuses a request for the unused lease of another Service, which may return. */
+  /**
+   * Returns a refusal if {@code address} is unused, but its DHCP lease was obtained for another
+   * Service. That Service may be created again, and should then get its address back.
+   */
   Optional<Choice.None> reservation(AddressPool pool, Service service, IpAddress address) {
     return pool.network()
         .state()
@@ -62,10 +72,14 @@ final class NetworkAddresses {
                 new Choice.None(
                     Unassigned.Cause.NOT_SHARED,
                     Texts.quoted(address) + " is leased for " + lease.service(),
-                    "ask for no address, and reserve one for this Service's MAC address in the DHCP server"));
+                    "remove the request for that address; for a fixed address, reserve one for this Service's MAC address in the DHCP server"));
   }
 
-  /** Whether the network may still provide the Service with an address of this family. */
+  /**
+   * Returns whether the pool can still get an address of this family for the Service. For IPv6,
+   * that is the case while the pool waits for its prefix. For IPv4, a DHCP lease must already be
+   * requested for the Service, or the pool must be below its limit of leases.
+   */
   boolean isExpected(AddressPool pool, Service service, IpFamily family) {
     PoolNetwork network = pool.network();
     if (!network.provides(family)) {
@@ -80,7 +94,10 @@ final class NetworkAddresses {
         || newLeases.getOrDefault(pool.name(), 0) < network.freeLeases();
   }
 
-  /** Records that the Service waits for an {@linkplain #isExpected expected} address. */
+  /**
+   * Returns the reason why the Service has to wait for a DHCP lease (IPv4) or a prefix (IPv6), and
+   * records the need for a lease. Call it only if {@link #isExpected} is true.
+   */
   Choice.None await(AddressPool pool, Service service, IpFamily family) {
     if (family == IpFamily.IPV6) {
       return awaitPrefix(pool);
@@ -134,7 +151,7 @@ final class NetworkAddresses {
         .filter(LeaseIdentity.of(pool, snapshot).leasesOf(service));
   }
 
-  /** Explains why a DHCP pool asks for no further lease. */
+  /** Returns a message for the user if the pool has reached its limit of DHCP leases. */
   Optional<String> limit(AddressPool pool) {
     return pool.network()
         .dhcp()

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies changes of leases and prefixes to the Services that have addresses. Used for one pass.
+ * Moves Services to their new addresses when a pool's DHCP lease or IPv6 prefix changes, and
+ * publishes events about such changes. Each allocation pass creates its own instance.
  */
 final class NetworkChanges {
   private final PoolIndex pools;
@@ -24,8 +25,10 @@ final class NetworkChanges {
   }
 
   /**
-   * Replaces each outdated address by its successor before any other rule applies. So a Service
-   * keeps its suffix, its other addresses, and the Services that it shares with.
+   * Returns the Service with each outdated address replaced by its successor: the new address of
+   * the same DHCP lease, or the same suffix in the new IPv6 prefix. This happens before any other
+   * allocation rule applies, so the Service keeps its suffix and its other addresses, and still
+   * shares with the same Services.
    */
   Subject renumber(Subject subject) {
     if (!pools.followNetwork() || subject.priority() == Subject.Priority.IN_FLIGHT) {
@@ -42,7 +45,8 @@ final class NetworkChanges {
             .map(
                 old -> pools.covering(old).isPresent() ? old : network.successorOf(old).orElse(old))
             .toList();
-    // Unlike an adopted address, a new one has to be probed before it is announced.
+    // Mark a renumbered Service as CHANGED, so that its new address does not count as found in its
+    // status. Such an address would be announced without a probe for other hosts that use it.
     return new Subject(
         service,
         subject.request().withPrefixes(pools, service),
@@ -50,7 +54,10 @@ final class NetworkChanges {
         next.equals(subject.current()) ? subject.priority() : Subject.Priority.CHANGED);
   }
 
-  /** Publishes the events for a Service's addresses after the pass has decided them. */
+  /**
+   * Publishes a warning if an address of the Service was replaced because its DHCP lease or IPv6
+   * prefix changed, or if the renewal of one of its DHCP leases has failed.
+   */
   void report(Service service, Holding holding) {
     PoolNetwork network = network(Optional.of(holding.pool()));
     if (!network.isUsed()) {

@@ -4,22 +4,28 @@ import io.herald.model.net.MacAddress;
 import java.util.Optional;
 
 /**
- * A host on the network that has an address of a pool, so that no Service is given it. A Service
- * that already has the address of a node keeps it.
+ * A node or another host on the network that uses an address, so that the address is not allocated
+ * to any Service. A Service that already has the address of a node keeps it.
  *
- * @param mac its hardware address; empty for a node whose speaker has not reported it
- * @param node the node's name; empty for another host
- * @param secondaryAddress whether this is not the node's own main address, but one that a program
- *     such as keepalived has put on an interface
+ * @param mac the host's MAC address; empty for a node whose speaker has not reported it
+ * @param node the node's name; empty if the host is not a node
+ * @param secondaryAddress whether the address is not the node's main address, but one that a
+ *     program such as keepalived has put on an interface
  */
 public record Occupant(Optional<MacAddress> mac, Optional<String> node, boolean secondaryAddress) {
 
-  /** Tells users what happens to an address that another host uses. */
+  /**
+   * The part of an error message that tells users when an address that another host uses becomes
+   * available.
+   */
   static final String PROBING =
       "Herald keeps probing the address, and uses it a few seconds after that host stops answering"
-          + " (after ten minutes if no node that has heard the host can probe)";
+          + " (or after ten minutes, if no node that received its answers can probe it)";
 
-  /** Creates an occupant that is another host, or a node whose main address this is. */
+  /**
+   * Creates an occupant that is either not a node, or a node that uses the address as its main
+   * address.
+   */
   public Occupant(Optional<MacAddress> mac, Optional<String> node) {
     this(mac, node, false);
   }

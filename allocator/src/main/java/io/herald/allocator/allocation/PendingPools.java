@@ -11,14 +11,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The pools of the newest configuration, if it is not active yet or was rejected. A newly allocated
- * address must be allowed by them too, and they may include a pool that seems missing.
+ * The pools of the newest configuration, if that is not active yet or was rejected. Such a
+ * configuration takes no address from any Service, but a new address is allocated only if both it
+ * and the active configuration allow that. So no Service gets a new address from a pool or
+ * ConfigMap that was deleted. This class also explains failures that are due to a rejected pool.
  */
 final class PendingPools {
 
   private static final Set<String> SOURCES = Set.of("IPAddressPool", "ConfigMap");
 
-  /** These reasons hold whether or not the configuration is corrected. */
+  /**
+   * The reasons for not getting an address that a correction of the configuration would not remove.
+   * Their messages do not mention the configuration's errors.
+   */
   private static final Set<Unassigned.Cause> INDEPENDENT_CAUSES =
       Set.of(Unassigned.Cause.OCCUPIED, Unassigned.Cause.NOT_SHARED, Unassigned.Cause.PORT_IN_USE);
 
@@ -40,24 +45,35 @@ final class PendingPools {
             .toList();
   }
 
-  /** Whether another configuration is about to become active. */
+  /** Returns whether a new configuration is about to become active. */
   boolean isSoon() {
     return activatesSoon;
   }
 
-  /** Returns the parts of {@code pool} that remain valid for the Service after the change. */
+  /**
+   * Returns the parts of an active pool from which the pending configuration would also give the
+   * Service an address. Returns the whole pool if no configuration is pending.
+   */
   List<AddressPool> remainingParts(AddressPool pool, Service service, Optional<String> requested) {
     return successor
         .map(next -> next.common(pool, service, requested))
         .orElseGet(() -> List.of(pool));
   }
 
-  /** Whether a pool may get further addresses from the network, since no change affects it. */
+  /**
+   * Returns whether Services may wait for this pool to get a DHCP lease or an IPv6 prefix. They may
+   * unless a pending configuration changes or removes the pool.
+   */
   boolean mayGrow(AddressPool pool) {
     return successor.isEmpty() || successor.get().named(pool.name()).equals(Optional.of(pool));
   }
 
-  /** Whether the requested addresses remain valid for the Service after the change. */
+  /**
+   * Returns whether the pending configuration, if there is one, also allows the Service to have
+   * these addresses.
+   *
+   * @param requested the pool that the Service asks for
+   */
   boolean allows(Service service, List<IpAddress> addresses, Optional<String> requested) {
     if (successor.isEmpty()) {
       return true;
@@ -73,8 +89,9 @@ final class PendingPools {
   }
 
   /**
-   * Whether several pools have the address and all of them allow the Service. The Service can then
-   * keep it, whichever pool has it after the correction.
+   * Returns whether the address is in several overlapping pools of a rejected configuration, and
+   * all of them allow the Service. The Service can then keep the address, whichever pool has it
+   * once the overlap is corrected.
    */
   private boolean isAllowedInOverlap(PoolIndex next, Service service, IpAddress address) {
     List<AddressPool> pools =
@@ -82,7 +99,10 @@ final class PendingPools {
     return pools.size() > 1 && pools.stream().allMatch(pool -> next.isFor(pool, service));
   }
 
-  /** Adds the errors of a rejected configuration to the reason. */
+  /**
+   * Returns the reason why a Service gets no address, extended by an error of the newest
+   * configuration if that was rejected and may be the real cause.
+   */
   Choice.None explain(Choice.None none, Request request) {
     if (problems.isEmpty() || INDEPENDENT_CAUSES.contains(none.cause())) {
       return none;

@@ -7,16 +7,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A pending status write. While the watch still shows the version that it is based on, the Service
- * is skipped, since a second write from that version could only conflict with the first or overtake
- * it. The decision ends when the watch shows it, when the Service is deleted, or when the addresses
- * in the status are changed externally. After any other change or a failed write, the same decision
- * is written again, based on the newer version.
+ * A write of a Service's status that the watch does not show yet.
  *
- * @param resourceVersion the version that it is based on
+ * <p>While the watch still shows the resource version that the write is based on, allocation skips
+ * the Service, since a second write from that version could only conflict with the first or
+ * overtake it. The write stops being pending when the watch shows it, when the Service is deleted,
+ * or when somebody else changes the addresses in the status. After any other change of the Service,
+ * or if the write fails, the same addresses are written again.
+ *
+ * @param resourceVersion the version of the Service that the write is based on
  * @param previousIngress the addresses in the status of that version
  * @param ingress the new addresses
- * @param pool the new pool; empty if the status is cleared
+ * @param pool the pool of the new addresses; empty if the write clears the status
  */
 public record PendingWrite(
     String uid,
@@ -57,7 +59,10 @@ public record PendingWrite(
         && !service.foreignIngress();
   }
 
-  /** Whether the write is pending, or has succeeded and the watch does not show it yet. */
+  /**
+   * Returns whether the write is under way or has succeeded, while {@code service} is still the
+   * version from before the write.
+   */
   boolean isInFlight(Service service) {
     return write != Write.FAILED
         && uid.equals(service.uid())
@@ -65,7 +70,10 @@ public record PendingWrite(
         && !isShownBy(service);
   }
 
-  /** Whether the decision still applies although the status does not show it yet. */
+  /**
+   * Returns whether these addresses still have to be written: the Service's status does not show
+   * them, and nobody else has changed its addresses or recreated the Service.
+   */
   boolean stillApplies(Service service) {
     return uid.equals(service.uid())
         && !isShownBy(service)

@@ -30,7 +30,11 @@ public final class PoolIndex {
   private final List<AddressPool> networkPools;
   private final Map<String, Map<String, String>> namespaceLabels;
 
-  /** Indexes pools with disjoint ranges; {@code namespaceLabels} is keyed by namespace. */
+  /**
+   * Indexes the given pools, whose ranges must not overlap.
+   *
+   * @param namespaceLabels the labels of each namespace, for the pools' {@code namespaceSelectors}
+   */
   public PoolIndex(List<AddressPool> pools, Map<String, Map<String, String>> namespaceLabels) {
     this.namespaceLabels = namespaceLabels;
     for (AddressPool pool : pools) {
@@ -48,7 +52,10 @@ public final class PoolIndex {
             .toList();
   }
 
-  /** Returns the sort key: lower priorities come first, and 0 (no priority) comes last. */
+  /**
+   * Returns the key by which pools are sorted for allocation: the lowest {@code
+   * serviceAllocation.priority} comes first, and 0 (no priority) comes last.
+   */
   private static long rank(AddressPool pool) {
     long priority = pool.serviceAllocation().map(ServiceAllocation::priority).orElse(0L);
     return priority == 0 ? Long.MAX_VALUE : priority;
@@ -58,12 +65,15 @@ public final class PoolIndex {
     return byName.isEmpty();
   }
 
-  /** Whether any pool gets addresses from the network. */
+  /** Returns whether any pool gets its addresses from DHCP or from an IPv6 prefix. */
   boolean followNetwork() {
     return !networkPools.isEmpty();
   }
 
-  /** Returns the pool that is meant if a Service requests only a suffix, such as {@code ::1000}. */
+  /**
+   * Returns the pool whose IPv6 prefix completes a requested suffix, such as {@code ::1000}.
+   * Returns empty if {@code suffix} is a complete address, or if no pool for the Service lists it.
+   */
   Optional<AddressPool> ofSuffix(IpAddress suffix, Service service, Optional<String> requested) {
     return networkPools.stream()
         .filter(
@@ -76,8 +86,9 @@ public final class PoolIndex {
   }
 
   /**
-   * Whether this is a single IPv6 address or suffix in a dual-stack pool that follows the network.
-   * The families of such a pool come and go separately, so a dual-stack Service can have it alone.
+   * Returns whether a dual-stack Service may have {@code addresses} without an IPv4 address. That
+   * requires a single IPv6 address or suffix of a dual-stack pool that uses DHCP or an IPv6 prefix,
+   * because such a pool gains and loses the addresses of each family separately.
    */
   boolean isIndependentIpv6(
       List<IpAddress> addresses, Service service, Optional<String> requested) {
@@ -98,7 +109,10 @@ public final class PoolIndex {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /** Returns the pool whose ranges contain {@code address}, even if it never allocates it. */
+  /**
+   * Returns the pool whose ranges contain {@code address}, even if {@code avoidBuggyIPs} keeps the
+   * pool from allocating it.
+   */
   public Optional<AddressPool> covering(IpAddress address) {
     return Optional.ofNullable(byFirstAddress.floorEntry(address))
         .map(Map.Entry::getValue)
@@ -119,8 +133,9 @@ public final class PoolIndex {
   }
 
   /**
-   * Returns the addresses that {@code service} could get both from {@code pool}, which belongs to
-   * another configuration, and from this configuration. There is one part for each pool here.
+   * Returns the parts of {@code pool}, which belongs to another configuration, that this index's
+   * configuration would also allocate to the Service. The result has one copy of {@code pool}, with
+   * reduced ranges, for each pool of this index that overlaps it.
    *
    * @param requested the pool that the Service asks for
    */
@@ -170,7 +185,10 @@ public final class PoolIndex {
         && (rule.serviceSelectors().isEmpty() || service.isSelectedBy(rule.serviceSelectors()));
   }
 
-  /** Checks the namespace. A selector that matches no namespace allows none, rather than all. */
+  /**
+   * Returns whether a pool's {@code serviceAllocation} allows the Service's namespace. Unlike in
+   * MetalLB, a selector that matches no namespace allows none, rather than all.
+   */
   private boolean matchesNamespace(ServiceAllocation rule, Service service) {
     String namespace = service.key().namespace();
     if (rule.namespaces().isEmpty() && rule.namespaceSelectors().isEmpty()) {
@@ -180,7 +198,8 @@ public final class PoolIndex {
     if (rule.namespaces().contains(namespace) || labels == null) {
       return rule.namespaces().contains(namespace);
     }
-    // If there are too many labels to read, a Service that has an address keeps it.
+    // If the namespace has more labels than Herald reads, the selectors cannot be evaluated. Then
+    // allow only a Service that already has an address, so that it keeps it.
     return Labels.areUnread(labels)
         ? !rule.namespaceSelectors().isEmpty() && !service.ingress().isEmpty()
         : LabelSelector.anyMatches(rule.namespaceSelectors(), labels);

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The usage of a pool. A shared address counts once, and one that a host on the network uses is not
- * available. Numbers that exceed a {@code long} are {@link Long#MAX_VALUE}.
+ * The numbers of assigned and available addresses of a pool. A shared address counts once, and an
+ * address that a host on the network uses is not available. Numbers that exceed a {@code long} are
+ * {@link Long#MAX_VALUE}.
  */
 public record PoolUsage(
     String pool,
@@ -104,7 +105,7 @@ public record PoolUsage(
         .reduce(BigInteger.ZERO, BigInteger::add);
   }
 
-  /** The number of IPv4 addresses in the range that end in .0 or .255. */
+  /** Returns the number of IPv4 addresses in the range that end in .0 or .255. */
   private static BigInteger buggy(IpRange range) {
     if (range.family() != IpFamily.IPV4) {
       return BigInteger.ZERO;

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The facts behind some events of a pass, for the commands that preview it.
+ * The contents of some warnings of an allocation pass in structured form, for the commands that
+ * preview the effect of a change.
  *
- * @param unmet the requests that are only partly met
- * @param lost why Services had to give up addresses
+ * @param unmet for each Service, the parts of its request that are not met
+ * @param lost for each Service that had to give up addresses, the reason
  */
 public record Remarks(
     Map<ServiceKey, List<ConfigurationProblem>> unmet, Map<ServiceKey, String> lost) {

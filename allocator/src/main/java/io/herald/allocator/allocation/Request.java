@@ -14,11 +14,12 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * The addresses and the pool that a Service requests.
+ * The addresses and the pool that a Service requests in its spec and annotations.
  *
- * @param addresses specific addresses, at most one of each family; empty for any
- * @param additional the other specific addresses of a Service that requests several
- * @param problem the reason why the request is invalid
+ * @param addresses the addresses requested by name, at most one of each IP family; empty if any
+ *     address will do
+ * @param additional further addresses requested by name, if the Service wants several per family
+ * @param problem why the request is invalid; empty if it is valid
  */
 record Request(
     List<IpAddress> addresses,
@@ -36,12 +37,15 @@ record Request(
     additional = List.copyOf(additional);
   }
 
-  /** The request for one of the additional addresses. */
+  /** Returns a copy of this request that asks only for {@code address}. */
   Request only(IpAddress address) {
     return new Request(List.of(address), List.of(), pool, problem);
   }
 
-  /** Completes each requested suffix with the current prefix of its pool. */
+  /**
+   * Returns a copy in which each requested IPv6 suffix, such as {@code ::1000}, is completed with
+   * the current prefix of its pool.
+   */
   Request withPrefixes(PoolIndex pools, Service service) {
     UnaryOperator<IpAddress> complete =
         address ->
@@ -72,7 +76,10 @@ record Request(
         .orElseGet(() -> new Request(List.of(), List.of(), pool, Optional.empty()));
   }
 
-  /** The path of the field that asks for addresses, else for a pool, else for a load balancer. */
+  /**
+   * Returns the path of the Service's field that an allocation error should name: the field that
+   * requests addresses, or else the annotation that requests a pool, or else {@code spec.type}.
+   */
   static String field(Service service) {
     if (service.loadBalancerIp().filter(text -> !text.isEmpty()).isPresent()) {
       return "spec.loadBalancerIP";
@@ -119,7 +126,12 @@ record Request(
     return possible(addresses, "the annotation " + ANNOTATION, pool);
   }
 
-  /** Validates the addresses. One that no host can have makes the request invalid. */
+  /**
+   * Returns a request for these addresses. The request is invalid if one of them is an address that
+   * no host can use, such as a multicast address.
+   *
+   * @param where the field that names the addresses, for the error message
+   */
   private static Request possible(List<IpAddress> addresses, String where, Optional<String> pool) {
     for (IpAddress address : addresses) {
       Optional<SpecialAddresses> special =

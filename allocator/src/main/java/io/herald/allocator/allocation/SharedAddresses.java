@@ -14,8 +14,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The addresses that Services share with one key. Ports are only ever added to an address, so a
- * search can resume after the addresses that did not fit before. Not thread-safe.
+ * The addresses that are in use by Services with one sharing key. During an allocation pass, an
+ * address only gains ports and never loses any. So a search for an address with certain free ports
+ * can skip the addresses that the previous search for those ports has rejected. Not thread-safe.
  */
 final class SharedAddresses {
 
@@ -26,7 +27,10 @@ final class SharedAddresses {
   private final Map<IpFamily, NavigableSet<IpAddress>> addresses = new EnumMap<>(IpFamily.class);
   private final Map<Search, Progress> progress = new HashMap<>();
 
-  /** Counts the addresses added below others, which a search may have passed already. */
+  /**
+   * For each IP family, how many addresses were added below the highest one. A search starts over
+   * when this count changes, since it may have gone past the new address.
+   */
   private final Map<IpFamily, Integer> additionsBelow = new EnumMap<>(IpFamily.class);
 
   void add(IpAddress address) {
@@ -37,7 +41,11 @@ final class SharedAddresses {
     }
   }
 
-  /** Returns the lowest address up to {@code end} that {@code fits} these ports. */
+  /**
+   * Returns the lowest shared address in {@code range}, up to and including {@code end}, that
+   * {@code fits} accepts. Addresses that an earlier call rejected for the same range and ports may
+   * be skipped.
+   */
   Optional<IpAddress> first(
       IpRange range, IpAddress end, Set<ServicePort> ports, Predicate<IpAddress> fits) {
     Search search = new Search(range, ports);

@@ -13,10 +13,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Defers a conflict between Services that already share an address. One {@code kubectl apply} edits
- * them one after the other, so they disagree until the last one has arrived. An edited Service
- * keeps its addresses until no further Service at them has been edited for {@link #PERIOD}. Used
- * for one pass.
+ * Gives conflicts between Services that already share an address a grace period. One {@code kubectl
+ * apply} edits such Services one after the other, so their sharing keys or ports can conflict until
+ * the last edit has arrived.
+ *
+ * <p>An edited Service keeps its addresses until no Service that shares them has been edited for
+ * {@link #PERIOD}. Meanwhile, new Services with the old or the new sharing key wait. There is no
+ * grace period in a command's preview, or after another allocator has taken over. Each allocation
+ * pass creates its own instance.
  */
 final class SharingGrace {
 
@@ -26,20 +30,30 @@ final class SharingGrace {
   private final AddressTable table;
   private final OptionalLong nanos;
 
-  /** The addresses of the Services whose edit this pass is the first to see. */
+  /**
+   * The addresses of the Services whose sharing key or ports have changed since the previous
+   * allocation pass. The grace period for conflicts at these addresses starts again.
+   */
   private final Set<IpAddress> edited = new HashSet<>();
 
-  /** The old and the new sharing keys of the Services whose conflict this pass defers. */
+  /** The old and the new sharing keys of the Services whose conflict is in its grace period. */
   private final Set<String> changingKeys = new HashSet<>();
 
-  /** Without a time, nothing is deferred. */
+  /**
+   * Creates the instance for one allocation pass.
+   *
+   * @param nanos the current {@link System#nanoTime}; if empty, no conflict gets a grace period
+   */
   SharingGrace(Ledger ledger, AddressTable table, OptionalLong nanos) {
     this.ledger = ledger;
     this.table = table;
     this.nanos = nanos;
   }
 
-  /** Finds the new edits. It has to be called before {@link #defer}. */
+  /**
+   * Records the addresses of the Services whose sharing key or ports have changed since the
+   * previous allocation pass. Call it before {@link #defer}.
+   */
   void recordEdits(List<Subject> subjects) {
     for (Subject subject : subjects) {
       if (subject.priority() == Subject.Priority.CHANGED) {
@@ -52,9 +66,11 @@ final class SharingGrace {
   }
 
   /**
-   * Returns the holding that the Service keeps although its spec conflicts, if it does.
+   * Returns the addresses that the Service keeps for the moment, if an edit has made it conflict
+   * with the Services that share them and the grace period has not ended. Returns empty if the
+   * normal allocation rules apply.
    *
-   * @param allowed tests the rules other than those of sharing
+   * @param allowed tests whether the Service could keep the addresses if there were no conflict
    */
   Optional<Holding> defer(Subject subject, Predicate<Holding> allowed) {
     if (nanos.isEmpty() || subject.priority() != Subject.Priority.CHANGED) {
@@ -87,7 +103,10 @@ final class SharingGrace {
             address -> table.conflict(address, service.key(), key, service.ports()).isPresent());
   }
 
-  /** Whether every Service that uses these addresses so far had them in the previous pass too. */
+  /**
+   * Returns whether every Service that has reserved one of these addresses in this allocation pass
+   * also had that address in the previous pass.
+   */
   boolean haveNoNewUser(List<IpAddress> addresses) {
     return addresses.stream()
         .allMatch(
@@ -99,7 +118,10 @@ final class SharingGrace {
     return holding != null && holding.addresses().contains(address);
   }
 
-  /** Whether a Service without an address has to wait, because it may join one that is changing. */
+  /**
+   * Returns whether a Service without an address has to wait, because Services with its sharing key
+   * are being edited. It may be able to share their address once the edits are complete.
+   */
   boolean delays(Subject subject) {
     if (changingKeys.isEmpty() || !subject.current().isEmpty()) {
       return false;

@@ -6,16 +6,20 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The properties that two Services must have in common to share an address: the user's key and,
- * with {@code externalTrafficPolicy: Local}, the pods.
+ * The properties that two Services must have in common to share an address: the key that the user
+ * has chosen and, with {@code externalTrafficPolicy: Local}, the pods.
  *
- * @param key the value of the sharing annotation; empty if the address is not shared
- * @param backend empty for policy Cluster, where every node serves every Service; else the selector
- *     as a sorted string, or the Service's name if it has no selector, since its pods are unknown
+ * @param key the value of {@code metallb.io/allow-shared-ip}; empty if the Service does not share
+ * @param backend identifies the pods. It is empty for policy Cluster, where every node serves every
+ *     Service. For policy Local, it is the selector as a sorted string. A Service without a
+ *     selector has its own name here, and so shares with no other, since its pods are unknown
  */
 public record SharingKey(String key, String backend) {
 
-  /** No selector has this prefix, since labels contain no spaces. */
+  /**
+   * The prefix of {@link #backend} for a Service without a selector. It cannot be confused with a
+   * selector, since labels contain no spaces.
+   */
   private static final String UNKNOWN_PODS = "service ";
 
   public static final SharingKey NONE = new SharingKey("", "");
@@ -39,28 +43,31 @@ public record SharingKey(String key, String backend) {
     return !key.isEmpty();
   }
 
-  /** Explains why a Service with this key cannot share the address of {@code holder}. */
+  /**
+   * Explains why a Service with this key cannot share an address with the Service {@code holder},
+   * which uses the address with the given key.
+   */
   Choice.None obstacle(ServiceKey holder, SharingKey terms) {
     String annotation = Annotations.PREFIX + Annotations.ALLOW_SHARED_IP;
     if (!isShareable() || !terms.isShareable()) {
       return new Choice.None(
           Unassigned.Cause.NOT_SHARED,
           (isShareable() ? holder.toString() : "this Service") + " has no annotation " + annotation,
-          "give both the same one");
+          "give both Services the same value");
     }
     if (!key.equals(terms.key)) {
       return new Choice.None(
           Unassigned.Cause.NOT_SHARED,
           "their annotations %s differ: %s here, %s at %s"
               .formatted(annotation, Texts.quoted(key), Texts.quoted(terms.key), holder),
-          "give both the same one");
+          "give both Services the same value");
     }
     if (backend.isEmpty() || terms.backend.isEmpty()) {
       return new Choice.None(
           Unassigned.Cause.NOT_SHARED,
           "their externalTrafficPolicy differs: %s here, %s at %s"
               .formatted(policy(), terms.policy(), holder),
-          "give both the same one");
+          "give both Services the same value");
     }
     return new Choice.None(
         Unassigned.Cause.NOT_SHARED,

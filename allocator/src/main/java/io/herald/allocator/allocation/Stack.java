@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The families of a set of addresses: one of the two, or one address of each. */
+/** The IP families of a Service's addresses: IPv4 only, IPv6 only, or dual stack. */
 enum Stack {
   IPV4,
   IPV6,
@@ -16,7 +16,10 @@ enum Stack {
     return family == IpFamily.IPV4 ? IPV4 : IPV6;
   }
 
-  /** Returns empty if there are no addresses, or several of one family. */
+  /**
+   * Returns the IP families of these addresses, or empty if there are no addresses or several of
+   * one family.
+   */
   static Optional<Stack> of(List<IpAddress> addresses) {
     return switch (addresses.size()) {
       case 1 -> Optional.of(of(addresses.get(0).family()));

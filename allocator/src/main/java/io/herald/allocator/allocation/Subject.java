@@ -8,38 +8,57 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A managed Service during one pass.
+ * A Service whose addresses Herald allocates, with what one allocation pass needs to know about it.
  *
- * @param current its addresses: those of a pending decision, else those in its status, else those
- *     in the ledger if the status was cleared externally
- * @param priority the strength of its claim to them
+ * @param current the addresses that the Service has at the start of the pass: those of a pending
+ *     status write, or else those in its status. If somebody has cleared the status, they are those
+ *     of the previous pass, so that the Service gets them back
+ * @param priority decides which Service keeps an address if several have it and cannot share it
  */
 record Subject(Service service, Request request, List<IpAddress> current, Priority priority) {
 
-  /** The strength of a Service's claim to its addresses, the strongest first. */
+  /**
+   * Decides which Service keeps an address if several have it and cannot share it. An earlier
+   * constant wins over a later one.
+   */
   enum Priority {
-    /** A write is under way. */
+    /** The allocator is writing the Service's status, and the watch does not show the write yet. */
     IN_FLIGHT,
-    /** The addresses are held since an earlier pass, and are used in the same way. */
+    /**
+     * The Service had its addresses in the previous allocation pass, and has neither changed its
+     * sharing key nor added ports since.
+     */
     UNCHANGED,
-    /** They are held since an earlier pass, but the sharing key or the ports have changed. */
+    /**
+     * The Service had its addresses in the previous allocation pass, but has changed its sharing
+     * key or added ports since. A Service that follows a new DHCP lease or IPv6 prefix has this
+     * priority too.
+     */
     CHANGED,
-    /** The addresses are known only from the status. */
+    /**
+     * The Service's status has addresses that it did not have in the previous allocation pass, as
+     * after a restart of the allocator or a manual edit of the status.
+     */
     STATUS,
     /** The Service has no address. */
     NONE
   }
 
   /**
-   * The order of allocation: requests for a specific address first, since no other address
-   * satisfies them; then the oldest Service; then by name.
+   * The order in which Services get new addresses. Those that request a specific address come
+   * first, since no other address satisfies them. Then Services are sorted by age, the oldest
+   * first, and by name.
    */
   static final Comparator<Subject> WAITING_ORDER =
       Comparator.comparing((Subject subject) -> !subject.isSpecific())
           .thenComparing(subject -> subject.service.created())
           .thenComparing(Subject::key);
 
-  /** The order of adoption: by priority, then more addresses first, then by age and name. */
+  /**
+   * The order in which Services reserve the addresses that they already have, so that the earlier
+   * one wins a conflict: by {@link Priority}, then the one with more addresses, then the oldest,
+   * then by name.
+   */
   static final Comparator<Subject> ORDER =
       Comparator.comparing((Subject subject) -> subject.priority)
           .thenComparing(subject -> subject.current.size(), Comparator.reverseOrder())

@@ -8,7 +8,10 @@ final class Texts {
 
   private Texts() {}
 
-  /** The length of the longest valid name. Longer values, up to 256 KiB, are truncated. */
+  /**
+   * The length to which quoted values are truncated, which is that of the longest valid Kubernetes
+   * name. An annotation's value can have up to 256 KiB.
+   */
   private static final int MAX_LENGTH = 253;
 
   /** Formats a value as {@code "value"}. */

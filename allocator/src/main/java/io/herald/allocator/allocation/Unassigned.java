@@ -5,10 +5,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The reason why a managed Service has no address.
+ * The reason why a Service that Herald manages has no address.
  *
  * @param field the path of the field that cannot be satisfied, such as {@code spec.loadBalancerIP}
- * @param error MetalLB's error text, which alerts match on
+ * @param error the error, in MetalLB's words if it has the same one, since users' alerts match on
+ *     them
  * @param detail further explanation; may be empty
  * @param fix what the user can do about it
  */
@@ -28,7 +29,9 @@ public record Unassigned(Cause cause, String field, String error, String detail,
     PORT_IN_USE,
     /** Another host has the requested address. */
     OCCUPIED,
-    /** The pool is in a configuration that was refused. */
+    /**
+     * The requested pool or address is only in a configuration that Herald has rejected as invalid.
+     */
     CONFIGURATION_REFUSED,
     /** The pool waits for a DHCP lease or an IPv6 prefix. */
     WAITING_FOR_NETWORK,
@@ -48,7 +51,7 @@ public record Unassigned(Cause cause, String field, String error, String detail,
         Annotations.asSpelled(service, none.fix()));
   }
 
-  /** The reason without the fix. */
+  /** Returns the error and its detail as one message, without the advice on how to fix it. */
   public String reason() {
     return joined(error, detail);
   }

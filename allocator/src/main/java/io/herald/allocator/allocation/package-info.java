@@ -1,4 +1,7 @@
-/** Decides which address a Service gets. Pure functions over records; DESIGN.md has the rules. */
+/**
+ * Decides which addresses each Service gets, without any I/O. {@link
+ * io.herald.allocator.allocation.Allocation} is the entry point, and describes the rules.
+ */
 @NullMarked
 package io.herald.allocator.allocation;
 

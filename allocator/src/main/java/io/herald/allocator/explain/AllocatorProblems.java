@@ -27,11 +27,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The problems of the configuration, the Services and the nodes that the allocator knows of. Pure.
+ * Derives the problems of the configuration, the Services and the nodes from the allocator's last
+ * decision. It does no I/O.
+ *
+ * <p>These problems appear in {@code /state}, next to those that the other components of a speaker
+ * supply. To add a kind of problem, create the {@link Problem} where it is noticed, and add its
+ * code to the table in {@code docs/troubleshooting.md}.
  */
 public final class AllocatorProblems {
 
-  /** A class with one of these words was meant for Herald, or for the MetalLB that it replaces. */
+  /**
+   * Matches a {@code loadBalancerClass} that was probably meant for Herald, or for the MetalLB that
+   * it replaces.
+   */
   private static final Pattern OWN_CLASSES = Pattern.compile("(?i)metallb|herald");
 
   private final DecisionPass pass;
@@ -75,8 +83,9 @@ public final class AllocatorProblems {
   }
 
   /**
-   * Compares the speakers' addresses with their Nodes', unless the speakers are set up on another
-   * network.
+   * Returns a problem for each speaker that is {@code missing} from the cluster and used an address
+   * that its Node object no longer lists. Returns none if no speaker uses an address of its Node,
+   * since the speakers are then set up to use another network.
    */
   static List<Problem> ofAddresses(
       Map<String, Node> nodes, Collection<SpeakerReport> reports, Set<String> missing) {
@@ -118,7 +127,11 @@ public final class AllocatorProblems {
         .flatMap(stream -> stream);
   }
 
-  /** Returns the problems for which allocation or placement publishes an event. */
+  /**
+   * Returns the Service's problems {@code NoAddress} and {@code NotAnnounced}. {@link
+   * ProblemEvents} leaves these out, because allocation and placement already publish events for
+   * them.
+   */
   private List<Problem> withOwnEvents(Service service) {
     List<Problem> problems = new ArrayList<>();
     Unassigned unassigned = pass.allocation().unassigned().get(service.key());
@@ -129,7 +142,8 @@ public final class AllocatorProblems {
     }
     Unannounced why = pass.unannounced().get(service.key());
     if (why != null && why.cause() != Unannounced.Cause.NO_ENDPOINTS) {
-      // The condition stays true for a grace period, in which pods and speakers are replaced.
+      // Report only a warning while the condition Announced is still true. It stays true for a
+      // grace period, so that pods and speakers can be replaced without an error.
       ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
       problems.add(
           Problem.error("NotAnnounced", name(service), why.message(), why.fix())
@@ -138,7 +152,10 @@ public final class AllocatorProblems {
     return problems;
   }
 
-  /** Returns the problems that {@link ProblemEvents} publishes. */
+  /**
+   * Returns the Service's problems that no other event reports, and that {@link ProblemEvents}
+   * therefore publishes.
+   */
   List<Problem> needingEvents(Service service) {
     if (!pass.isOurs(service)) {
       return service.loadBalancer() ? ofOtherClass(service) : ofFields(service);
@@ -160,7 +177,10 @@ public final class AllocatorProblems {
     return problems;
   }
 
-  /** Returns the problems that none of the Service's conditions shows. */
+  /**
+   * Returns the problems that none of the Service's conditions shows, such as a misspelled
+   * annotation, a wrong {@code targetPort}, or an address outside the nodes' subnets.
+   */
   List<Problem> despiteAnnouncement(Service service) {
     List<Problem> problems = new ArrayList<>(ofFields(service));
     problems.addAll(targetPorts(service).problems());
@@ -173,7 +193,7 @@ public final class AllocatorProblems {
                 "its address " + address + " is in no node's subnet, so clients may not reach it",
                 "change spec.addresses of "
                     + poolOf(address)
-                    + " to addresses of the nodes' network, unless a router has this range on their link"));
+                    + " to addresses of the nodes' network, unless a router on that network has an address in the pool's subnet"));
       }
       routedInside.stream()
           .filter(
@@ -196,7 +216,11 @@ public final class AllocatorProblems {
     return TargetPorts.of(service, pass.snapshot().endpointsOf(service.key()), refused);
   }
 
-  /** Any other class is legitimate, and so is one whose Service has an address. */
+  /**
+   * Returns a warning if a Service has no address, and its {@code loadBalancerClass} contains
+   * "metallb" or "herald" but is not the class that Herald serves. Any other Service of another
+   * class is assumed to have a controller of its own.
+   */
   private List<Problem> ofOtherClass(Service service) {
     String fix =
         pass.allocationSettings()
@@ -233,7 +257,11 @@ public final class AllocatorProblems {
         .orElse("its pool");
   }
 
-  /** Returns the problems that show in the Service itself. */
+  /**
+   * Returns the problems that can be read from the Service object alone: fields and annotations
+   * that have no effect, and the conditions {@code Spread} and {@code VirtualMAC} if they are
+   * false.
+   */
   public static List<Problem> ofObject(Service service) {
     return Stream.concat(ofFields(service).stream(), ofConditions(service).stream()).toList();
   }
@@ -276,7 +304,7 @@ public final class AllocatorProblems {
     return problems;
   }
 
-  /** Returns the leases that were not renewed. */
+  /** Returns a problem for each DHCP lease of a pool whose last renewal has failed. */
   public static Stream<Problem> ofLeases(NetworkState state) {
     return state.leases().stream()
         .filter(lease -> lease.address().isPresent() && !lease.attempt().problem().isEmpty())
@@ -312,7 +340,7 @@ public final class AllocatorProblems {
                                 owner.node(),
                                 "the gateway "
                                     + pass.gatewayOf(planned.address())
-                                    + " is not used: the speaker has no rules for it",
+                                    + " is not used: the speaker does not run the node rules",
                                 "turn on the node rules with bin/install --node-rules or the Helm value speaker.nodeRules.enabled=true, or remove the annotation "
                                     + AddressPool.GATEWAY
                                     + " of "

@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The inputs and results of one pass. Nothing in it changes afterwards, so any thread may read it.
+ * The inputs and results of one run of allocation, placement and BGP routing, from which the
+ * commands' questions are answered. Nothing in it changes afterwards, so any thread may read it.
  *
- * @param input its previous plan is the one that is now in force
- * @param unannounced the Services that neither protocol announces
- * @param leftOut why nodes get no share of a spread Service
+ * @param input the input with which placement can be run again. Its {@code previous} plan is the
+ *     plan that resulted from this run
+ * @param unannounced for each Service that neither layer 2 nor BGP announces, the reason
+ * @param leftOut for each Service with a spread address, why some nodes get no connections
  */
 public record DecisionPass(
     AllocationSettings allocationSettings,
@@ -40,7 +42,10 @@ public record DecisionPass(
     return Allocation.isOurs(service, allocationSettings.loadBalancerClass());
   }
 
-  /** Returns the gateway for the replies from an address, or an empty string. */
+  /**
+   * Returns the gateway through which the address's pool sends replies, or an empty string if the
+   * pool has none.
+   */
   String gatewayOf(IpAddress address) {
     return snapshot()
         .configuration()

@@ -12,12 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Hands the allocator's last pass to the threads that answer requests. Problems are derived only
- * when somebody asks.
+ * Holds the allocator's latest decision for the threads that answer HTTP requests. {@code
+ * /herald/decision} answers the commands from it, so an explanation cannot disagree with what the
+ * allocator did. The Services' problems are derived from the decision only on request.
  */
 public final class LastDecision {
 
-  /** The instance of an allocator that does not plan. */
+  /** The empty instance for a speaker whose allocator is not active. */
   public static final LastDecision NONE = new LastDecision();
 
   private volatile Optional<DecisionPass> pass = Optional.empty();
@@ -37,7 +38,10 @@ public final class LastDecision {
     nodes = missing.isEmpty() ? List.of() : AllocatorProblems.ofAddresses(all, reports, missing);
   }
 
-  /** Returns empty until addresses have been placed. */
+  /**
+   * Returns the inputs and results of the allocator's latest decision, or empty if this allocator
+   * has not made a plan yet.
+   */
   public Optional<DecisionPass> pass() {
     return pass;
   }

@@ -24,20 +24,23 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Where the layer 2 addresses are, or would be if a node were drained. Addresses in the same
- * situation form a group.
+ * The allocator's answer to the commands about which node announces each layer 2 address, or would
+ * announce it if a node were drained. Addresses with the same {@link Situation} form a group. The
+ * components' names are those of the JSON fields.
  */
 public record PlacementAnswer(List<Group> groups) {
 
   public record Group(Situation situation, List<String> addresses) {}
 
   /**
-   * The situation of an address that has an owner.
+   * Where a layer 2 address is announced, and where else it could be.
    *
-   * @param best the nodes of the highest rank
-   * @param pinned whether one of its Services names a preferred node
-   * @param refusals why other nodes may not announce it, if it stays on the drained node
-   * @param gateway empty if it has none
+   * @param owner the node that announces the address
+   * @param best the nodes that placement ranks highest for the address, any of which may own it
+   * @param pinned whether one of the address's Services has {@code herald.io/preferred-node}
+   * @param refusals why the other nodes may not announce the address, if it would stay on the
+   *     drained node; otherwise empty
+   * @param gateway the gateway for replies from the address; empty if it has none
    */
   public record Situation(
       String owner,
@@ -58,8 +61,9 @@ public record PlacementAnswer(List<Group> groups) {
   }
 
   /**
-   * Places the addresses as if {@code drained}, which may be empty, had the exclude label. Without
-   * a configuration, nothing is known.
+   * Returns where the addresses would be announced if the node {@code drained} had the label {@code
+   * node.kubernetes.io/exclude-from-external-load-balancers}. An empty name gives the current
+   * placement. Without a configuration, the answer has no addresses.
    */
   public static PlacementAnswer of(DecisionPass pass, String drained) {
     PlacementInput input = excluding(pass.input(), drained);

@@ -17,12 +17,15 @@ import java.util.function.Consumer;
  */
 public final class ProblemEvents {
 
-  /** Pods start and paths are verified in this time. */
+  /**
+   * How long a problem must last before its event is published. This leaves time for the pods of a
+   * new Service to start, and for the probes that verify spreading to finish.
+   */
   static final Duration GRACE = Duration.ofSeconds(30);
 
   /**
-   * A mistake in a pool can concern thousands of Services, and other events must not queue behind
-   * theirs.
+   * The most events that one call of {@link #update} publishes. A mistake in a pool can affect
+   * thousands of Services, and other events must not queue behind theirs.
    */
   private static final int MAX_PER_UPDATE = 20;
 
@@ -36,7 +39,10 @@ public final class ProblemEvents {
     this.publish = publish;
   }
 
-  /** Call it every few seconds. */
+  /**
+   * Publishes one event for each problem that has lasted for {@link #GRACE} and has no event yet.
+   * Call it every few seconds, with the current {@link System#nanoTime}.
+   */
   public void update(DecisionPass pass, long nanos) {
     AllocatorProblems problems = new AllocatorProblems(pass);
     Set<Key> current = new HashSet<>();

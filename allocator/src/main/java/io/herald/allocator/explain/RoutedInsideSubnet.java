@@ -12,7 +12,10 @@ import java.util.List;
  */
 public record RoutedInsideSubnet(AddressPool pool, Cidr subnet) {
 
-  /** Returns each such pool with each subnet that it overlaps. */
+  /**
+   * Returns an entry for each pool that only BGP announces, and each of the nodes' {@code subnets}
+   * that the pool overlaps.
+   */
   public static List<RoutedInsideSubnet> find(Configuration configuration, List<Cidr> subnets) {
     return configuration.pools().stream()
         .filter(configuration::isRouted)
@@ -23,7 +26,8 @@ public record RoutedInsideSubnet(AddressPool pool, Cidr subnet) {
         .flatMap(
             pool ->
                 subnets.stream()
-                    // A node answers for its own address, which is all that such a subnet holds.
+                    // Skip /32 and /128 subnets. They contain only the node's own address, for
+                    // which the node answers ARP or NDP anyway.
                     .filter(subnet -> subnet.prefixLength() < subnet.address().family().bits())
                     .filter(subnet -> pool.ranges().stream().anyMatch(subnet.range()::overlaps))
                     .map(subnet -> new RoutedInsideSubnet(pool, subnet)))

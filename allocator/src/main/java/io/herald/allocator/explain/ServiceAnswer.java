@@ -7,21 +7,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the allocator has decided for one Service. The components' names are those of the JSON
- * fields.
+ * What the allocator has decided for one Service, as it is sent to commands such as {@code
+ * explain}. The components' names are those of the JSON fields.
  *
- * @param version the resource version of the Service that was decided on
- * @param ours whether Herald allocates its addresses
- * @param foreign the addresses from elsewhere that Herald announces for it
- * @param foreignRefused why others are not announced, or an empty string
- * @param unannouncedByNodes whether a node that is down or fails a check may explain {@code
- *     unannounced}
- * @param routed whether BGP announces it
- * @param readyNodes the nodes with a ready pod
- * @param nodes whether each node may announce it at layer 2; empty if it is only routed
- * @param leftOut why nodes get no share of it, if it is spread
- * @param problems the problems that an announced Service can have too
- * @param refusesConnections whether none of its ports leads to a pod
+ * @param version the resource version of the Service that the decision is based on
+ * @param ours whether Herald allocates the Service's addresses
+ * @param foreign the addresses from another controller or {@code externalIPs} that Herald announces
+ * @param foreignRefused why Herald refuses to announce other such addresses, or an empty string
+ * @param unassigned why the Service has no address
+ * @param unannounced why the Service is not announced
+ * @param unannouncedByNodes whether a node that is down or fails a health check may be the cause of
+ *     {@code unannounced}
+ * @param routed whether BGP announces the Service
+ * @param readyNodes the nodes with a ready pod of the Service
+ * @param nodes whether each node may announce the Service on layer 2; empty if only BGP is used
+ * @param pools whether each pool could serve the Service; empty if the Service has an address
+ * @param leftOut why some nodes get no connections, if the Service's address is spread
+ * @param problems the problems that the Service's conditions do not show
+ * @param refusesConnections whether none of the Service's ports leads to a pod
  */
 public record ServiceAnswer(
     String version,
@@ -40,7 +43,10 @@ public record ServiceAnswer(
     List<Problem> problems,
     boolean refusesConnections) {
 
-  /** Why something did not happen. The cause is empty if it did. */
+  /**
+   * Why a Service has no address or is not announced. All components are empty if there is no such
+   * problem.
+   */
   public record Reason(String cause, String message, String fix) {
     static final Reason NONE = new Reason("", "", "");
 
@@ -49,16 +55,33 @@ public record ServiceAnswer(
     }
   }
 
-  /** An address with its gateway, which may be empty, and the nodes that may not announce it. */
+  /**
+   * An address of the Service, with the nodes that may not announce it.
+   *
+   * @param gateway the gateway for replies from the address; empty if it has none
+   */
   public record Address(String address, String gateway, List<Refused> refusals) {}
 
-  /** {@code selected} says whether an advertisement selects the node. */
+  /**
+   * A node that may not announce an address, with the reason.
+   *
+   * @param selected whether an L2Advertisement selects the node
+   */
   public record Refused(String node, boolean selected, String reason) {}
 
-  /** {@code may} is "yes", "no", "if no other can" or "unknown". */
+  /**
+   * Says whether a node may announce the Service on layer 2.
+   *
+   * @param may "yes", "no", "if no other can" or "unknown"
+   * @param reason why the answer is not "yes"
+   */
   public record Eligibility(String node, String may, String reason) {}
 
-  /** {@code objection} is empty if the pool can serve the Service. */
+  /**
+   * Says whether a pool could give the Service an address.
+   *
+   * @param objection why it cannot; empty if it can
+   */
   public record Pool(String pool, String objection) {}
 
   public Optional<Address> address(IpAddress wanted) {
@@ -74,7 +97,10 @@ public record ServiceAnswer(
         .findFirst();
   }
 
-  /** Returns the Service with its announced addresses, even those from another controller. */
+  /**
+   * Returns the Service with the addresses that Herald announces for it in its status. For a
+   * Service that Herald does not manage, these come from another controller or {@code externalIPs}.
+   */
   public Service asAnnounced(Service service) {
     return ours || foreign.isEmpty()
         ? service

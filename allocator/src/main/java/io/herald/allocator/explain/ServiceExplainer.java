@@ -24,10 +24,16 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads the {@link ServiceAnswer} from a pass. Pure. */
+/**
+ * Builds the {@link ServiceAnswer} for one Service from the allocator's last decision. It does no
+ * I/O.
+ */
 public final class ServiceExplainer {
 
-  /** These causes concern nodes; the others concern the Service. */
+  /**
+   * The causes of an unannounced Service that lie with the nodes, so that each node has a reason of
+   * its own. All other causes lie with the Service, and apply to every node alike.
+   */
   private static final Set<Cause> NODE_CAUSES =
       EnumSet.of(
           Cause.NO_SUCH_INTERFACE,
@@ -54,7 +60,10 @@ public final class ServiceExplainer {
             pass.input().addressesByService().getOrDefault(service.key(), List.of()));
   }
 
-  /** Returns the answer, unless the pass has not seen the Service. */
+  /**
+   * Returns what the allocator has decided for a Service, or empty if the Service was not in the
+   * snapshot of that decision.
+   */
   public static Optional<ServiceAnswer> explain(DecisionPass pass, ServiceKey key) {
     return Optional.ofNullable(pass.snapshot().services().get(key))
         .map(service -> new ServiceExplainer(pass, service).answer());
@@ -115,7 +124,10 @@ public final class ServiceExplainer {
             .toList();
   }
 
-  /** If no pool can allocate, the error in the configuration is the reason. */
+  /**
+   * Returns why the Service has no address, or {@link Reason#NONE}. If the configuration has an
+   * error and no usable pool, that error is the reason.
+   */
   private Reason unassigned() {
     ClusterSnapshot snapshot = pass.snapshot();
     boolean hasPools =
@@ -146,9 +158,12 @@ public final class ServiceExplainer {
         .orElse(Reason.NONE);
   }
 
-  /** If all nodes are rejected for the same reason, that reason is the cause. */
+  /**
+   * Returns why the Service is not announced. If no node is eligible and all nodes were rejected
+   * for the same reason, the result has a more specific cause, such as {@code NoLocalEndpoint}.
+   */
   private Reason refine(Unannounced why) {
-    // A single address does not need to be named.
+    // If the Service has only one address, use the message that does not name the address.
     String message = refusals.size() == 1 ? shortMessage(why) : why.message();
     Set<Refusal> all =
         refusals.values().stream()
@@ -161,12 +176,18 @@ public final class ServiceExplainer {
       return new Reason("NoNodeSelected", message, why.fix());
     } else if (all.equals(Set.of(Refusal.EXCLUDED))) {
       return new Reason(
-          "NodesExcluded", message, "remove the label from a node: drain NODE --undo");
+          "NodesExcluded",
+          message,
+          "remove the label from a node with kubectl herald drain NODE --undo");
     }
     return new Reason(why.cause().toString(), message, why.fix());
   }
 
-  /** Returns the message for the address, if layer 2 is the whole reason. */
+  /**
+   * Returns why the Service is not announced, without naming the address. This shorter message
+   * exists only if the reason comes from layer 2 alone. Otherwise the method returns the message of
+   * {@code why}.
+   */
   private String shortMessage(Unannounced why) {
     return refusals.keySet().stream()
         .flatMap(address -> Stream.ofNullable(pass.placement().unannounced().get(address)))

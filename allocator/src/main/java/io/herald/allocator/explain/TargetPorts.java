@@ -14,10 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The ports of a Service that provably lead to no pod. A port that the pods merely do not declare
- * is not among them, because containers need not declare their ports. Pure.
+ * The ports of a Service that certainly lead to no pod: no ready pod has the named {@code
+ * targetPort}, or the pods refuse connections to it. A port number that the pods merely do not
+ * declare is not among them, because containers need not declare their ports.
  *
- * @param problems has one entry for each such port
+ * @param problems one problem for each such port
  * @param allWrong whether the Service has no other port
  */
 public record TargetPorts(List<Problem> problems, boolean allWrong) {
@@ -31,7 +32,9 @@ public record TargetPorts(List<Problem> problems, boolean allWrong) {
    */
   public static TargetPorts of(Service service, Endpoints endpoints, Set<ProbeTarget> refused) {
     Map<Long, ServicePort> ports = service.exposure().ports();
-    // Only the first ports of a Service and of a slice are known, and their order may differ.
+    // Report nothing if no pod is ready, or if the list of ports may be truncated. Herald reads
+    // only the first ports of a Service and of an EndpointSlice, and the two may list them in a
+    // different order, so a port could wrongly seem to be missing.
     if (endpoints.readyPods().isEmpty() || ports.size() >= Exposure.MAX_PORTS) {
       return new TargetPorts(List.of(), false);
     }

@@ -26,12 +26,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Lists the announced addresses with their pods and source ranges. Made for one pass. */
+/**
+ * Builds the table of addresses and pods that the node rules need. The table lists each announced
+ * address with its ports, ready pods, source ranges and gateway, and is replicated to all speakers
+ * beside the plan. The node rules use it to skip the pods of dead nodes, answer ping, use virtual
+ * MAC addresses, and send replies through a gateway. The table is built anew for each update.
+ */
 public final class ServedTable {
-  /** The most pods and source ranges in one part of the table, so that it fits into a message. */
+  /**
+   * The most source ranges and combinations of a pod and a port in each of the 16 parts in which
+   * the table is replicated. The limit makes a part fit into one Akka message.
+   */
   public static final int MAX_PER_PART = 3000;
 
-  /** The most pods of one Service, counted once for each port. */
+  /**
+   * The most combinations of a pod and a port that the table lists for one Service. A larger
+   * Service is listed without pods, so the node rules do not skip its dead pods.
+   */
   public static final int MAX_PER_SERVICE = 1000;
 
   private final ClusterSnapshot snapshot;
@@ -58,12 +69,20 @@ public final class ServedTable {
                     .add(routed.service()));
   }
 
-  /** The table, in which the {@code virtual} addresses get a virtual MAC address. */
+  /**
+   * Returns what the node rules need to know about each announced address, sorted by address.
+   *
+   * @param virtual the addresses that get a virtual MAC address
+   */
   public static List<ServedAddress> of(SpreadInput input, Set<IpAddress> virtual) {
     return new ServedTable(input, virtual).entries();
   }
 
-  /** If a part is full, its largest entries lose their pods and source ranges. */
+  /**
+   * Returns an entry for each announced address. If one of the table's replicated parts would
+   * exceed {@link #MAX_PER_PART}, its largest entries get no pods and no source ranges. Those
+   * addresses then neither skip dead pods nor answer ping.
+   */
   private List<ServedAddress> entries() {
     Map<IpAddress, Integer> sizes = new HashMap<>();
     users
@@ -109,7 +128,11 @@ public final class ServedTable {
     return service.exposure().ports().size() * slices.stream().mapToInt(ReadyPods::size).sum();
   }
 
-  /** Under policy Local, a node uses only its own pods. */
+  /**
+   * Returns the Service's ready pods of one IP family, by EndpointSlice. Returns none if they
+   * exceed {@link #MAX_PER_SERVICE}, or with {@code externalTrafficPolicy: Local}, where a node
+   * uses only its own pods and so never has to skip those of a dead node.
+   */
   private List<ReadyPods> slices(Service service, IpFamily family) {
     List<ReadyPods> slices =
         snapshot.endpointsOf(service.key()).readyPods().stream()
@@ -121,8 +144,9 @@ public final class ServedTable {
   }
 
   /**
-   * A client that may use one of the address's Services may ping it. A node's own address is left
-   * alone.
+   * Returns the client networks whose pings to the address are answered: all that may use one of
+   * the address's Services, without ranges that another one contains. Returns none for an address
+   * on a node's interface, since that node's kernel answers ping itself.
    */
   private List<Cidr> pingSources(IpAddress address, List<Service> services) {
     if (!holders.of(address).isEmpty()) {

@@ -27,11 +27,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Selects the addresses that get a virtual MAC address, and says whether they have it. Made for one
- * pass.
+ * Selects the addresses that get a virtual MAC address, which Services request with {@code
+ * herald.io/virtual-mac}, and computes each such Service's condition {@code VirtualMAC}. An
+ * instance describes one state of the cluster.
  */
 public final class VirtualMacRequests {
-  /** Each costs broadcasts, and an entry in the network card's unicast filter. */
+  /**
+   * The most addresses that can have a virtual MAC address. Each one causes periodic broadcasts,
+   * and needs an entry in the network card's unicast filter.
+   */
   public static final int MAX_ADDRESSES = 64;
 
   private final SpreadInput input;
@@ -39,7 +43,10 @@ public final class VirtualMacRequests {
   private final Map<MacAddress, IpAddress> granted = new HashMap<>();
   private final Map<ServiceKey, ServiceCondition> conditions = new HashMap<>();
 
-  /** The oldest Services come first. One request is enough for a shared address. */
+  /**
+   * Decides which addresses get a virtual MAC address. If there are too many requests, the oldest
+   * Services win. A shared address gets one if any of its Services requests it.
+   */
   public VirtualMacRequests(SpreadInput input, SpreadSettings settings) {
     this.input = input;
     this.settings = settings;
@@ -59,7 +66,10 @@ public final class VirtualMacRequests {
     return Set.copyOf(granted.values());
   }
 
-  /** The condition of each Service that has the annotation. */
+  /**
+   * Returns the condition {@code VirtualMAC} of each Service that has {@code herald.io/virtual-mac}
+   * with a value other than "false".
+   */
   public Map<ServiceKey, ServiceCondition> conditions() {
     return conditions;
   }
@@ -141,7 +151,11 @@ public final class VirtualMacRequests {
         || input.snapshot().configuration().filter(all -> all.isInAny(pools, address)).isPresent();
   }
 
-  /** A standby that cannot use the MAC address counts too, since a failover would change it. */
+  /**
+   * Returns a false condition {@code VirtualMAC} if the nodes cannot use the address's virtual MAC
+   * address, or do not use it yet. The standbys must be able to use it as well as the owner, since
+   * a takeover would otherwise change the MAC address.
+   */
   private Optional<ServiceCondition> objection(Assignment planned) {
     Optional<String> lacking =
         input.speakers().values().stream()
@@ -172,7 +186,9 @@ public final class VirtualMacRequests {
                     : Optional.of(
                         refusal(
                             "Verifying",
-                            "no other node has returned the probes of " + owner + " yet")));
+                            "Herald is still checking whether the network passes virtual MAC addresses from "
+                                + owner
+                                + "; no other node has returned its probes yet")));
   }
 
   private Optional<ServiceCondition> objection(IpAddress address, Candidate candidate) {
@@ -180,7 +196,8 @@ public final class VirtualMacRequests {
     if (!status.problem().isEmpty()) {
       return Optional.of(
           refusal(
-              "NodeUnsupported", candidate.node() + " cannot load the rules: " + status.problem()));
+              "NodeUnsupported",
+              candidate.node() + " cannot load the node rules: " + status.problem()));
     }
     List<Link> interfaces =
         Optional.ofNullable(input.speakers().get(candidate.node()))

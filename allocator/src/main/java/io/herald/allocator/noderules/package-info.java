@@ -1,4 +1,7 @@
-/** Computes the table of served addresses and the condition {@code VirtualMAC}. Pure. */
+/**
+ * Computes the table of addresses and pods that the node rules need, and the Services' condition
+ * {@code VirtualMAC}, without any I/O.
+ */
 @NullMarked
 package io.herald.allocator.noderules;
 

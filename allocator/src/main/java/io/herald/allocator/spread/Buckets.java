@@ -16,18 +16,34 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Assigns the buckets of an address to nodes by weight, and moves as few as possible. */
+/**
+ * Assigns the buckets of a spread address to nodes in proportion to their weights, and moves as few
+ * buckets as possible.
+ *
+ * <p>The node rules hash each connection into one of 128 buckets. Each bucket has a list of nodes:
+ * first its owner, which gets the new connections, and then its former owners, which may still have
+ * open ones. A former owner stays listed as long as it has pods, so nobody has to count
+ * connections. A bucket whose list is full moves only if its owner gets no new connections any
+ * more.
+ */
 final class Buckets {
-  /** The longest list of a bucket. A move that only improves the balance does not exceed it. */
+  /**
+   * The most nodes that a bucket lists as its owner and former owners. A bucket with a full list is
+   * not moved merely to improve the balance, since that would drop a node that may have
+   * connections.
+   */
   static final int MAX_NODES = SpreadAddress.MAX_LISTED;
 
-  /** The buckets of a new address. */
+  /** The buckets of a newly spread address, none of which has a node yet. */
   static final List<List<String>> UNASSIGNED =
       Collections.nCopies(SpreadAddress.BUCKETS, List.of());
 
   private final List<List<String>> lists;
 
-  /** How many more buckets each weighted node should have; negative if it has too many. */
+  /**
+   * For each node that gets new connections, how many more buckets it should own. The number is
+   * negative if the node owns too many.
+   */
   private final SortedMap<String, Integer> bucketDeficits = new TreeMap<>();
 
   private Buckets(List<List<String>> previous, Set<String> holders) {
@@ -38,10 +54,12 @@ final class Buckets {
   }
 
   /**
-   * The next assignment. It does not change if it is made again from its own result.
+   * Returns the new list of nodes for each bucket, with the bucket's owner first and its former
+   * owners after it. Calling the method again with its own result changes nothing.
    *
+   * @param previous the current list of each bucket
    * @param weights a positive weight for each node that is to get new connections
-   * @param holders the nodes that may have connections; the others are removed from all lists
+   * @param holders the nodes that may have connections; all other nodes are removed from the lists
    */
   static List<List<String>> assign(
       List<List<String>> previous, Map<String, Integer> weights, Set<String> holders) {
@@ -59,7 +77,11 @@ final class Buckets {
         .toList();
   }
 
-  /** The buckets that are left after rounding down go first to nodes that have them already. */
+  /**
+   * Computes how many buckets each node has to gain or lose to match its weight. The buckets that
+   * remain after rounding down go first to nodes that already own more than their rounded share,
+   * which avoids moves.
+   */
   private void setQuotas(Map<String, Integer> weights) {
     long total = weights.values().stream().mapToLong(Integer::longValue).sum();
     weights.forEach(
@@ -80,12 +102,14 @@ final class Buckets {
   }
 
   private void balance() {
-    // Every pass visits every address, and nearly all of them are balanced already.
+    // Return early if every node owns the right number of buckets. The planner calls this for every
+    // spread address on each update, and nearly all of them are balanced already.
     if (bucketDeficits.values().stream().allMatch(deficit -> deficit == 0)) {
       return;
     }
 
-    // Returning a bucket to a former node does not lengthen its list.
+    // First try to move each bucket back to one of its former owners, because that does not
+    // lengthen the bucket's list of nodes.
     for (int bucket = 0; bucket < lists.size(); bucket++) {
       offer(bucket, lists.get(bucket));
     }
@@ -105,7 +129,10 @@ final class Buckets {
     }
   }
 
-  /** Moves a bucket that its owner can spare to the candidate that needs it most. */
+  /**
+   * Moves a bucket to the candidate that lacks the most buckets, if any candidate lacks one, and if
+   * the bucket has no owner or its owner has too many.
+   */
   private void offer(int bucket, Collection<String> candidates) {
     if (bucketDeficits.getOrDefault(owner(lists.get(bucket)), -1) < 0) {
       neediest(candidates)

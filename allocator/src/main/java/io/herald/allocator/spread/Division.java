@@ -20,7 +20,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Divides one address among the nodes of its segment. Made for one pass. */
+/**
+ * Decides which nodes get new connections of one spread address, and which only keep their open
+ * ones. From that, it builds the address's entry in the table that tells the node rules how to
+ * spread. Each run of {@link SpreadPlanner} creates its own instances.
+ */
 final class Division {
   private final SpreadRequest request;
   private final SpreadNodes nodes;
@@ -31,10 +35,12 @@ final class Division {
   private final Map<String, EligibleNodes.Standing> eligible;
 
   /**
-   * Finds the nodes that may have connections.
+   * Determines which nodes may still have open connections to the address.
    *
-   * @param announcers those of the request's announcers that are up
-   * @param isAwaited whether a node that packets cannot reach may still return with its connections
+   * @param announcers the nodes that announce the address and are up
+   * @param previous the address's current entry in the table of spread addresses
+   * @param isAwaited tests whether a node that packets cannot reach may still return with its
+   *     connections
    */
   Division(
       SpreadRequest request,
@@ -83,24 +89,38 @@ final class Division {
     return previous.filter(SpreadAddress::active).isPresent();
   }
 
-  /** The nodes that would get a share if their paths worked, by name. */
+  /**
+   * Returns the sorted names of the nodes that are allowed to announce the address, and so may get
+   * a share of its connections if packets can be passed to them.
+   */
   Set<String> eligible() {
     return eligible.keySet();
   }
 
-  /** Whether a node that should get a share has no result of its path probes yet. */
+  /**
+   * Returns whether it is still unknown if packets can be passed to the node, because the node is
+   * down, has not loaded the address's nftables rules, or has no probe results yet.
+   */
   boolean isPending(String node) {
     return backends.containsKey(node) && backends.get(node).proof() == Backend.Proof.PENDING;
   }
 
-  /** Whether a node is still being verified, or has not confirmed its rules yet. */
+  /**
+   * Returns whether any node is not ready for the address to be spread: its network path is still
+   * being verified, or it has not yet confirmed that it has loaded the resulting nftables rules.
+   */
   boolean isAnyLoading() {
     return eligible().stream().anyMatch(this::isPending)
         || backends.values().stream()
             .anyMatch(backend -> backend.pathVerified() && isLoading(backend.node()));
   }
 
-  /** Until a node loads its verification, it resets connections that belong to other nodes. */
+  /**
+   * Returns whether the node gets no connections yet, and has not confirmed that it has loaded the
+   * nftables rules that mark it as verified for the address. Without those rules, it would reset
+   * other nodes' connections instead of passing their packets on, and would not search other nodes
+   * for UDP flows.
+   */
   private boolean isLoading(String node) {
     boolean hasShare =
         wasActive()
@@ -111,7 +131,12 @@ final class Division {
     return !hasShare && !nodes.hasLoadedVerification(node, request.address());
   }
 
-  /** Returns the table entry. While it is inactive, the buckets record who has connections. */
+  /**
+   * Returns the address's entry for the table of spread addresses.
+   *
+   * @param active whether new connections are spread. If not, the announcing nodes own all buckets,
+   *     so that their connections can still be found once spreading starts
+   */
   SpreadAddress entry(boolean active) {
     Map<String, Integer> weights = active ? weights() : announcerWeights();
     List<Backend> all =
@@ -137,7 +162,12 @@ final class Division {
             previous.map(this::withReplacements).orElse(Buckets.UNASSIGNED), weights, holders));
   }
 
-  /** Adds the nodes to which speakers pass the new connections of a dead owner by themselves. */
+  /**
+   * Returns the entry's buckets, with a replacement appended to the list of each bucket whose owner
+   * is down. The speakers already pass that bucket's new connections to the replacement without
+   * waiting for the allocator, so the replacement must be listed for those connections to be found
+   * later.
+   */
   private List<List<String>> withReplacements(SpreadAddress entry) {
     Set<String> skipped =
         entry.backends().stream()
@@ -175,13 +205,17 @@ final class Division {
         ready.put(backend.node(), weight);
       }
     }
-    // Without any ready pod, the announcer serves with its terminating pods.
+    // If no usable node has a ready pod, give all connections to the announcing nodes, which serve
+    // them with terminating pods. Otherwise prefer the nodes that have loaded their nftables rules,
+    // and among them those that placement prefers, such as nodes that are not being drained.
     return ready.isEmpty()
         ? announcerWeights()
         : avoid(node -> !eligible.get(node).preferred(), avoid(this::isLoading, ready));
   }
 
-  /** Leaves some nodes out, unless no others remain. */
+  /**
+   * Returns the weights without the {@code unwanted} nodes, or all weights if no node would remain.
+   */
   private static Map<String, Integer> avoid(
       Predicate<String> unwanted, Map<String, Integer> weights) {
     Map<String, Integer> others = new HashMap<>(weights);

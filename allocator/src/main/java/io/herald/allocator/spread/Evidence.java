@@ -11,13 +11,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What one node's current path probes say about an address.
+ * The current results of one node's path probes for the ports of a spread address. A path probe is
+ * a packet that other nodes return to the node, where it is treated like a client's packet.
  *
- * @param results the result for each of the address's ports that has one
- * @param complete whether every port has one
+ * @param link the node's interface on which the address's traffic arrives
+ * @param results the result for each port that has one
+ * @param complete whether every port has a result
  */
 record Evidence(String node, String link, Map<ServicePort, PathResult> results, boolean complete) {
-  /** A reason to give the node no share. */
+  /**
+   * A reason to give a node no new connections.
+   *
+   * @param proof the state of the path to the node, which says whether packets of its open
+   *     connections can still be passed to it
+   */
   record Objection(Proof proof, Fallback cause) {}
 
   static Evidence of(
@@ -32,7 +39,10 @@ record Evidence(String node, String link, Map<ServicePort, PathResult> results, 
         node, link, results, !results.isEmpty() && results.size() == ports.listed().size());
   }
 
-  /** Whether the probes of a port do not arrive or do not survive the search. */
+  /**
+   * Returns a reason to leave the node out of spreading if, for any port, its probes do not reach
+   * its nftables rules, or its firewall keeps it from passing them on to another node.
+   */
   Optional<Objection> failure() {
     return results.entrySet().stream()
         .filter(entry -> !entry.getValue().works())
@@ -45,7 +55,12 @@ record Evidence(String node, String link, Map<ServicePort, PathResult> results, 
         .map(cause -> new Objection(Proof.FAILED, cause));
   }
 
-  /** No probe reaches a routed client, so the node must treat one as well as an announcer does. */
+  /**
+   * Returns a reason to leave this node out of spreading if it handles clients behind a router
+   * worse than an announcing node does: it drops their packets, or has a worse route for the
+   * replies. No probe travels to a real client, so the announcing node serves as the reference for
+   * what works.
+   */
   Optional<Objection> compareWith(Evidence announcer) {
     return results.keySet().stream()
         .filter(announcer.results::containsKey)

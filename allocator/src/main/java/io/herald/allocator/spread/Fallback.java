@@ -8,9 +8,10 @@ import io.herald.model.snapshot.ServicePort;
 import java.util.Set;
 
 /**
- * Why an address is not spread although its Service wants that, or why one node is left out.
+ * The reason why an address is not spread although its Service requests that, or why one node gets
+ * no share of the connections.
  *
- * @param reason the reason of the condition {@code Spread}
+ * @param reason the value for the field {@code reason} of the Service's condition {@code Spread}
  */
 record Fallback(String reason, String message) {
   static final Fallback NOT_ANNOUNCED =
@@ -54,13 +55,14 @@ record Fallback(String reason, String message) {
   static Fallback poolNotAllowed(IpAddress address) {
     return new Fallback(
         "PoolNotAllowed",
-        address + " is in none of the pools that the speakers' setting herald.spread.pools names");
+        address
+            + " is in none of the pools that the speakers' setting herald.spread.pools names; use an address from one of them, or have an administrator add this pool");
   }
 
   static Fallback held(IpAddress address, String node) {
     return new Fallback(
         "AddressOnNode",
-        "%s has %s on one of its interfaces, as a Service proxy with IPVS also does; use an address that no node has"
+        "%s has %s on one of its interfaces, which a Service proxy that uses IPVS can cause; use an address that no node has"
             .formatted(node, address));
   }
 
@@ -85,7 +87,7 @@ record Fallback(String reason, String message) {
 
   static Fallback lost(String node, String link, ServicePort port) {
     return unverified(
-        "path probes for %s do not reach the rules on %s of %s; IP source guard or port security on the switch, an eBPF data plane or Open vSwitch would cause this"
+        "path probes for %s do not reach the node rules on %s of %s; IP source guard or port security on the switch, an eBPF data plane or Open vSwitch would cause this"
             .formatted(port, link, node));
   }
 
@@ -102,7 +104,7 @@ record Fallback(String reason, String message) {
 
   static Fallback notAccepted(String node, String link, String announcer) {
     return unverified(
-        "%s drops packets of routed clients on %s, unlike %s; check rp_filter"
+        "%s drops packets from clients behind a router on %s, unlike %s; check rp_filter"
             .formatted(node, link, announcer));
   }
 

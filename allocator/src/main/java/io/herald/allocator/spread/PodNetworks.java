@@ -16,7 +16,20 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
-/** Finds the nodes that do not reach the pods of an address. Made for one pass. */
+/**
+ * Finds the nodes that reach the pods of a spread address worse than another node does, so that
+ * they get no new connections. Each run of {@link SpreadPlanner} creates its own instance.
+ *
+ * <p>Each speaker reports which pods have answered its last ten probes. A node loses its share if
+ * no probe reached a pod, while another node does better. With {@code externalTrafficPolicy:
+ * Cluster}, it also loses its share if some probes were lost and the rest reached only its own
+ * pods. The first answer from another node's pod restores the share. Loss alone would be no
+ * criterion, because healthy nodes also lose the probes for a broken node's pods.
+ *
+ * <p>A wrong result costs only a share: the best node is never left out, and the other nodes keep
+ * their open connections. A restarted speaker has no results, so a broken node gets a share until
+ * it has sent another ten probes.
+ */
 final class PodNetworks {
   private final ClusterSnapshot snapshot;
   private final ReachComparison policyCluster;
@@ -30,8 +43,9 @@ final class PodNetworks {
             .map(SpreadRequest::address)
             .collect(Collectors.toSet());
     policyCluster = compare(nodes, (address, reach) -> !local.contains(address));
-    // Under policy Local, partial loss is a pod's fault. If it cost the node's share, an overload
-    // would move on to the other pods.
+    // With externalTrafficPolicy Local, ignore the result that only some probes were lost, since
+    // that is a pod's fault and not the network's. If the node lost its share for it, an overload
+    // would move on to the other nodes' pods.
     policyLocal =
         compare(nodes, (address, reach) -> local.contains(address) && reach != PodReach.LOCAL_ONLY);
   }
@@ -52,14 +66,22 @@ final class PodNetworks {
     return new ReachComparison(byNode);
   }
 
-  /** Why the node should get no new connections, if another node serves them better. */
+  /**
+   * Returns a reason to give the node no new connections if it reaches the address's pods worse
+   * than another node does. Returns empty if the node would get none anyway for lack of local pods.
+   */
   Optional<Fallback> objection(SpreadRequest request, String node) {
     return deficit(request, node)
         .filter(unused -> request.weight(node, snapshot) > 0)
         .map(deficit -> Fallback.podsUnreachable(node, deficit.reference()));
   }
 
-  /** Under policy Cluster, an address without a result of its own follows those with one. */
+  /**
+   * Returns a node that reaches the pods better than {@code node} does, if there is one. Only a few
+   * addresses are probed, so an address with {@code externalTrafficPolicy: Cluster} that has no
+   * result uses those of the other addresses. The node then fails if it fails for one of them,
+   * unless it reaches another node's pod for any of them.
+   */
   private Optional<ReachComparison.Deficit> deficit(SpreadRequest request, String node) {
     IpAddress address = request.address();
     if (request.isLocal()) {

@@ -18,11 +18,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Finds the layer 2 segments that the nodes share, from their subnets. Made for one pass. */
+/**
+ * Finds the layer 2 segments that the nodes share, from the subnets of their interfaces. An address
+ * can be spread only among the nodes of one segment. Each run of {@link SpreadPlanner} creates its
+ * own instance.
+ */
 final class Segments {
-  /** A node's interface on a segment, and its own address in the segment's subnet. */
+  /**
+   * A node's interface on a layer 2 segment, and the node's own address in the segment's subnet.
+   */
   record Port(Link link, IpAddress address) {
-    /** An IPv6 link-local address is preferred, since it never floats between nodes. */
+    /**
+     * Returns the address to which other nodes pass packets of this family, if the interface has
+     * one. For IPv6 it is the link-local address, since that never floats between nodes.
+     */
     Optional<IpAddress> nextHop(IpFamily family) {
       return family == IpFamily.IPV4
           ? Optional.of(address).filter(IpAddress::isIpv4)
@@ -52,7 +61,8 @@ final class Segments {
       for (Link link : speaker.links()) {
         for (Cidr subnet : link.subnets()) {
           IpAddress own = subnet.address();
-          // An address that several nodes have belongs to a private bridge or the like.
+          // Ignore an address that several nodes have, unless the Node object lists it. Such an
+          // address belongs to a node-local bridge, such as docker0, and not to a shared segment.
           if (link.arp()
               && !own.isLinkLocal()
               && (registered.contains(own) || uses.get(own) == 1)) {
@@ -73,10 +83,11 @@ final class Segments {
   }
 
   /**
-   * The ports of the segment on which traffic for an address arrives, by node. Empty if the
-   * announcers share no segment.
+   * Returns each node's interface on the layer 2 segment where the address's traffic arrives, or an
+   * empty map if the announcing nodes share no segment. If they share several, the one whose subnet
+   * contains the address wins, then one with a BGP peer, then the one with the most nodes.
    *
-   * @param announcers the nodes that announce the address, each with its allowed interfaces
+   * @param announcers the nodes that announce the address, each with the interfaces that it uses
    * @param routers the addresses of the BGP peers
    */
   SortedMap<String, Port> of(
@@ -93,7 +104,11 @@ final class Segments {
         .orElseGet(TreeMap::new);
   }
 
-  /** Whether an announcer also draws the address's traffic to an interface outside the segment. */
+  /**
+   * Returns a reason not to spread an address if the node announces it on a second interface
+   * besides the given one. Clients could then arrive outside the layer 2 segment in which packets
+   * are passed between the nodes.
+   */
   Optional<Fallback> otherEntrance(
       IpFamily family, String node, LinkSelection announced, Port port) {
     return external.get(node).stream()

@@ -9,12 +9,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the allocator knows when it divides the spread addresses.
+ * The state of the cluster from which the allocator computes the tables for spreading and for the
+ * other node rules.
  *
- * @param speakers the last report of each speaker, including those that are restarting
+ * @param speakers the last report of each speaker by node name, including speakers that are
+ *     restarting
  * @param down the nodes that are dead or unreachable
- * @param plan who announces each address at layer 2
- * @param routed who announces each address over BGP
+ * @param plan says which node announces each address on layer 2
+ * @param routed says which nodes announce each address over BGP
  */
 public record SpreadInput(
     ClusterSnapshot snapshot,

@@ -17,7 +17,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The state of the nodes, as far as it concerns spreading. Made for one pass. */
+/**
+ * The state of the nodes as far as it concerns spreading: which are up, and what their speakers
+ * report about their nftables rules. Each run of {@link SpreadPlanner} creates its own instance.
+ */
 final class SpreadNodes {
   private final SpreadInput input;
   private final Set<String> dead;
@@ -42,7 +45,10 @@ final class SpreadNodes {
     return speakers.values();
   }
 
-  /** A live node whose speaker does not take part in spreading. */
+  /**
+   * Returns a live node whose speaker does not run the node rules for spreading, if there is one.
+   * No address is spread while such a node exists.
+   */
   Optional<String> withoutDataPath() {
     return speakers.values().stream()
         .filter(speaker -> speaker.dataPath().isEmpty() && !input.down().contains(speaker.node()))
@@ -50,12 +56,18 @@ final class SpreadNodes {
         .findFirst();
   }
 
-  /** Whether the node is alive and passes the forwarding check. Its speaker may be restarting. */
+  /**
+   * Returns whether the node is alive and passes the forwarding check. Its speaker may be
+   * restarting. A dead node still counts as up for {@link SpreadPlanner#DOWN_DELAY}.
+   */
   boolean isUp(String node, IpFamily family) {
     return speakers.containsKey(node) && !dead.contains(node) && !health.fails(node, family);
   }
 
-  /** Why the node cannot load the rules; empty if it can. */
+  /**
+   * Returns why the node cannot load the nftables rules for spreading, or empty if it reports no
+   * such problem.
+   */
   Optional<String> problem(String node) {
     return status(node).map(DataPathStatus::problem).filter(problem -> !problem.isEmpty());
   }
@@ -64,12 +76,16 @@ final class SpreadNodes {
     return status(node).isPresent() && problem(node).isEmpty();
   }
 
-  /** Whether speakers pass no packets to the node. They stop before the table says so. */
+  /**
+   * Returns whether the speakers pass no packets to the node, because it is down or fails the
+   * forwarding check. They skip a dead node at once, seconds before the allocator reassigns its
+   * share.
+   */
   boolean isSkipped(String node, IpFamily family) {
     return input.down().contains(node) || !isUp(node, family);
   }
 
-  /** A node that has the address on any of its interfaces. */
+  /** Returns a node that has the address on one of its interfaces, if there is one. */
   Optional<String> holder(IpAddress address) {
     return Stream.concat(
             holders.of(address).stream(),
@@ -85,14 +101,22 @@ final class SpreadNodes {
     return eligible.of(request.address(), request.keys(), request.routing());
   }
 
-  /** Whether the node has the rules of an address for which it is not verified. */
+  /**
+   * Returns whether the node reports that it has loaded the address's nftables rules, and its
+   * speaker has run long enough for the forwarding check to find a failure. A speaker reports an
+   * address only until it has loaded an entry that marks its node as verified for that address.
+   */
   boolean hasInstalled(String node, IpAddress address) {
     return status(node)
         .filter(status -> status.settled() && status.installed().contains(address))
         .isPresent();
   }
 
-  /** Whether the node has replaced the rules that list it as unverified for the address. */
+  /**
+   * Returns whether the node has loaded the nftables rules that mark it as verified for the
+   * address. Its speaker confirms that by no longer reporting the address as {@code installed}, so
+   * the result is meaningful only for a node that the allocator has verified.
+   */
   boolean hasLoadedVerification(String node, IpAddress address) {
     return status(node)
         .filter(status -> status.settled() && !status.installed().contains(address))

@@ -24,28 +24,48 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Computes the spreading table and the condition {@code Spread} of each Service. An address starts
- * inactive, so that all nodes have its rules before the first packet is passed to them. Not
- * thread-safe; times are those of {@link System#nanoTime}.
+ * Computes the table of spread addresses, which tells the node rules how to divide each address's
+ * connections among the nodes, and the condition {@code Spread} of each Service. It does no I/O.
+ *
+ * <p>An address starts inactive, so that all nodes have its nftables rules before the first packet
+ * is passed to them. It becomes active when the announcing nodes are verified (see {@link
+ * VerifiedPaths}) and all nodes have confirmed their rules, for which it waits up to 5 s. If an
+ * announcing node fails its probes, or only one node remains, the address works as it does without
+ * spreading.
+ *
+ * <p>Not thread-safe. Times are those of {@link System#nanoTime}.
  */
 public final class SpreadPlanner {
-  /** How long activation waits for all nodes to be verified and to confirm their rules. */
+  /**
+   * The longest time that the start of spreading an address waits for all nodes to be verified and
+   * to confirm that they have loaded their nftables rules.
+   */
   static final Duration LOADING_TIMEOUT = Duration.ofSeconds(5);
 
   /**
-   * Speakers skip a dead node by themselves. The table waits this long, to outlast a false alarm.
+   * How long a node must be down before its share of the connections is reassigned. The speakers
+   * skip a dead node by themselves meanwhile, so the allocator can afford to wait out a false
+   * alarm.
    */
   static final Duration DOWN_DELAY = Duration.ofSeconds(5);
 
   /**
-   * A dead node stays listed this much longer than speakers wait, as they may start to wait late.
+   * How much longer than {@code silent-node-timeout} a dead node stays in the table of spread
+   * addresses. Speakers pass the node's packets to it until that timeout, so that its connections
+   * survive a short outage, and their timers may start later than the allocator's.
    */
   private static final Duration LISTING_MARGIN = Duration.ofSeconds(25);
 
-  /** Path probes have been lost for about this long when a speaker reports their failure. */
+  /**
+   * How long a node's path probes have already been failing when its speaker reports the failure.
+   * This time counts towards the {@code silent-node-timeout} of that node.
+   */
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
 
-  /** A condition explains why at most this many nodes are left out. */
+  /**
+   * The most nodes for which the message of the condition {@code Spread} explains why they get no
+   * connections.
+   */
   private static final int MAX_CAUSES = 3;
 
   private static final ServiceCondition FULLY_SPREAD =
@@ -58,11 +78,13 @@ public final class SpreadPlanner {
   private record Absence(IpAddress address, String node) {}
 
   /**
-   * The result of one pass.
+   * The result of one run of the planner.
    *
-   * @param conditions the condition of each Service that should have one
-   * @param waiting whether the result will change with time alone
-   * @param leftOut why nodes get no share of a Service that is spread
+   * @param table the entry of each spread address, to be replicated to the speakers
+   * @param conditions the condition {@code Spread} of each Service that should have one
+   * @param waiting whether a timer is running, so that the planner must run again even if its input
+   *     stays the same
+   * @param leftOut for each Service with a spread address, why some nodes get no connections
    */
   public record Result(
       List<SpreadAddress> table,
@@ -78,7 +100,10 @@ public final class SpreadPlanner {
   private final SearchWidth widths = new SearchWidth();
   private Map<IpAddress, SpreadAddress> table = new TreeMap<>();
 
-  /** Continues from the table of an earlier term. */
+  /**
+   * Creates a planner that continues from the table of spread addresses that the previous allocator
+   * has published, so that open connections stay on their nodes.
+   */
   public SpreadPlanner(
       List<SpreadAddress> earlier, PlacementSettings settings, SpreadSettings spread) {
     this.settings = settings;
@@ -86,7 +111,10 @@ public final class SpreadPlanner {
     earlier.forEach(entry -> table.put(entry.address(), entry));
   }
 
-  /** Makes one pass over all Services. */
+  /**
+   * Computes the next table of spread addresses and the Services' conditions {@code Spread} from
+   * the current state of the cluster.
+   */
   public Result plan(SpreadInput input, long now) {
     List<SpreadRequest> requests = SpreadRequest.in(input);
     Pass pass = new Pass(input, requests, now);
@@ -147,7 +175,8 @@ public final class SpreadPlanner {
       SortedMap<String, LinkSelection> announcers = new TreeMap<>(request.announcers());
       announcers.keySet().removeIf(node -> !nodes.isUp(node, address.family()));
       if (announcers.isEmpty()) {
-        // A standby may have taken over already, and it needs the rules.
+        // No announcing node is up. Keep the address's previous entry, because a standby may have
+        // taken over already, and needs the nftables rules to find the open connections.
         previous.ifPresent(entry -> next.put(address, entry));
         report(
             request,
@@ -200,7 +229,11 @@ public final class SpreadPlanner {
       report(request, Optional.of(condition));
     }
 
-    /** Whether an unreachable node may return. If it is up, its path probes have failed. */
+    /**
+     * Returns whether a node that packets cannot reach may still return with its connections,
+     * because {@code silent-node-timeout} has not passed yet. The first call starts the timer. The
+     * node is either down, or it is up and its path probes fail.
+     */
     private boolean isAwaited(String node, IpAddress address) {
       Duration wait =
           nodes.isUp(node, address.family())
@@ -209,7 +242,11 @@ public final class SpreadPlanner {
       return !downTimers.hasLasted(new Absence(address, node), wait, now);
     }
 
-    /** An active address counts as spread, unless every node but one is left out. */
+    /**
+     * Returns the condition {@code Spread} for an address whose spreading is active. The condition
+     * is false if fewer than two nodes get connections because others have failed or are still
+     * being verified. Otherwise it is true, and its message names the nodes that are left out.
+     */
     private ServiceCondition condition(
         SpreadRequest request, SpreadAddress entry, Division division, VerifiedPaths proofs) {
       List<Fallback> causes =
@@ -276,7 +313,8 @@ public final class SpreadPlanner {
       if (ports.size() < 2) {
         return Optional.of(Fallback.noSegment(announcers));
       }
-      // With BGP, the routers' addresses tell where clients arrive.
+      // Check that no node announces the address on a second interface. Skip that for a BGP
+      // address, since the routers' addresses show on which segment its traffic arrives.
       return request.routing().isEmpty()
           ? first(
               announcers,
@@ -302,7 +340,11 @@ public final class SpreadPlanner {
               .isPresent();
     }
 
-    /** Without a new condition a Service keeps its own. Of several addresses, the worst wins. */
+    /**
+     * Records the condition {@code Spread} for each of the address's Services that requests
+     * spreading. If {@code condition} is empty, a Service keeps the one that it has. A Service with
+     * several addresses gets the worst of their conditions.
+     */
     private void report(SpreadRequest request, Optional<ServiceCondition> condition) {
       for (Service service : request.services()) {
         if (Annotations.wantsSpreading(service)) {

@@ -23,17 +23,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An address that at least one of its Services wants spread.
+ * An address for which at least one Service requests spreading with {@code herald.io/spread}.
  *
- * @param announcers the nodes that announce it, each with its allowed interfaces
- * @param routing those that announce it over BGP
+ * @param services all Services that use the address
+ * @param announcers the nodes that announce the address, each with the interfaces that it uses
+ * @param routing the nodes that announce the address over BGP
  */
 record SpreadRequest(
     IpAddress address,
     List<Service> services,
     SortedMap<String, LinkSelection> announcers,
     Set<String> routing) {
-  /** All requests, by address. */
+  /** Returns a request for each address that a Service wants spread, sorted by address. */
   static List<SpreadRequest> in(SpreadInput input) {
     Map<IpAddress, Set<ServiceKey>> users = new HashMap<>();
     Map<IpAddress, SortedMap<String, LinkSelection>> announcers = new TreeMap<>();
@@ -80,7 +81,10 @@ record SpreadRequest(
     return requests;
   }
 
-  /** Whether the annotation has a value that is neither true nor false. */
+  /**
+   * Returns whether the Service has the annotation {@code herald.io/spread} with a value that is
+   * neither "true" nor "false".
+   */
   static boolean isInvalid(Service service) {
     return !Annotations.wantsSpreading(service) && !"false".equalsIgnoreCase(value(service));
   }
@@ -97,12 +101,15 @@ record SpreadRequest(
     return Ports.of(services.stream().flatMap(service -> service.ports().stream()).toList());
   }
 
-  /** Whether a node forwards the address only to its own pods. */
+  /** Returns whether any Service of the address has {@code externalTrafficPolicy: Local}. */
   boolean isLocal() {
     return services.stream().anyMatch(Service::localTrafficOnly);
   }
 
-  /** A TCP port on which a ready pod may answer a probe, or 0. */
+  /**
+   * Returns a TCP port of the address on which a ready pod may answer a probe, or 0 if there is
+   * none.
+   */
   int probePort(ClusterSnapshot snapshot) {
     return services.stream()
         .filter(service -> !snapshot.endpointsOf(service.key()).readyNodes().isEmpty())
@@ -111,7 +118,11 @@ record SpreadRequest(
         .orElse(0);
   }
 
-  /** The node's weight: its ready pods under policy Local, and otherwise 1. */
+  /**
+   * Returns the node's relative share of new connections. With {@code externalTrafficPolicy:
+   * Local}, that is the number of ready pods on the node, or the lowest such number if several
+   * Services share the address. Otherwise it is 1.
+   */
   int weight(String node, ClusterSnapshot snapshot) {
     return local(snapshot).mapToInt(endpoints -> endpoints.readyOn(node)).min().orElse(1);
   }

@@ -6,7 +6,11 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Measures how long states have lasted. A state ends when a pass does not query it. */
+/**
+ * Measures how long states, such as a node being down, have lasted over successive runs of {@link
+ * SpreadPlanner}. A state's timer starts with the first call of {@link #hasLasted} for it, and is
+ * dropped after a run that makes no such call.
+ */
 final class StateTimers<K> {
   private final Map<K, Long> since = new HashMap<>();
   private final Set<K> queriedKeys = new HashSet<>();
@@ -19,7 +23,10 @@ final class StateTimers<K> {
     return lasted;
   }
 
-  /** Ends a pass, and returns whether a state has not lasted long enough yet. */
+  /**
+   * Ends a run of the planner, and drops the timers that this run has not queried. Returns whether
+   * any queried timer has yet to expire, so that the planner must run again.
+   */
   boolean endPass() {
     boolean waiting = running;
     since.keySet().retainAll(queriedKeys);

@@ -16,16 +16,27 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Decides to which nodes the packets of one address may be passed. Made for one pass. */
+/**
+ * Decides to which nodes the packets of one spread address may be passed. Each run of {@link
+ * SpreadPlanner} creates its own instances.
+ *
+ * <p>A node is verified for an address when it reports that it has loaded the address's nftables
+ * rules, its path probes work for all ports, and its speaker has run long enough for the forwarding
+ * check to find a failure. A node whose probes fail gets no new connections, and its open ones are
+ * reset after {@code silent-node-timeout}. A node that handles clients or reaches pods worse than
+ * another one keeps its connections, but gets no new ones.
+ */
 final class VerifiedPaths {
   private final SortedMap<String, Backend> backends = new TreeMap<>();
   private final SortedMap<String, Fallback> objections = new TreeMap<>();
 
   /**
-   * Judges each node of the segment.
+   * Decides for each node of the layer 2 segment whether packets may be passed to it.
    *
-   * @param announcers those of the request's announcers that are up
-   * @param admitting whether further nodes may be verified
+   * @param announcers the nodes that announce the address and are up
+   * @param previous the address's current entry in the table of spread addresses
+   * @param admitting whether nodes that are not verified yet may become so; false if the address
+   *     cannot be spread anyway
    */
   VerifiedPaths(
       SpreadRequest request,
@@ -59,7 +70,8 @@ final class VerifiedPaths {
                           pods.objection(request, node)
                               .map(cause -> new Evidence.Objection(Proof.ONE_WAY, cause)));
           objection.ifPresent(found -> objections.put(node, found.cause()));
-          // While a speaker restarts there is no evidence, and nothing changes.
+          // Keep the node's previous state if it or the announcing nodes lack probe results, so
+          // that the restart of a speaker changes nothing.
           Proof unopposed =
               own.complete() && comparable
                   ? Proof.VERIFIED
@@ -73,15 +85,19 @@ final class VerifiedPaths {
             admitted.add(node);
           }
         });
-    // A node searches only on verified nodes, so the first table that verifies it must verify the
-    // announcers too.
+    // Before spreading starts, verify no further node until the announcing nodes are verified. A
+    // node searches for a connection only on verified nodes, so it would miss the open connections
+    // of the announcing nodes.
     if (previous.filter(SpreadAddress::active).isEmpty()
         && !announcers.stream().allMatch(this::isVerified)) {
       admitted.forEach(node -> backends.put(node, backends.get(node).with(Proof.PENDING)));
     }
   }
 
-  /** Lists the backends as pending, and returns the evidence of those that are up. */
+  /**
+   * Adds each node of the segment that can run the rules for spreading to {@code backends}, as not
+   * yet verified. Returns the probe results of those nodes that are up, by node name.
+   */
   private Map<String, Evidence> collect(
       SpreadRequest request, Map<String, Segments.Port> segment, SpreadNodes nodes) {
     IpFamily family = request.address().family();
@@ -95,7 +111,8 @@ final class VerifiedPaths {
           Optional<IpAddress> nextHop = port.nextHop(family);
           if (nextHop.isPresent() && nodes.hasDataPath(node)) {
             String link = port.link().name();
-            // A node that seems down keeps its rules, since it may still announce the address.
+            // List the node even if it seems to be down, so that it keeps its nftables rules for
+            // the address. It may still be announcing the address.
             backends.put(
                 node, new Backend(node, link, nextHop.get(), Proof.PENDING, Backend.Share.NONE));
             if (nodes.isUp(node, family)) {
@@ -107,7 +124,10 @@ final class VerifiedPaths {
     return evidence;
   }
 
-  /** The backends by name, all without a share. */
+  /**
+   * Returns the segment's nodes by name, each with the result of its verification. None has a share
+   * of the connections yet, since {@link Division} assigns those.
+   */
   SortedMap<String, Backend> backends() {
     return backends;
   }
@@ -120,7 +140,10 @@ final class VerifiedPaths {
     return backends.containsKey(node) && backends.get(node).proof() == Proof.FAILED;
   }
 
-  /** The known reason why a node gets no share. */
+  /**
+   * Returns why the node gets no new connections, if it cannot load its nftables rules or its
+   * probes have found a problem.
+   */
   Optional<Fallback> objection(String node) {
     return Optional.ofNullable(objections.get(node));
   }

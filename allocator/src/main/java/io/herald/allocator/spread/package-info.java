@@ -1,5 +1,7 @@
 /**
- * Decides how spread addresses are divided among the nodes. Pure; datapath/DESIGN.md has the rules.
+ * Decides how the connections of spread addresses are divided among the nodes, without any I/O.
+ * {@link io.herald.allocator.spread.SpreadPlanner} is the entry point. The module {@code datapath}
+ * turns its table into nftables rules.
  */
 @NullMarked
 package io.herald.allocator.spread;

@@ -130,8 +130,8 @@ class AdditionalAddressesTest {
             wanting("s", 2),
             MultiAddressGate.KEEP_EXISTING,
             field
-                + "asks for 2 addresses, and the Service has 1 of IPv4; update the speakers of an"
-                + " earlier release, then it gets the others"),
+                + "asks for 2 addresses, and the Service has 1 of IPv4; update the speakers that run an"
+                + " earlier release, and the Service will get its other addresses"),
         Arguments.of(
             wanting("s", "two"),
             MultiAddressGate.ALLOW,
@@ -199,7 +199,7 @@ class AdditionalAddressesTest {
     assertThat(api.status("c")).containsExactly("10.0.0.3", "10.0.0.4");
   }
 
-  /** This happens after Services are restored. The Service that has no other address keeps it. */
+  /** Two statuses can name one address after Services are restored from a backup. */
   @Test
   void twoStatusesNameOneAddress_serviceWithNoOtherAddressKeepsIt() {
     api.apply(
@@ -210,7 +210,7 @@ class AdditionalAddressesTest {
     assertThat(api.status("s")).containsExactly("10.0.0.1", "10.0.0.3");
   }
 
-  /** An allocator of version 0.0.2 replaces what it does not understand. */
+  /** An allocator of version 0.0.2 would replace several addresses of one family with a new one. */
   @ParameterizedTest
   @CsvSource({
     "3, 3, 10.0.0.1 10.0.0.2 10.0.0.3",

@@ -214,7 +214,7 @@ class AllocationTest {
                 + " metallb.io/address-pool, or create the pool",
             "Failed to allocate IP for \"default/taken\": can't change sharing key for"
                 + " \"default/taken\", address also in use by default/first; this Service has no"
-                + " annotation metallb.io/allow-shared-ip; give both the same one, or ask for"
+                + " annotation metallb.io/allow-shared-ip; give both Services the same value, or ask for"
                 + " another address than 10.0.0.1");
   }
 
@@ -485,7 +485,7 @@ class AllocationTest {
     assertThat(api.restart().reconcile()).isZero();
   }
 
-  /** Programs such as keepalived do this with an address that they find in a status. */
+  /** Programs such as keepalived put an address that they find in a status on an interface. */
   @Test
   void addressThatAProgramPutOnANode_holderKeepsItAndNoOtherServiceGetsIt() {
     Apiserver api =

@@ -82,7 +82,7 @@ class ForeignAddressesTest {
             gateway("s", "10.0.0.1").announcingForeign(),
             "Herald does not announce 10.0.0.1: can't change sharing key for \"default/s\", address"
                 + " also in use by default/holder; this Service has no annotation"
-                + " metallb.io/allow-shared-ip; give both the same one, or ask for another address"
+                + " metallb.io/allow-shared-ip; give both Services the same value, or ask for another address"
                 + " than 10.0.0.1"),
         Arguments.of(
             clusterIp("s").externalIps("10.0.0.4"),
@@ -187,7 +187,7 @@ class ForeignAddressesTest {
     assertThat(api.announced).containsOnlyKeys(api.get("new").key());
   }
 
-  /** Placement keeps the address on that node. */
+  /** Placement lets only the node that has the address announce it. */
   @Test
   void mainAddressOfANode_isAnnounced() {
     api.settings =

@@ -300,7 +300,8 @@ class SpreadPlannerTest {
   }
 
   /**
-   * Until then the node would reset the connections of other nodes instead of searching for them.
+   * Until a node has loaded the rules that mark it as verified, it would reset the connections of
+   * other nodes instead of searching for them.
    */
   @Test
   void nodeThatIsSlowToLoadItsVerification_delaysActivation_andGetsNoShareUntilItHas() {
@@ -317,7 +318,7 @@ class SpreadPlannerTest {
     assertThat(entry().share("c")).isGreaterThan(0.3);
   }
 
-  /** A node must know that the announcer is verified, or it would not search there. */
+  /** A node searches for a connection on the announcing node only if that node is verified. */
   @Test
   void nodesOfANewAddress_areNotVerifiedBeforeItsAnnouncer() {
     report("a", Optional.of(DataPathStatus.STARTING), "10.0.0.");

@@ -206,7 +206,7 @@ class CheckCommandTest {
       value = {
         "loadBalancerIP: 10.0.1.1 | spec.loadBalancerIP | is not allowed in config | add it to a",
         "ipFamilies: [IPv6]       | spec.type           | no available IPs         | add addresses",
-        "clusterIP: None          | spec.clusterIP      | has no cluster IP        | leave the field"
+        "clusterIP: None          | spec.clusterIP      | has no cluster IP        | create the"
       })
   void unsatisfiableField_isReportedWithReasonAndFix(
       String given, String field, String reason, String fix) throws Exception {
