@@ -7,19 +7,26 @@ import io.herald.model.snapshot.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that may announce an address.
+ * A node that may announce a particular address, with the properties by which placement ranks it.
  *
- * @param hasBetterAlternative whether another can carry the traffic better ({@link
- *     io.herald.model.report.Fitness})
- * @param failsCheck whether it fails a check; then every other contender does as well
- * @param notReady see {@link NodeHealth#isNotReady}
- * @param cordoned whether it has a {@link Cordon}. That only breaks ties between nodes of equal
- *     rank, so that no address returns when the cordon ends
- * @param frozenRules whether its kube-proxy is down and the address would be new to it
- * @param servableServices how many of the Services that share the address it can serve
- * @param terminatingServices for how many of those Services it has only terminating pods
- * @param servicesWithoutLocalPod how many of them prefer a local pod but have no ready one here
- * @param score the sum of the matching {@code preferredNodeSelectors}
+ * @param links the interfaces on which the node would announce the address
+ * @param hasBetterAlternative whether the node lacks something that another eligible node has, such
+ *     as a default route or an IP address in the subnet; see {@link io.herald.model.report.Fitness}
+ * @param failsCheck whether the node fails a health check. Such a node is eligible only if all
+ *     other eligible nodes fail one too
+ * @param notReady whether the node's kubelet has stopped reporting; see {@link
+ *     NodeHealth#isNotReady}
+ * @param cordoned whether the node has a {@link Cordon}. A cordon only breaks ties between nodes of
+ *     equal rank, so that no address moves back when the node is uncordoned
+ * @param frozenRules whether the node's kube-proxy is down and the node does not own the address
+ *     yet
+ * @param servableServices how many of the Services at the address the node can serve
+ * @param terminatingServices how many of those Services have {@code externalTrafficPolicy: Local}
+ *     and only terminating pods on the node
+ * @param servicesWithoutLocalPod how many of those Services have {@code trafficDistribution:
+ *     PreferSameNode} and no ready pod on the node
+ * @param score the sum of the weights of the L2Advertisements' {@code preferredNodeSelectors} that
+ *     match the node
  */
 record Contender(
     String node,
@@ -35,18 +42,30 @@ record Contender(
     int servicesWithoutLocalPod,
     int score) {
 
-  /** Whether the node is retiring, excluded or leaving, the best state first. */
+  /**
+   * Tells whether a node is being taken out of service, and in which way. The constants are ordered
+   * from the most to the least suitable for announcing an address.
+   */
   enum Availability {
     AVAILABLE,
-    /** The node has the retiring label: it keeps its existing clients and gets no new ones. */
+    /**
+     * The node has the label {@code herald.io/retiring}: it keeps its existing clients and gets no
+     * new ones.
+     */
     RETIRING,
-    /** The node has the exclude label. */
+    /** The node has the label {@code node.kubernetes.io/exclude-from-external-load-balancers}. */
     EXCLUDED,
-    /** The node or its speaker is shutting down. */
+    /**
+     * The node's speaker has announced its shutdown, or its Node has a shutdown or out-of-service
+     * taint or was deleted.
+     */
     LEAVING,
     LEAVING_AND_EXCLUDED;
 
-    /** A speaker whose Node was deleted counts as leaving. */
+    /**
+     * Returns the availability of a node. {@code node} is null if the Node object was deleted while
+     * its speaker still runs, and such a node counts as leaving.
+     */
     static Availability of(@Nullable Node node, boolean speakerLeaves, boolean ignoreExcludeLabel) {
       boolean excluded = node != null && node.isExcluded() && !ignoreExcludeLabel;
       if (speakerLeaves || node == null || node.leaving()) {
@@ -75,7 +94,11 @@ record Contender(
     return Contenders.RANK.compare(this, other) == 0;
   }
 
-  /** Whether the two differ only in pod locality and in the operator's node preferences. */
+  /**
+   * Returns whether this node and {@code other} rank equally if preferences are ignored, namely
+   * {@code trafficDistribution: PreferSameNode} and the L2Advertisements' {@code
+   * preferredNodeSelectors}.
+   */
   boolean isAsFitAs(Contender other) {
     return hasBetterAlternative == other.hasBetterAlternative
         && notReady == other.notReady

@@ -13,8 +13,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides to which nodes a cordoned node may hand an address over. A cordon is not always followed
- * by a reboot, so the address moves only if its clients notice nothing. Valid for one placement.
+ * Decides to which nodes a cordoned node may hand over an address that it has owned since it was
+ * cordoned. A cordon is not always followed by a reboot, so the address moves only if no connection
+ * breaks. That requires a new owner that can forward the packets of existing connections to the
+ * cordoned node. An instance is valid for one run of {@link Placement}.
  */
 final class CordonHandOver {
 
@@ -31,8 +33,10 @@ final class CordonHandOver {
   }
 
   /**
-   * Returns the nodes of the highest rank that would keep the owner's connections. The list is
-   * empty if the address stays.
+   * Returns the nodes to which {@code owner} may hand over the address because it is cordoned. They
+   * have the highest rank, pass their health checks, were not cordoned at the same time, and have
+   * verified that they can forward packets to the owner. The list is empty if the address must
+   * stay, for example because the owner is not cordoned or a Service has flows that would break.
    */
   List<Contender> targets(Verdict verdict, String owner) {
     return Optional.ofNullable(nodes.get(owner)).flatMap(Node::cordon).stream()
@@ -56,7 +60,10 @@ final class CordonHandOver {
         && RingReport.allReach(report.rings(), target.links(), address.family(), owner);
   }
 
-  /** Returns an event for each Service of an address that was handed over. */
+  /**
+   * Returns a {@code NodeCordoned} event for each Service at an address that has moved away from a
+   * cordoned node.
+   */
   static Stream<Event> events(Placed placed, String allocatorNode) {
     String message = "IP \"%s\" has moved: %s".formatted(placed.address(), placed.reason());
     return placed.verdict().demands().stream()

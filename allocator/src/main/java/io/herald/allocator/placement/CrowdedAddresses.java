@@ -12,11 +12,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Finds Services that asked for several addresses and have some of them on one node. Pure. */
+/**
+ * Warns about Services that have several addresses of one IP family on the same node, where they
+ * fail together. A Service asks for several addresses with the annotation {@code
+ * herald.io/addresses}. Placement gives them different owners if it can, but does not move an
+ * address later only to separate them.
+ */
 public final class CrowdedAddresses {
   private CrowdedAddresses() {}
 
-  /** Returns one warning for each such node and family; {@code source} is the publishing node. */
+  /**
+   * Returns a warning event for each Service, IP family and node where the node owns more than one
+   * of the Service's addresses. {@code source} is the node that the events name as their source.
+   */
   public static List<Event> warnings(PlacementInput input, Plan plan, String source) {
     List<Event> warnings = new ArrayList<>();
     input

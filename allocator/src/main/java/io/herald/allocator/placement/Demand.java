@@ -6,11 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One of the Services that use an address.
+ * One of the Services that use an address, with what it requires of the address's owner.
  *
- * @param requirements its requirements for a node
- * @param obstacle the reason why no node can announce it; empty if there is none
- * @param withoutSpeaker the nodes that have the pods that it requires, but no working speaker
+ * @param requirements the conditions that a node must meet to announce the address for this Service
+ * @param obstacle a reason why the Service cannot be announced from any node, such as having no
+ *     serving endpoints; empty if there is none
+ * @param withoutSpeaker for a Service with {@code externalTrafficPolicy: Local}, the nodes that
+ *     have a serving pod but no live speaker
  */
 record Demand(
     Service service,
@@ -22,13 +24,17 @@ record Demand(
     return obstacle.isEmpty();
   }
 
-  /** Explains why the Service is not announced although {@code owner} announces its address. */
+  /**
+   * Returns the reason why this Service does not count as announced while {@code owner} announces
+   * its address, or empty if it does. For example, the owner of a shared address may have no pod of
+   * a Service with {@code externalTrafficPolicy: Local}.
+   */
   Optional<Unannounced> objection(String owner) {
     if (obstacle.isPresent() || requirements.isMetBy(owner)) {
       return obstacle;
     }
     Refusal refusal = requirements.covers(owner) ? Refusal.NO_LOCAL_ENDPOINT : Refusal.NOT_SELECTED;
-    String message = "only from " + owner + ": " + refusal;
+    String message = "its owner is " + owner + ": " + refusal;
     if (!withoutSpeaker.isEmpty()) {
       message += "; " + String.join(", ", withoutSpeaker) + ": " + Refusal.NO_SPEAKER;
     }
@@ -39,7 +45,7 @@ record Demand(
             Refusal.fixes(List.of(refusal), advertisements())));
   }
 
-  /** Returns the advertisements that cover the address and the Service. */
+  /** Returns the L2Advertisements that apply to both the address's pool and this Service. */
   List<L2Advertisement> advertisements() {
     return requirements.advertisements().stream().map(SelectedNodes::advertisement).toList();
   }

@@ -29,7 +29,15 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Decides which nodes may announce an address. Valid for one snapshot; not thread-safe. */
+/**
+ * Decides which nodes may announce an address with ARP or NDP, and explains the result if none may.
+ * This is the first step of {@link Placement}.
+ *
+ * <p>This class checks the Services at the address. A Service is announced only if a pool contains
+ * the address, one of its endpoints is serving, and an L2Advertisement applies to it. {@link
+ * LiveNodes} then checks and ranks the nodes. An instance is valid for one snapshot of the cluster.
+ * Not thread-safe.
+ */
 final class Eligibility {
 
   private final ClusterSnapshot snapshot;
@@ -102,14 +110,21 @@ final class Eligibility {
         address, demands, contenders, new Unannounced(Cause.NO_ELIGIBLE_NODE, remark), warnings);
   }
 
-  /** Returns the nodes that may announce an address at layer 2, and those that do over BGP. */
+  /**
+   * Returns the nodes that may announce the address with ARP or NDP, ranked together with the nodes
+   * in {@code routing}, which advertise it over BGP. A node that does both appears twice.
+   */
   Contenders contenders(IpAddress address, SortedSet<ServiceKey> services, Set<String> routing) {
     List<Contender> all = new ArrayList<>(evaluate(address, services).contenders().all());
     routing.forEach(node -> liveNodes.routing(node, address).ifPresent(all::add));
     return new Contenders(all);
   }
 
-  /** Explains why an address is not served although {@code owner} announces it, if so. */
+  /**
+   * Returns the reason why clients probably cannot reach the address although {@code owner}
+   * announces it: the owner fails a health check, or it is outside the address's subnet and all
+   * nodes inside have lost their speakers. Returns empty if neither is the case.
+   */
   Optional<Unannounced> unserved(Verdict verdict, String owner) {
     List<Requirements> requirements =
         verdict.demands().stream().filter(Demand::isAnnounced).map(Demand::requirements).toList();
@@ -127,7 +142,11 @@ final class Eligibility {
         : Cause.NO_ELIGIBLE_NODE;
   }
 
-  /** Picks one cause, preferring those that are not transient. */
+  /**
+   * Picks the cause to report for an address when none of its Services can be announced. {@code
+   * NoEndpoints} is chosen last, because it often ends by itself, whereas the other causes need a
+   * change of the configuration.
+   */
   private static Cause cause(List<Demand> demands) {
     return demands.stream()
         .flatMap(demand -> demand.obstacle().stream())
@@ -136,7 +155,10 @@ final class Eligibility {
         .orElse(Cause.NO_ELIGIBLE_NODE);
   }
 
-  /** Returns the reason for each node that may not announce {@code address}. */
+  /**
+   * Returns, for each node with a live speaker that may not announce {@code address}, the reason
+   * why it may not.
+   */
   SortedMap<String, Refusal> refusals(IpAddress address, SortedSet<ServiceKey> services) {
     List<Requirements> requirements =
         demands(address, services).stream()
@@ -176,7 +198,11 @@ final class Eligibility {
         service, requirements, obstacle(service, pool, endpoints, matching), withoutSpeaker);
   }
 
-  /** Returns the reason why no node can announce the address for the Service, if there is one. */
+  /**
+   * Returns a reason why the Service cannot be announced from any node: its address is in no pool,
+   * it has no serving endpoint, no L2Advertisement applies to it, or it combines address sharing
+   * with {@code serviceSelectors}. Returns empty if there is no such reason.
+   */
   private Optional<Unannounced> obstacle(
       Service service,
       Optional<AddressPool> pool,
@@ -222,7 +248,12 @@ final class Eligibility {
             .toList());
   }
 
-  /** Services that share an address cannot select nodes by Service, as each might select others. */
+  /**
+   * Returns whether the Service has the annotation {@code metallb.io/allow-shared-ip} while one of
+   * its L2Advertisements has {@code serviceSelectors}. This is not allowed, because the Services at
+   * one address could then match advertisements that select different nodes, and an address has
+   * only one owner.
+   */
   private static boolean isInSharingConflict(Service service, List<SelectedNodes> matching) {
     boolean bySelector =
         matching.stream().anyMatch(nodes -> !nodes.advertisement().serviceSelectors().isEmpty());
@@ -278,7 +309,10 @@ final class Eligibility {
         address, demands, Contenders.NONE, new Unannounced(cause, message, fix), warnings);
   }
 
-  /** Names the interfaces that the advertisements ask for, and those that the nodes have. */
+  /**
+   * Returns a message that lists the interfaces that the L2Advertisements name, and those that the
+   * given nodes really have.
+   */
   private String compareInterfaces(
       IpAddress address, List<L2Advertisement> covering, Set<String> nodes) {
     List<String> wanted =
@@ -304,7 +338,11 @@ final class Eligibility {
             present.isEmpty() ? "no usable interface" : Unannounced.names(present));
   }
 
-  /** The message begins with MetalLB's text, which alerts match on. */
+  /**
+   * Returns an {@code announceFailed} event for each Service, saying that the interfaces that the
+   * L2Advertisement names do not exist on a node. The message begins with MetalLB's text, because
+   * users' alerts match on it.
+   */
   private List<Event> interfaceWarnings(
       IpAddress address, List<Demand> demands, List<String> nodes, String advice) {
     String node =

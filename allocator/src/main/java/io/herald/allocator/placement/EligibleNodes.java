@@ -14,14 +14,19 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 
-/** Applies placement's rules to spreading, so that only a node that may announce gets a share. */
+/**
+ * Tells the code that spreads an address over several nodes which nodes may receive its
+ * connections. It applies the rules of {@link Placement}, so that only a node that may announce the
+ * address gets a share of the connections.
+ */
 public final class EligibleNodes {
   /**
-   * An eligible node.
+   * A node that may receive connections to a spread address.
    *
-   * @param links the interfaces on which it would announce
-   * @param preferred whether it should get new connections: no node ranks higher, apart from the
-   *     operator's preferences, and it is not about to be drained
+   * @param links the interfaces on which the node would announce the address
+   * @param preferred whether the node should get new connections. This is true if no node ranks
+   *     higher when {@code preferredNodeSelectors} and {@code PreferSameNode} are ignored, and the
+   *     node is not being avoided because it is cordoned
    */
   public record Standing(LinkSelection links, boolean preferred) {}
 
@@ -29,7 +34,9 @@ public final class EligibleNodes {
   private final Optional<Eligibility> eligibility;
 
   /**
-   * It is valid for one snapshot. No node counts as an owner, since shares are for new connections.
+   * Creates an instance that is valid for one snapshot of the cluster. It ignores the current plan
+   * and gives the owner of an address no advantage, since the result only decides where new
+   * connections go.
    */
   public EligibleNodes(
       ClusterSnapshot snapshot, List<SpeakerReport> speakers, PlacementSettings settings) {
@@ -41,7 +48,10 @@ public final class EligibleNodes {
             .map(configuration -> new Eligibility(input, configuration, settings));
   }
 
-  /** The eligible nodes of an address, which the {@code routing} nodes announce over BGP. */
+  /**
+   * Returns, by name, the nodes that may receive connections to a spread address: those that may
+   * announce it with ARP or NDP, and those in {@code routing}, which advertise it over BGP.
+   */
   public Map<String, Standing> of(
       IpAddress address, SortedSet<ServiceKey> services, Set<String> routing) {
     List<Contender> all =
@@ -60,7 +70,10 @@ public final class EligibleNodes {
   }
 
   /**
-   * Under policy Local, a node without a share would leave its pods idle until they are evicted.
+   * Returns whether every node forwards the Services' traffic to pods on any node, which is not so
+   * with {@code externalTrafficPolicy: Local} or {@code trafficDistribution: PreferSameNode}. Only
+   * then may a cordoned node be denied new connections. Otherwise its pods would be idle until they
+   * are evicted.
    */
   private boolean reachPodsOfAllNodes(Set<ServiceKey> services) {
     return services.stream()

@@ -8,13 +8,19 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Chooses the interfaces of a node that announce an address. Those that an advertisement names all
- * do. Otherwise, if one has the address in its subnet, only that one does: two hardware addresses
- * for one address confuse switches and clients.
+ * Chooses the interfaces on which a node announces an address.
+ *
+ * <p>If the L2Advertisements name interfaces, the node announces on all of them that are usable. If
+ * they name none, it announces only on the interface whose subnet contains the address, because two
+ * MAC addresses for one IP address confuse switches and clients. If there is no such interface, it
+ * announces on all that support the address's IP family.
  */
 final class LinkChoice {
 
-  /** The most specific subnet wins, as in the kernel's routes; then the oldest interface. */
+  /**
+   * Orders the interfaces whose subnets contain the address, the best first. The longest prefix
+   * wins, as in the kernel's routing table, and then the lowest interface index.
+   */
   private static Comparator<Link> bestFor(IpAddress address) {
     return Comparator.comparingInt((Link link) -> -prefixLength(link, address))
         .thenComparingInt(Link::index);
@@ -27,11 +33,13 @@ final class LinkChoice {
   }
 
   /**
-   * Selects the interfaces to announce on.
+   * Returns the interfaces on which a node announces the address.
    *
-   * @param usable the node's allowed and usable interfaces, at least one
-   * @param allowed the interfaces that the advertisements allow
-   * @param spread whether the address is to be spread, which works on only one interface
+   * @param usable the node's interfaces that are allowed, have a carrier and support the address's
+   *     IP family; at least one
+   * @param allowed the interfaces that the L2Advertisements allow
+   * @param spread whether the address is to be spread. Spreading works on only one interface, so
+   *     the one in the address's subnet is chosen even if the L2Advertisements name several
    */
   static LinkSelection select(
       List<Link> usable, LinkSelection allowed, IpAddress address, boolean spread) {

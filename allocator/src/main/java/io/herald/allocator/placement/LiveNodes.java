@@ -22,9 +22,16 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * The nodes with a live speaker, and which of them meet the requirements of an address. Apart from
- * the requirements, only the address's family, subnets and holders and the nodes with frozen rules
- * matter, so the result is cached for all addresses that agree in these. Not thread-safe.
+ * Decides which of the nodes with a live speaker may announce an address. {@link Refusal} lists the
+ * reasons for which a node is ruled out.
+ *
+ * <p>An address that several Services share has a single owner, which must serve as many of them as
+ * any comparable node can.
+ *
+ * <p>Thousands of addresses have the same eligible nodes, so results are cached. A result depends
+ * only on the Services' requirements, the IP family, the subnets that contain the address, the
+ * nodes that have it on an interface, and the nodes other than its owner whose kube-proxy is down.
+ * Not thread-safe.
  */
 final class LiveNodes {
 
@@ -70,7 +77,10 @@ final class LiveNodes {
     return speakers.values();
   }
 
-  /** Returns the nodes that can announce {@code address} for Services with these requirements. */
+  /**
+   * Returns the ranked nodes that may announce {@code address}. {@code requirements} has one entry
+   * for each Service at the address.
+   */
   Contenders contenders(IpAddress address, List<Requirements> requirements) {
     List<Cidr> around = subnets.stream().filter(subnet -> subnet.contains(address)).toList();
     return cache.computeIfAbsent(
@@ -79,13 +89,20 @@ final class LiveNodes {
         unused -> new Contenders(elect(address, requirements, (node, refusal) -> {})));
   }
 
-  /** Ranks a node that announces an address over BGP, to which no L2Advertisement applies. */
+  /**
+   * Returns the properties by which a node is ranked if it advertises the address over BGP, so that
+   * no L2Advertisement restricts it. Returns empty if the node has no live speaker.
+   */
   Optional<Contender> routing(String node, IpAddress address) {
     return Optional.ofNullable(speakers.get(node))
         .map(speaker -> contender(speaker, address, List.of(), LinkSelection.ALL));
   }
 
-  /** The nodes whose kube-proxy is down, except for the address's owner, which keeps it. */
+  /**
+   * Returns the nodes that rank lower for the address because their kube-proxy is down. The
+   * address's current owner is not included: the rules that its kube-proxy has written still work,
+   * so it keeps the address.
+   */
   private Set<String> frozenFor(IpAddress address) {
     Optional<Assignment> before = previous.assignment(address);
     return health.withFrozenRules().stream()
@@ -93,7 +110,10 @@ final class LiveNodes {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the reason for each node that cannot announce {@code address}. */
+  /**
+   * Returns, for each node with a live speaker that may not announce {@code address}, the reason
+   * why it may not.
+   */
   SortedMap<String, Refusal> refusals(IpAddress address, List<Requirements> requirements) {
     SortedMap<String, Refusal> refusals = new TreeMap<>();
     elect(address, requirements, refusals::put);
@@ -125,7 +145,10 @@ final class LiveNodes {
     return servingMost(compareFitness(withoutFailingNodes(contenders, refused), address), refused);
   }
 
-  /** Removes the nodes that fail a check, unless all of them do. */
+  /**
+   * Removes the nodes that fail a health check and passes them to {@code refused}. If every node
+   * fails a check, all are kept as a last resort.
+   */
   private static List<Contender> withoutFailingNodes(
       List<Contender> contenders, BiConsumer<String, Refusal> refused) {
     if (contenders.stream().allMatch(Contender::failsCheck)) {
@@ -137,7 +160,11 @@ final class LiveNodes {
     return contenders.stream().filter(contender -> !contender.failsCheck()).toList();
   }
 
-  /** Marks the nodes that carry the address's traffic worse than a reachable one. */
+  /**
+   * Returns the nodes with {@code hasBetterAlternative} set on each one that lacks something, such
+   * as a default route, that a node with a reachable speaker has; see {@link Fitness}. Nodes with
+   * unreachable speakers set no standard, because their reports may be outdated.
+   */
   private List<Contender> compareFitness(List<Contender> contenders, IpAddress address) {
     Map<String, Fitness> fitness = new HashMap<>();
     for (Contender contender : contenders) {
@@ -231,8 +258,9 @@ final class LiveNodes {
   }
 
   /**
-   * Whether any allowed interface has the address in its subnet, up or down. Only then does a node
-   * need such an interface, since interfaces without addresses can announce too.
+   * Returns whether any node has an allowed interface, up or down, whose subnet contains the
+   * address. If so, only nodes with such an interface may announce the address. If not, any node
+   * may, since an interface needs no IP address of its own to answer ARP or NDP.
    */
   private boolean isOnLinkAnywhere(IpAddress address, Map<String, LinkSelection> allowed) {
     return speakers.values().stream()
@@ -245,7 +273,10 @@ final class LiveNodes {
             });
   }
 
-  /** An advertisement without interfaces allows all of them. */
+  /**
+   * Returns the interfaces that the L2Advertisements which select the node allow together. An
+   * advertisement that names no interfaces allows all of them.
+   */
   private static LinkSelection allowedLinks(String node, List<Requirements> requirements) {
     TreeSet<String> names = new TreeSet<>();
     for (Requirements each : requirements) {
@@ -261,7 +292,12 @@ final class LiveNodes {
     return LinkSelection.of(names);
   }
 
-  /** Keeps the nodes that serve the most of the Services that share the address. */
+  /**
+   * Removes the nodes that can serve fewer of the Services at a shared address than another node
+   * can, and passes them to {@code refused}. The number to reach is set only by nodes that are as
+   * available and as Ready as the best-ranked node, so that a node that is shutting down, for
+   * example, rules out no other.
+   */
   private static List<Contender> servingMost(
       List<Contender> contenders, BiConsumer<String, Refusal> refused) {
     int most =

@@ -12,9 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The subnets of Nodes that have lost their speakers. A node needs no address in a pool's subnet if
- * no node has one. But if those that had one are gone, the remaining nodes are probably behind a
- * router, where their announcements reach no client.
+ * Detects that all nodes in an address's subnet have lost their speakers.
+ *
+ * <p>If no node with a live speaker is in the subnet, any node may announce the address, because a
+ * pool does not have to be in a subnet of the nodes. But if some nodes were in the subnet and have
+ * gone, the remaining nodes are probably behind a router, where their ARP and NDP answers reach no
+ * client. One of them still announces the address, but the Service's condition {@code Announced}
+ * becomes {@code False}.
+ *
+ * <p>The allocator keeps a node's subnets for as long as its Node exists. A new allocator knows
+ * only those in the speakers' replicated reports.
  */
 final class LostSubnets {
 
@@ -30,7 +37,11 @@ final class LostSubnets {
             .toList();
   }
 
-  /** Explains why {@code announcer} probably cannot reach the clients of {@code address}. */
+  /**
+   * Returns a reason why {@code announcer} probably cannot reach the clients of {@code address}, if
+   * that node is outside the address's subnet while a node without a live speaker is inside.
+   * Returns empty otherwise.
+   */
   Optional<Unannounced> objection(
       String announcer, IpAddress address, List<Requirements> requirements) {
     Node own = nodes.get(announcer);

@@ -11,7 +11,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds the Nodes of one snapshot that fail a check or are not Ready, for layer 2 and BGP. */
+/**
+ * Tells which nodes of one cluster snapshot are unhealthy, for the choice of nodes both on layer 2
+ * and over BGP. There are three kinds of trouble:
+ *
+ * <ul>
+ *   <li>A node fails the forwarding check or the kubelet check for an IP family. While another node
+ *       passes, it is not eligible for addresses of that family, even if it has taken one over. It
+ *       is never a standby. If no node passes, the owner stays as a last resort, and the Service's
+ *       condition {@code Announced} becomes {@code False}.
+ *   <li>A Node's condition {@code Ready} is {@code Unknown}. The node then ranks lower, which is
+ *       the backstop for failures that no check detects.
+ *   <li>A node's kube-proxy is down. The node keeps its addresses, but ranks lower for others.
+ * </ul>
+ */
 public final class NodeHealth {
 
   private final Map<String, Node> nodes;
@@ -22,11 +35,12 @@ public final class NodeHealth {
     this.nodes = nodes;
     nodes.forEach(
         (name, node) -> node.frozenRules().ifPresent(rules -> frozenRules.put(name, rules)));
-    // If half of the kubelets seem gone, the control plane is more likely cut off from them.
+    // Ignore the Ready condition if it is Unknown on half or more of the Nodes. It is then more
+    // likely that the control plane is cut off than that all these nodes have failed.
     trustsReady = 2 * nodes.values().stream().filter(Node::readyUnknown).count() < nodes.size();
   }
 
-  /** The check that the node fails for this IP family. */
+  /** Returns the health check that the node fails for this IP family, or empty if it fails none. */
   public Optional<NodeFailure> failure(String node, IpFamily family) {
     return Optional.ofNullable(nodes.get(node))
         .flatMap(Node::failure)
@@ -37,25 +51,39 @@ public final class NodeHealth {
     return failure(node, family).isPresent();
   }
 
-  /** Whether the node ranks below others because its kubelet has stopped reporting. */
+  /**
+   * Returns whether the node ranks lower because its condition {@code Ready} is {@code Unknown},
+   * which means that its kubelet has stopped reporting. The result is false for all nodes while
+   * half or more of them are in that state.
+   */
   public boolean isNotReady(String node) {
     Node known = nodes.get(node);
     return trustsReady && known != null && known.readyUnknown();
   }
 
-  /** The nodes whose kube-proxy is down. They serve what they have, but learn of no change. */
+  /**
+   * Returns the nodes whose kube-proxy is down. The rules that kube-proxy has written there still
+   * forward traffic, but are not updated when Services or endpoints change.
+   */
   public Set<String> withFrozenRules() {
     return Collections.unmodifiableSet(frozenRules.keySet());
   }
 
-  /** The nodes whose kube-proxy went down before a Service had this address. */
+  /**
+   * Returns the nodes that cannot forward traffic for the address because their kube-proxy went
+   * down before a Service got it, and so has written no rules for it.
+   */
   public Set<String> withoutRulesFor(IpAddress address) {
     return frozenRules.keySet().stream()
         .filter(node -> !frozenRules.get(node).contains(address))
         .collect(Collectors.toSet());
   }
 
-  /** Explains why an address that stays on this node is not served, if the node fails a check. */
+  /**
+   * Returns the reason to report for an address that stays on a node which fails a health check,
+   * because no other node can take over. Returns empty if the node passes its checks for this IP
+   * family.
+   */
   public Optional<Unannounced> lastResort(String node, IpFamily family) {
     return failure(node, family)
         .map(

@@ -16,22 +16,29 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Corrects the result of {@link UnreachableOwners} for nodes that are alive while their speakers
- * are down. Other speakers answer for them, so their addresses count as announced. No standby takes
- * over from them, so the plan has to move an address for which they are no longer eligible, for
- * example because its last pod there is gone or the Node is not Ready. The successor of a retiring
- * owner keeps its place while its speaker is down, because it already has clients. Pure.
+ * Corrects a plan for nodes that are alive while their speakers are down, as during an update of
+ * Herald. It is applied after {@link UnreachableOwners}, which leaves the addresses on these nodes.
+ *
+ * <p>Stand-ins answer ARP and NDP for such a node, so its addresses count as announced. No standby
+ * takes over from a live node, so the plan itself must move an address that the node should no
+ * longer have, for example because the Service's last pod there is gone or the Node is not Ready.
+ *
+ * <p>The first standby of a retiring owner also keeps its place while its speaker is down, because
+ * it already serves the address's new clients.
  *
  * @param result the final plan, and the reasons for unannounced addresses
- * @param observedPlan the plan with the nodes that announce, as far as the allocator can observe
+ * @param observedPlan the allocator's best guess at which nodes really announce. Unlike the final
+ *     plan, it replaces each owner that may be dead with a reachable node
  */
 public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
 
   /**
-   * Applies the correction.
+   * Returns the final plan, in which a live node whose speaker is down keeps exactly those
+   * addresses that it would keep with a running speaker. Spread addresses are the exception, and
+   * move to a node with a speaker. An address that no other node may announce stays in any case.
    *
-   * @param placed the result of {@link Placement}, which treats missing speakers as dead
-   * @param withUnreachableOwners the result of applying {@link UnreachableOwners} to it
+   * @param placed the result of {@link Placement}, which treats nodes with missing speakers as dead
+   * @param withUnreachableOwners the result of applying {@link UnreachableOwners} to {@code placed}
    * @param speakersDown the last reports of the missing speakers whose nodes are alive
    */
   public static OwnersWithoutSpeaker correct(
@@ -63,7 +70,8 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
     for (Assignment planned : affectedAssignments) {
       IpAddress address = planned.address();
       Assignment withoutThem = placed.plan().assignment(address).orElseThrow();
-      // A spread address moves without loss, and its owner needs a speaker to update its rules.
+      // Move a spread address to a node with a running speaker. The move breaks no connection, and
+      // the owner needs a speaker to keep its nftables rules for spreading up to date.
       boolean moves = withoutThem.owner().isPresent() && isSpread(planned, input);
       if (moves) {
         plan.put(address, withoutThem);

@@ -18,7 +18,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Chooses the owner of every address. Not thread-safe. */
+/**
+ * Chooses the owner and the epoch of every address. This is the second step of {@link Placement}.
+ * The owner is the first of the following that exists and ranks high enough:
+ *
+ * <ol>
+ *   <li>A node that reports that it announces the address with a higher epoch than the plan's. It
+ *       has taken over, and the plan follows.
+ *   <li>The node that the Service's annotation {@code herald.io/preferred-node} names. This does
+ *       move an address, since a hand-over leaves no gap in which nobody answers.
+ *   <li>A node through which the Service answers, if the forwarding check shows that it does not
+ *       answer through the owner.
+ *   <li>The current owner although it is outranked, if it is retiring or {@link PodLocality} delays
+ *       the move.
+ *   <li>The first of the current owner and its standbys that has the highest rank.
+ *   <li>Of the nodes with the highest rank, the one that owns the fewest addresses.
+ * </ol>
+ *
+ * <p>If the chosen node is cordoned, {@link CordonHandOver} may move the address on. No address
+ * moves only to balance the load. An instance is used for one plan. Not thread-safe.
+ */
 final class Ownership {
 
   private record Choice(Contender owner, String reason) {}
@@ -55,7 +74,11 @@ final class Ownership {
     }
   }
 
-  /** Places addresses with an owner first, so that new ones go to the least loaded nodes. */
+  /**
+   * Chooses an owner for each address that has an eligible node. Addresses whose owner does not
+   * depend on the load are handled first, so that the counts are complete when the remaining
+   * addresses go to the nodes that own the fewest.
+   */
   List<Placed> place(List<Verdict> verdicts) {
     Map<IpAddress, Choice> choices = new HashMap<>();
     Map<IpAddress, List<Contender>> cordonTargets = new HashMap<>();
@@ -84,7 +107,7 @@ final class Ownership {
         .toList();
   }
 
-  /** Returns the addresses that have moved because their node is cordoned. */
+  /** Returns the addresses that {@link #place} has moved because their owner is cordoned. */
   List<Placed> handedOver() {
     return handedOver;
   }
@@ -103,6 +126,11 @@ final class Ownership {
     siblings.placed(verdict.address(), choice.owner().node());
   }
 
+  /**
+   * Chooses the owner by the rules that do not depend on the load: a takeover, the Service's
+   * preferred node, the forwarding check, and the previous plan, in this order. Returns empty if
+   * none of them yields a node.
+   */
   private Optional<Choice> incumbent(Verdict verdict) {
     Optional<Assignment> before = previous.assignment(verdict.address());
     for (Claim claim : claimsAbove(verdict.address(), before)) {
@@ -123,7 +151,10 @@ final class Ownership {
     Optional<Contender> retiring = owner.flatMap(verdict::retiring);
     if (retiring.isPresent()) {
       return retiring.map(
-          node -> new Choice(node, "stays on " + node.node() + " for the clients that it has"));
+          node ->
+              new Choice(
+                  node,
+                  "stays on " + node.node() + ", which is retiring, for its existing clients"));
     }
     Optional<Contender> keptForNow = owner.flatMap(node -> podLocality.keptForNow(verdict, node));
     if (keptForNow.isPresent()) {
@@ -147,7 +178,12 @@ final class Ownership {
     return Optional.empty();
   }
 
-  /** Chooses the node that a Service prefers. An unreachable node gets no new address. */
+  /**
+   * Chooses the node that the annotation {@code herald.io/preferred-node} names, for a Service's
+   * first address of each IP family. The annotation overrides {@code preferredNodeSelectors} and
+   * {@code PreferSameNode}, but no other part of the rank. A node whose speaker is unreachable is
+   * chosen only if it owns the address already.
+   */
   private Optional<Choice> preferred(Verdict verdict, Optional<Assignment> before) {
     return verdict.demands().stream()
         .filter(demand -> siblings.isFirst(verdict.address(), demand.service().key()))
@@ -166,9 +202,10 @@ final class Ownership {
   }
 
   /**
-   * Chooses the node through which a Service answers, if it does not through the owner. A shared
-   * address stays for the sake of its other Services, and a spread one does not depend on its
-   * owner.
+   * Chooses a new owner if the forwarding check has found that the address's Service answers
+   * through that node but not through the current owner. An address that several Services share
+   * does not move, for the sake of the other Services. Neither does a spread address, whose
+   * connections do not depend on the owner's kube-proxy.
    */
   private Optional<Choice> serving(Verdict verdict, Optional<Assignment> before) {
     String former = before.flatMap(Assignment::owner).map(Candidate::node).orElse("");
@@ -188,7 +225,10 @@ final class Ownership {
     return before.filter(assignment -> assignment.isOwnedBy(node)).isPresent();
   }
 
-  /** Describes the reason for accepting a claim. */
+  /**
+   * Returns the explanation, for operators, of why {@code node} is the owner, for the case that the
+   * node has reported that it already announces the address.
+   */
   private String claimed(String node, Optional<Assignment> before, Verdict verdict) {
     return before
         .flatMap(Assignment::owner)
@@ -200,9 +240,10 @@ final class Ownership {
   }
 
   /**
-   * The reason for a move.
+   * Returns the explanation of a move for operators, such as "b took over from a, which is
+   * leaving".
    *
-   * @param claimed whether the new owner took the address without waiting for the plan
+   * @param claimed whether the new owner took the address over without waiting for the plan
    */
   private String tookOver(String node, String former, Verdict verdict, boolean claimed) {
     return node + " took over from " + former + ", " + cause(former, verdict, claimed);
@@ -214,7 +255,8 @@ final class Ownership {
       return "which " + failure.get().describe();
     }
     boolean speaks = speakers.contains(former);
-    // A standby notices a dead owner seconds before the allocator does.
+    // After a takeover, report that the former owner stopped responding even if it still looks
+    // healthy here. A standby detects a dead owner seconds before the allocator does.
     if (claimed
         && (!speaks
             || unreachable.contains(former)
@@ -226,7 +268,11 @@ final class Ownership {
         : verdict.contenders().drawback(former, speaks);
   }
 
-  /** Returns claims newer than the plan: highest epoch first, then its owner, then by name. */
+  /**
+   * Returns the nodes' claims to announce the address whose epochs are higher than the plan's, or
+   * all claims if the plan has no owner. The highest epoch comes first. Among equal epochs, the
+   * claim of the plan's owner comes first, and the others follow by node name.
+   */
   private List<Claim> claimsAbove(IpAddress address, Optional<Assignment> before) {
     boolean owned = before.flatMap(Assignment::owner).isPresent();
     long known = before.map(Assignment::epoch).orElse(0L);
@@ -240,7 +286,10 @@ final class Ownership {
         .toList();
   }
 
-  /** Returns the nodes to which a cordon moves an address. The operator's choice of a node wins. */
+  /**
+   * Returns the nodes to which the address may move because {@code owner} is cordoned. The list is
+   * empty if the address stays, as it does if {@code herald.io/preferred-node} has chosen its node.
+   */
   private List<Contender> cordonTargets(Verdict verdict, String owner) {
     List<Contender> targets = handOver.targets(verdict, owner);
     return targets.isEmpty() || preferred(verdict, previous.assignment(verdict.address())).isEmpty()
@@ -275,7 +324,10 @@ final class Ownership {
                 + " ranks highest of "
                 + verdict.contenders().all().size()
                 + " eligible nodes"
-            : owner.node() + " announces least of " + best.size() + " eligible nodes";
+            : owner.node()
+                + " announces the fewest addresses of "
+                + best.size()
+                + " eligible nodes";
     return new Choice(
         owner,
         previous
@@ -286,9 +338,10 @@ final class Ownership {
   }
 
   /**
-   * Returns the reachable nodes, if there are any. A node that has just died looks least loaded,
-   * since others have taken over its addresses. If it got a new address, its standby would not know
-   * that the address is new and may belong to another host.
+   * Returns those of the nodes whose speakers are reachable, or all of them if none is. Without
+   * this filter, a node that has just died would get new addresses: it looks least loaded, since
+   * others have taken over what it had. A standby would then take the new address over as if it
+   * were in use, and would not leave it to another host on the LAN that already has it.
    */
   private List<Contender> reached(List<Contender> nodes) {
     List<Contender> reached =
@@ -306,9 +359,13 @@ final class Ownership {
   }
 
   /**
-   * The owner's epoch, which is above that of every other node that ever announced the address. It
-   * changes with the owner, or becomes that of a claim that the plan confirms. A node that
-   * announced an address before there was a plan counts with the first epoch.
+   * Returns the address's epoch for the new plan, which must be higher than any epoch with which a
+   * node other than the owner has announced it. The epoch stays the same while the owner does, and
+   * rises when the owner changes. If the owner took the address over by itself, its reported epoch
+   * is adopted.
+   *
+   * <p>The first epoch means that an address is new to the LAN. An address that was in use before
+   * any plan contained it, for example under MetalLB, therefore starts with the second.
    */
   private long epoch(IpAddress address, Optional<Contender> owner, Optional<Assignment> before) {
     long unplanned = inUse.contains(address) ? Assignment.FIRST_EPOCH : 0;

@@ -13,11 +13,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * An address whose owner is decided.
+ * An address whose owner has been chosen, but whose standbys have not.
  *
- * @param owner empty if no node may announce it
- * @param reason explains the choice of the owner, or why there is none
- * @param previous the assignment in the previous plan
+ * @param owner the chosen node; empty if no node may announce the address
+ * @param reason the explanation for operators of why this node is the owner, or why there is none
+ * @param previous the address's assignment in the previous plan
  */
 record Placed(
     Verdict verdict,
@@ -30,7 +30,10 @@ record Placed(
     return verdict.address();
   }
 
-  /** The Services that are announced, or all that use the address if nobody announces it. */
+  /**
+   * Returns the Services that the plan lists for this address: those that the owner can serve, or
+   * all Services at the address if it has no owner.
+   */
   SortedSet<ServiceKey> services() {
     return verdict.demands().stream()
         .filter(demand -> owner.flatMap(node -> demand.objection(node.node())).isEmpty())
@@ -38,7 +41,7 @@ record Placed(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Returns the reason for each Service of the address that is not announced. */
+  /** Returns, for each Service at this address that is not announced, the reason why it is not. */
   Map<ServiceKey, Unannounced> unannounced() {
     Map<ServiceKey, Unannounced> unannounced = new HashMap<>();
     for (Demand demand : verdict.demands()) {

@@ -23,14 +23,47 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides which node announces each address. Pure; allocator/DESIGN.md has the rules. */
+/**
+ * Computes the plan: which node answers ARP and NDP for each Service address, on which interfaces,
+ * and which nodes take over if it fails. Addresses that only BGP advertises need no owner; see
+ * {@code RoutingDecision}.
+ *
+ * <p>There are three steps:
+ *
+ * <ol>
+ *   <li>{@link Eligibility} finds the nodes that may announce each address, and ranks them by how
+ *       well they can serve it. A node is ruled out if, for example, no L2Advertisement selects it,
+ *       or it lacks a pod that {@code externalTrafficPolicy: Local} requires. It only ranks lower
+ *       if, for example, it lacks a default route or is shutting down, because a poor node is
+ *       better than none. {@link Contenders} defines the rank.
+ *   <li>{@link Ownership} chooses each owner, normally from the nodes of the highest rank. An
+ *       address stays where it is if it can, and a new one goes to the node that owns the fewest.
+ *   <li>{@link Standbys} orders the other eligible nodes, so that the addresses of a dead node are
+ *       divided evenly among several survivors.
+ * </ol>
+ *
+ * <p>A move can break connections, so an address moves only for a cause, such as a better-ranked
+ * node, a cordon or an operator's request. It never moves for balance, and does not return to a
+ * former owner of equal rank. Failover does not wait for the allocator: a standby takes over by
+ * itself and reports it, and the next plan confirms that node as the owner.
+ *
+ * <p>Placement does no I/O, reads no clock and keeps no state. Every plan is computed in full from
+ * a {@link PlacementInput}, so a new allocator is no special case. Rules that depend on time are
+ * applied to that input beforehand. The result includes an explanation for each address, which
+ * operators see.
+ *
+ * <p>A node whose speaker has no report in the input counts as dead here, although it may only be
+ * cut off or have its speaker restarted. The caller corrects the result for these cases with {@link
+ * UnreachableOwners} and then {@link OwnersWithoutSpeaker}.
+ */
 public final class Placement {
 
   private Placement() {}
 
   /**
-   * Computes a plan. With the returned plan as the previous one, the result is the same. Without a
-   * configuration the previous plan is kept.
+   * Computes the next plan. The result is stable: computing again, with the returned plan as the
+   * previous one and no other change, yields the same assignments. If the snapshot has no
+   * configuration of pools and advertisements, the previous plan is returned unchanged.
    */
   public static PlacementResult place(
       PlacementInput input, PlacementSettings settings, PlanVersion version) {
@@ -47,8 +80,8 @@ public final class Placement {
   }
 
   /**
-   * Returns the reason for each node that may not announce these addresses, as far as they are in
-   * use.
+   * Returns, for each of the given addresses, the nodes that may not announce it, each with the
+   * reason. Addresses that no Service has are left out.
    */
   public static SortedMap<IpAddress, SortedMap<String, Refusal>> refusals(
       PlacementInput input, PlacementSettings settings, Collection<IpAddress> addresses) {
@@ -68,8 +101,8 @@ public final class Placement {
   }
 
   /**
-   * Returns the nodes of the highest rank for each address, without cordoned ones if there are
-   * others.
+   * Returns the nodes of the highest rank for each address. Cordoned nodes are left out unless all
+   * nodes of that rank are cordoned.
    */
   public static SortedMap<IpAddress, Set<String>> bestRanked(
       PlacementInput input, PlacementSettings settings) {
@@ -145,7 +178,10 @@ public final class Placement {
     return unannounced;
   }
 
-  /** If several addresses of a Service are not announced, the reason is that of the first. */
+  /**
+   * Returns the reason for each Service that is not announced at one of its addresses. If that
+   * applies to several of its addresses, the reason of the lowest address is used.
+   */
   private static Map<ServiceKey, Unannounced> unannouncedServices(List<Placed> all) {
     Map<ServiceKey, Unannounced> unannounced = new HashMap<>();
     all.forEach(placed -> placed.unannounced().forEach(unannounced::putIfAbsent));

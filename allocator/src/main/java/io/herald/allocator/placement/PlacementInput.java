@@ -13,15 +13,18 @@ import java.util.Set;
 /**
  * The inputs for computing a {@link Plan}, which says which node announces each address.
  *
- * @param speakers the reports of the live speakers. A node without one counts as dead, so the first
- *     plan of a term has to wait for the reports of all members
- * @param previous the current plan
- * @param inUse held addresses that are not in a plan yet but were announced before, by MetalLB or
- *     by a Herald whose plan was lost
- * @param stablePodNodes for each address, the nodes that have had the pods that its owner lacks for
- *     long enough; see {@link PlacementResult#nodesWithLocalPods}
- * @param unserved addresses whose Service does not answer through their owner, each with a node
- *     through which it does
+ * @param speakers the reports of the live speakers. A node without a report counts as dead, so a
+ *     new allocator must wait for the reports of all cluster members before it makes its first plan
+ * @param previous the current plan, which the result replaces
+ * @param claims the speakers' reports of addresses that they announce ahead of the plan, as after a
+ *     takeover
+ * @param inUse the addresses of Services that are not in a plan yet but were announced before, by
+ *     MetalLB or by a Herald whose plan was lost
+ * @param stablePodNodes for each address that waits to move to its Service's pods ({@code
+ *     trafficDistribution: PreferSameNode}), the nodes that have had such pods for ten seconds; see
+ *     {@link PlacementResult#nodesWithLocalPods}
+ * @param unserved the addresses whose Service fails the forwarding check through their owner, each
+ *     with a node through which the Service does answer
  */
 public record PlacementInput(
     ClusterSnapshot snapshot,
@@ -33,7 +36,10 @@ public record PlacementInput(
     Map<IpAddress, Set<String>> stablePodNodes,
     Map<IpAddress, String> unserved) {
 
-  /** Creates an input without previously announced addresses, stable pods or unserved addresses. */
+  /**
+   * Creates an input in which {@code inUse}, {@code stablePodNodes} and {@code unserved} are empty,
+   * for callers that do not track the cluster over time.
+   */
   public PlacementInput(
       ClusterSnapshot snapshot,
       Map<ServiceKey, List<IpAddress>> addressesByService,

@@ -12,12 +12,16 @@ import java.util.SortedMap;
 /**
  * A {@link Plan}, which says which node announces each address, and the reasons for it.
  *
- * @param explanations why each address has this owner, or none
- * @param unannounced why addresses are unannounced, or announced by a node that cannot serve them
- * @param unannouncedServices why Services are not announced at one of their addresses
- * @param nodesWithLocalPods for each address the nodes with ready pods that its owner lacks, if a
- *     Service prefers to be served on the same node. If that lasts, the address moves there
- * @param events the events of this placement, including warnings that were already published
+ * @param explanations for each address, why it has this owner or no owner
+ * @param unannounced the reason for each address that has no owner, or whose owner cannot serve it
+ * @param unannouncedServices the reason for each Service that is not announced or not served at one
+ *     of its addresses
+ * @param nodesWithLocalPods for each address whose owner has no ready pod of a Service with {@code
+ *     trafficDistribution: PreferSameNode}, the nodes that have one. The caller times this state,
+ *     and lists a node in {@link PlacementInput#stablePodNodes} after ten seconds, so that the
+ *     address moves there
+ * @param events the Kubernetes events to publish. A warning is included for as long as its cause
+ *     lasts, so the caller must skip those that it has already published
  */
 public record PlacementResult(
     Plan plan,

@@ -1,16 +1,23 @@
 package io.herald.allocator.placement;
 
 /**
- * The inputs of placement other than the cluster state.
+ * The settings that influence which nodes announce an address.
  *
- * @param ignoreExcludeLabel whether the label that excludes nodes from load balancers has no effect
- * @param honourExcludeStrictly whether an address stays unannounced if all its nodes are excluded
- * @param node the node that events name as their source
+ * @param ignoreExcludeLabel whether the label {@code
+ *     node.kubernetes.io/exclude-from-external-load-balancers} has no effect
+ * @param honourExcludeStrictly whether an address stays unannounced if all its eligible nodes have
+ *     that label. Otherwise they announce it as a last resort
+ * @param maxCandidates the most nodes that the plan lists for an address, counting the owner and
+ *     the standbys
+ * @param node the allocator's own node, which events name as their source
  */
 public record PlacementSettings(
     boolean ignoreExcludeLabel, boolean honourExcludeStrictly, int maxCandidates, String node) {
 
-  /** The owner and enough standbys for several nodes that die at once. */
+  /**
+   * By default the plan lists an owner and five standbys for each address, so that the address
+   * survives the simultaneous failure of several nodes.
+   */
   public static final int DEFAULT_MAX_CANDIDATES = 6;
 
   public PlacementSettings {

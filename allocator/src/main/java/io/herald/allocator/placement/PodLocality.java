@@ -8,10 +8,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides when an address follows the pods of Services that prefer to be served on the same node.
- * Every node reaches the pods anyway, and a move breaks connections. So the address moves only to
- * stable pods: not while pods restart or terminate, and not to a node that has just died, whose
- * pods Kubernetes still calls ready. Not thread-safe.
+ * Decides when an address moves to a node that has ready pods of a Service with {@code
+ * trafficDistribution: PreferSameNode}, from an owner that has none.
+ *
+ * <p>There is no hurry, because the owner can forward traffic to pods on any node, and a move
+ * breaks connections. So the address moves only after the other node has had the pods for ten
+ * seconds. It does not move while pods restart, while they are terminating on the owner, or to a
+ * node that has just died and whose pods Kubernetes still reports as ready. Not thread-safe.
  */
 final class PodLocality {
 
@@ -24,7 +27,12 @@ final class PodLocality {
     this.unreachable = unreachable;
   }
 
-  /** Returns the node if it keeps the address for now although others have pods that it lacks. */
+  /**
+   * Returns the entry of {@code node} if that node keeps the address although other nodes outrank
+   * it by having the Service's pods. That is the case while its own pods are terminating, while its
+   * speaker is unreachable, and until a reachable node has had the pods for ten seconds. As a side
+   * effect, the nodes with the pods are recorded for {@link #nodesWithLocalPods}.
+   */
   Optional<Contender> keptForNow(Verdict verdict, String node) {
     Optional<Contender> ownerWithoutPods = verdict.contenders().lackingPods(node);
     if (ownerWithoutPods.isEmpty() || verdict.isDrainingOn(node)) {
@@ -43,7 +51,11 @@ final class PodLocality {
     return ownerWithoutPods;
   }
 
-  /** Whether {@code next}, a node of the highest rank, may take the address from {@code owner}. */
+  /**
+   * Returns whether the address may move from {@code owner} to {@code next}, a node of the highest
+   * rank. If {@code next} ranks higher only by having the Service's pods, it must be reachable and
+   * have had them for ten seconds.
+   */
   boolean mayFollow(Verdict verdict, String owner, Contender next) {
     return verdict.contenders().lackingPods(owner).isEmpty()
         || !unreachable.contains(next.node()) && stablePodNodes(verdict).contains(next.node());
@@ -53,7 +65,10 @@ final class PodLocality {
     return stablePodNodes.getOrDefault(verdict.address(), Set.of());
   }
 
-  /** See {@link PlacementResult#nodesWithLocalPods}. */
+  /**
+   * Returns, for each address whose move to its Service's pods is being delayed, the nodes that
+   * have those pods; see {@link PlacementResult#nodesWithLocalPods}.
+   */
   Map<IpAddress, Set<String>> nodesWithLocalPods() {
     return nodesWithLocalPods;
   }

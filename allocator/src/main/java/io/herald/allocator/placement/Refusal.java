@@ -5,9 +5,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The reason why a node may not announce an address. */
+/**
+ * The reason why a node may not announce an address with ARP or NDP. In messages, the text of each
+ * constant follows the node's name.
+ */
 public enum Refusal {
-  /** This comes first, because a long list of reasons is cut off. */
+  /**
+   * The node has a pod that the Service requires, but no live speaker. This constant is first
+   * because messages list the reasons in this order, and a long message is truncated.
+   */
   NO_SPEAKER("an endpoint serves there, but it has no working speaker"),
   NOT_SELECTED("no matching L2Advertisement selects it"),
   ON_ANOTHER_NODE("another node has the address on an interface"),
@@ -17,7 +23,8 @@ public enum Refusal {
   SERVES_FEWER("another node serves more of the Services that share the address"),
   EXCLUDED("it has the label node.kubernetes.io/exclude-from-external-load-balancers"),
   NO_SUCH_INTERFACE("none of the interfaces that the L2Advertisement names exists there"),
-  NO_USABLE_INTERFACE("no interface for the address is up, has a carrier and speaks its family"),
+  NO_USABLE_INTERFACE(
+      "no interface for the address is up, has a carrier and supports its IP family"),
   NOT_ON_LINK("none of its interfaces has the address in its subnet");
 
   static final String ASK_DOCTOR =
@@ -34,7 +41,10 @@ public enum Refusal {
     return text;
   }
 
-  /** Returns what makes the node eligible, given the advertisements that cover the address. */
+  /**
+   * Returns advice for operators on how to remove this reason. {@code advertisements} names the
+   * L2Advertisements that apply to the address.
+   */
   private String fix(String advertisements) {
     return switch (this) {
       case NO_SPEAKER -> ASK_DOCTOR;
@@ -51,12 +61,15 @@ public enum Refusal {
       case EXCLUDED -> "remove that label from a node";
       case NO_SUCH_INTERFACE -> "correct or remove spec.interfaces of " + advertisements;
       case NO_USABLE_INTERFACE ->
-          "connect the node's interface, or read in its speaker's log why that is not used";
+          "connect the node's interface, or see its speaker's log for why the interface is not used";
       case NOT_ON_LINK -> "give the node an address in that subnet";
     };
   }
 
-  /** Returns the fixes for several reasons as alternatives. */
+  /**
+   * Returns the advice on how to remove each of the given reasons, joined by "or", since one
+   * eligible node is enough to announce the address.
+   */
   static String fixes(Collection<Refusal> refusals, List<L2Advertisement> advertisements) {
     String names = names(advertisements);
     return refusals.stream()
@@ -66,7 +79,9 @@ public enum Refusal {
         .collect(Collectors.joining(", or "));
   }
 
-  /** Returns the kind and the names of the advertisements. */
+  /**
+   * Returns a phrase that names the advertisements in a message, such as "L2Advertisement a, b".
+   */
   static String names(List<L2Advertisement> advertisements) {
     return "L2Advertisement "
         + Unannounced.names(

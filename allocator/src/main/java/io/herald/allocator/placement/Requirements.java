@@ -7,10 +7,14 @@ import java.util.Optional;
 /**
  * A Service's requirements for the node that announces its address.
  *
- * @param advertisements the advertisements that cover the address and the Service
- * @param requiredLocalEndpoints the Service's endpoints, if traffic has to stay on the node
- * @param preferredLocalEndpoints the Service's endpoints, if traffic should stay on the node
- * @param spread whether the Service asks to be spread
+ * @param advertisements the L2Advertisements that apply to the address's pool and the Service, each
+ *     with the nodes that it selects
+ * @param requiredLocalEndpoints the Service's endpoints if it has {@code externalTrafficPolicy:
+ *     Local}, so that the node must have one of them; otherwise empty
+ * @param preferredLocalEndpoints the Service's endpoints if it has the policy {@code Cluster} and
+ *     {@code trafficDistribution: PreferSameNode}, so that the node should have one of them;
+ *     otherwise empty
+ * @param spread whether the Service asks for its connections to be spread over several nodes
  */
 record Requirements(
     List<SelectedNodes> advertisements,
@@ -18,6 +22,7 @@ record Requirements(
     Optional<Endpoints> preferredLocalEndpoints,
     boolean spread) {
 
+  /** Returns whether one of the Service's L2Advertisements selects the node. */
   boolean covers(String node) {
     for (SelectedNodes advertisement : advertisements) {
       if (advertisement.includes(node)) {
@@ -32,19 +37,28 @@ record Requirements(
         && requiredLocalEndpoints.map(all -> all.servingNodes().contains(node)).orElse(true);
   }
 
-  /** Whether the node meets the requirements only until its pods have terminated. */
+  /**
+   * Returns whether the Service has {@code externalTrafficPolicy: Local} and all its serving pods
+   * on the node are terminating. Such a node may announce the address, but not for much longer.
+   */
   boolean areEndingOn(String node) {
     return isMetBy(node)
         && requiredLocalEndpoints.map(all -> !all.readyNodes().contains(node)).orElse(false);
   }
 
-  /** Whether the node meets the requirements, but would forward the traffic to other nodes. */
+  /**
+   * Returns whether the node may announce the address but has no ready pod of a Service with {@code
+   * trafficDistribution: PreferSameNode}, so that it would forward the traffic to other nodes.
+   */
   boolean lackAPodOn(String node) {
     return isMetBy(node)
         && preferredLocalEndpoints.map(all -> !all.readyNodes().contains(node)).orElse(false);
   }
 
-  /** Whether the node lacks a ready pod only because its pods are terminating. */
+  /**
+   * Returns whether the Service has {@code trafficDistribution: PreferSameNode} and the node has no
+   * ready pod of it, but still has a terminating pod that serves.
+   */
   boolean areDrainingOn(String node) {
     return lackAPodOn(node)
         && preferredLocalEndpoints.map(all -> all.servingNodes().contains(node)).orElse(false);

@@ -6,7 +6,10 @@ import io.herald.model.meta.LabelSelector;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The nodes that one advertisement selects, with their scores from its preferences. */
+/**
+ * The nodes that one L2Advertisement selects with its {@code nodeSelectors}, each with its score
+ * from the advertisement's {@code preferredNodeSelectors}.
+ */
 final class SelectedNodes {
 
   private final L2Advertisement advertisement;
@@ -35,7 +38,10 @@ final class SelectedNodes {
     return scores.containsKey(node);
   }
 
-  /** The sum of the weights of the preferences that match the node; 0 if it is not selected. */
+  /**
+   * Returns the sum of the weights of the {@code preferredNodeSelectors} that match the node, or 0
+   * if the advertisement does not select the node.
+   */
   int score(String node) {
     return scores.getOrDefault(node, 0);
   }

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Relates the addresses of one family that belong to the same Service, so that they can be placed
- * on different nodes. Not thread-safe.
+ * Tracks the owners of sibling addresses while a plan is made. Siblings are addresses of the same
+ * IP family that belong to the same Service. They get different owners where possible, so that they
+ * do not fail together. Not thread-safe.
  */
 final class Siblings {
 
@@ -22,7 +23,7 @@ final class Siblings {
   Siblings(Map<ServiceKey, List<IpAddress>> held) {
     held.forEach(
         (service, addresses) -> {
-          // Nearly every Service has only one address.
+          // Skip a Service with a single address, which is by far the most common case.
           if (addresses.size() > 1) {
             add(service, addresses);
           }
@@ -43,19 +44,25 @@ final class Siblings {
     }
   }
 
-  /** Whether it is the Service's first address of its family. */
+  /** Returns whether the address is the Service's first one of its IP family. */
   boolean isFirst(IpAddress address, ServiceKey service) {
     return !laterAddresses.getOrDefault(service, Set.of()).contains(address);
   }
 
-  /** Records the owner of an address. */
+  /**
+   * Records that {@code node} was chosen as the owner of the address, so that the Service's other
+   * addresses can avoid that node.
+   */
   void placed(IpAddress address, String node) {
     if (siblings.containsKey(address)) {
       owners.put(address, node);
     }
   }
 
-  /** How many siblings of the address the node owns. */
+  /**
+   * Returns how many other addresses of the same Service and IP family have been given to {@code
+   * node} so far.
+   */
   int on(String node, IpAddress address) {
     int number = 0;
     for (IpAddress sibling : siblings.getOrDefault(address, Set.of())) {

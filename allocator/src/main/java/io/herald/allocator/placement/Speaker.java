@@ -7,7 +7,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A node with a live speaker. Its report may be outdated unless it is {@code reachable}. */
+/**
+ * What placement needs to know about a node with a live speaker, taken from the speaker's report
+ * and the Node object.
+ *
+ * @param links the node's interfaces, as the speaker last reported them
+ * @param networkUnavailable whether the Node's condition {@code NetworkUnavailable} is true
+ * @param reachable whether the allocator can reach the speaker. If not, its report may be outdated
+ */
 record Speaker(
     String node,
     Map<String, String> labels,

@@ -3,8 +3,9 @@ package io.herald.allocator.placement;
 import io.herald.model.net.IpAddress;
 
 /**
- * Hashes a node with an address or another node. It breaks ties in the same way everywhere, but in
- * a different order for each address.
+ * Hashes a node's name together with an address or another string, to break ties between equally
+ * good nodes. Every allocator computes the same hash, so the choice is reproducible. The order of
+ * the nodes differs from address to address, so no node wins every tie.
  */
 final class StableHash {
 
@@ -26,7 +27,10 @@ final class StableHash {
     return hash;
   }
 
-  /** The finalizer of SplitMix64: every bit of the input affects every bit of the output. */
+  /**
+   * Scrambles a value with the finalizer of SplitMix64, in which every bit of the input affects
+   * every bit of the output.
+   */
   private static long mix(long value) {
     long mixed = (value ^ value >>> 30) * 0xbf58476d1ce4e5b9L;
     mixed = (mixed ^ mixed >>> 27) * 0x94d049bb133111ebL;

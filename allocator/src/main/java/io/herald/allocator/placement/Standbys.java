@@ -12,22 +12,43 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Orders the standbys of every address. The first standbys of one owner's addresses are distributed
- * evenly over a group of nodes, which share its load if it dies. Up to {@value #FEW_NODES} other
- * nodes are all in the group. With more, the group is the {@value #GROUP} that follow the owner on
- * a hash ring, since a standby watches the nodes that it stands by for, and these should be few. A
- * first standby changes only if that makes the distribution more even, so planning again from a
- * plan gives the same plan. Addresses that follow pods are distributed separately, so that the
- * other standbys stay when a pod moves. Not thread-safe.
+ * Chooses the standbys of every address, in the order in which they take over. This is the last
+ * step of {@link Placement}. Every eligible node other than the owner is a standby, in the order of
+ * rank, unless it is shutting down or fails a health check.
+ *
+ * <p>The first standby matters most, since it gets the address if the owner dies. So the first
+ * standbys of one owner's addresses are distributed evenly over a group of nodes, which would share
+ * that owner's load. If there are at most {@value #FEW_NODES} possible standbys, all are in the
+ * group. If there are more, the group is the {@value #GROUP} best-ranked nodes that follow the
+ * owner on a hash ring. The group is kept small because each standby must watch the owner's
+ * heartbeats.
+ *
+ * <p>A first standby that is still suitable is replaced only if that makes the distribution more
+ * even, so planning again from a plan gives the same plan. Addresses of Services with {@code
+ * trafficDistribution: PreferSameNode} are distributed separately, so that a pod's move does not
+ * change the standbys of unrelated addresses. Not thread-safe.
  */
 final class Standbys {
 
-  /** In a cluster this small, every speaker watches every other one anyway. */
+  /**
+   * With up to this many possible standbys, any of them may be an address's first standby. In a
+   * cluster this small, every speaker watches the heartbeats of all others anyway.
+   */
   private static final int FEW_NODES = 11;
 
+  /**
+   * The number of nodes over which the first standbys of one owner's addresses are distributed in a
+   * large cluster.
+   */
   private static final int GROUP = 4;
 
-  /** A node with the keys that order it among nodes of the same rank. */
+  /**
+   * A possible standby of one address, with the keys that sort it among nodes of the same rank.
+   *
+   * @param hash the hash of the node's name and the address, which breaks ties
+   * @param inGroup whether the node is one of those from which the owner's first standbys are
+   *     chosen
+   */
   private record Hashed(Contender contender, long hash, boolean inGroup) {
     static final Comparator<Hashed> ORDER =
         Comparator.comparing(Hashed::contender, Contenders.RANK)
@@ -37,16 +58,26 @@ final class Standbys {
             .thenComparing(hashed -> hashed.contender().node());
   }
 
-  /** The inputs that determine the members of a group. */
+  /**
+   * The cache key for the group of nodes from which first standbys are chosen. The group depends
+   * only on an address's owner and its eligible nodes.
+   */
   private record Group(String owner, Contenders contenders) {}
 
-  /** Addresses whose first standbys are distributed together. */
+  /**
+   * Identifies a set of addresses whose first standbys are balanced together. Each owner has up to
+   * two such sets: one for Services with {@code trafficDistribution: PreferSameNode}, and one for
+   * all others.
+   */
   private record Batch(String owner, boolean followsPods) {
     static final Comparator<Batch> ORDER =
         Comparator.comparing(Batch::followsPods).thenComparing(Batch::owner);
   }
 
-  /** An address and its possible standbys. */
+  /**
+   * The working state for one address: all its standbys in order of rank, those of them that may be
+   * the first standby, and the one that is currently chosen as first.
+   */
   private static final class Row {
     final Placed placed;
     final List<Contender> rest;
@@ -89,7 +120,7 @@ final class Standbys {
     batches.values().forEach(this::distribute);
   }
 
-  /** The standbys of {@code address}, in the order in which they take over. */
+  /** Returns the standbys of {@code address}, in the order in which they take over. */
   List<Contender> of(IpAddress address) {
     return ordered.getOrDefault(address, List.of());
   }
@@ -137,7 +168,6 @@ final class Standbys {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the node's position on the hash ring. */
   private static long ringPosition(String node) {
     return StableHash.of(node, "");
   }
@@ -168,7 +198,11 @@ final class Standbys {
     }
   }
 
-  /** Returns the first previous candidate that may still be the first standby. */
+  /**
+   * Returns the node that can stay the address's first standby: the earliest of the owner and
+   * standbys in the previous plan that is still suitable as first standby. Returns empty if there
+   * is none.
+   */
   private static Optional<Contender> former(Row row) {
     return row.placed.formerCandidates().stream()
         .flatMap(node -> row.options.stream().filter(contender -> contender.node().equals(node)))
@@ -186,7 +220,11 @@ final class Standbys {
         .orElseThrow();
   }
 
-  /** Picks a less used first standby. Each change evens out the counts, so the loop ends. */
+  /**
+   * Replaces the address's first standby if another suitable node is the first standby of at least
+   * two addresses fewer in {@code counts}, and returns whether it did. Every replacement makes the
+   * counts more even, so repeated calls eventually return false.
+   */
   private boolean improve(Row row, Tally counts) {
     String present = row.first.orElseThrow().node();
     Contender least = leastUsed(row, counts);

@@ -5,11 +5,16 @@ import io.herald.model.snapshot.Node;
 import java.util.Comparator;
 
 /**
- * How suitable a node is for announcing, whatever the address. Layer 2 and BGP both prefer the
- * nodes that come first in this order, and use the others only as a last resort.
+ * The part of a node's rank that is the same for every address: whether the node is shutting down,
+ * not Ready, excluded by its label, or retiring. Both layer 2 and BGP prefer the nodes that come
+ * first in {@link #BEST_FIRST}, and use the others only as a last resort.
  */
 public final class Standing {
-  /** A leaving node comes last, because it would soon have to give the address up again. */
+  /**
+   * Orders nodes from best to worst: available, retiring, excluded by label, not Ready, and
+   * shutting down. A node that is shutting down is last because it would soon have to give an
+   * address up again.
+   */
   public static final Comparator<Standing> BEST_FIRST =
       Comparator.comparing((Standing standing) -> standing.availability.isLeaving())
           .thenComparing(standing -> standing.notReady)
@@ -24,8 +29,9 @@ public final class Standing {
   }
 
   /**
-   * A retiring node counts as available here, because a router cannot tell new clients from old
-   * ones.
+   * Returns the node's rank for advertising routes over BGP. The label {@code herald.io/retiring}
+   * is ignored, because a BGP router cannot send only the existing clients to a node and the new
+   * ones elsewhere.
    */
   public static Standing forBgp(Node node, NodeHealth health, PlacementSettings settings) {
     Availability availability = Availability.of(node, false, settings.ignoreExcludeLabel());

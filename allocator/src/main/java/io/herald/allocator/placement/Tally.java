@@ -3,7 +3,7 @@ package io.herald.allocator.placement;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counts addresses by node. */
+/** A count of addresses for each node, such as the number that the node owns. */
 final class Tally {
 
   private final Map<String, Integer> counts = new HashMap<>();

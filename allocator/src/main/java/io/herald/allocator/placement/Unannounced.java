@@ -9,22 +9,35 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The reason why an address or one of its Services is not announced or not served. */
+/**
+ * The reason why an address, or one Service at it, is not announced, or is announced by a node that
+ * cannot serve its traffic. Operators see it in the Service's condition {@code Announced} and in
+ * events.
+ *
+ * @param message a description of the problem
+ * @param fix advice on how to solve the problem
+ */
 public record Unannounced(Cause cause, String message, String fix) {
 
-  /** The fix for nodes without FRR. */
+  /**
+   * The advice for operators when nodes should use BGP but run no FRR, the routing daemon that
+   * Herald needs for it.
+   */
   public static final String ADD_FRR =
       "add FRR to the speakers with bin/install --bgp, the Helm value speaker.frr.enabled=true or the overlay bgp (see docs/bgp.md)";
 
-  /** A longer list would push the fix out of a condition's message. */
+  /**
+   * The most names that a message lists. A Service condition's message is truncated, and a longer
+   * list would push out the advice at its end.
+   */
   private static final int MAX_NAMES = 10;
 
-  /** Creates a reason with the usual fix for its cause. */
+  /** Creates a reason with the default advice for its cause. */
   public Unannounced(Cause cause, String message) {
     this(cause, message, cause.fix);
   }
 
-  /** Joins names with commas, and replaces the end of a long list by its length. */
+  /** Joins names with commas. Names after the tenth are only counted, as in "and 3 more". */
   public static String names(List<String> names) {
     return names.size() <= MAX_NAMES
         ? String.join(", ", names)
@@ -34,12 +47,18 @@ public record Unannounced(Cause cause, String message, String fix) {
             + " more";
   }
 
-  /** Returns the reason for a Service without serving pods. */
+  /**
+   * Returns the reason to report for a Service that is not announced because none of its endpoints
+   * is serving.
+   */
   public static Unannounced withoutEndpoints(Service service) {
     return new Unannounced(Cause.NO_ENDPOINTS, "no endpoint of " + service.key() + " serves");
   }
 
-  /** Formats the reasons as a list, each preceded by the nodes that it applies to. */
+  /**
+   * Formats a map from node names to reasons for a message, grouping the nodes by reason: "a, b:
+   * first reason; c: second reason".
+   */
   public static <R extends Comparable<R>> String listed(Map<String, R> reasons) {
     SortedMap<R, List<String>> nodes = new TreeMap<>();
     reasons.forEach(
@@ -53,18 +72,25 @@ public record Unannounced(Cause cause, String message, String fix) {
     return new Unannounced(cause, what.formatted(address) + ": " + message, fix);
   }
 
-  /** Rewords the reason for a Service whose address is announced but not served. */
+  /**
+   * Returns a copy whose message begins by saying that {@code address} is not served. It is for a
+   * Service whose address is announced, but by a node that cannot deliver the traffic.
+   */
   public Unannounced unservedAt(IpAddress address) {
     return withPrefix("IP \"%s\" is not served", address);
   }
 
-  /** Returns the message followed by the fix. */
+  /** Returns the description of the problem, followed by the advice on how to solve it. */
   @Override
   public String toString() {
     return message + "; " + fix;
   }
 
-  /** The cause as a single word, which is the same as MetalLB's where MetalLB has one. */
+  /**
+   * The kind of problem that keeps an address from being announced or served. {@code toString}
+   * returns the one-word reason for the Service's condition, which is MetalLB's word where MetalLB
+   * has one.
+   */
   public enum Cause {
     IP_NOT_ALLOWED("IPNotAllowed", "", "add the address to spec.addresses of an IPAddressPool"),
     NO_ENDPOINTS(
@@ -110,7 +136,10 @@ public record Unannounced(Cause cause, String message, String fix) {
       this.fix = fix;
     }
 
-    /** Returns the path of the Service's field that is at fault, or an empty string. */
+    /**
+     * Returns the path of the Service's field that causes the problem, such as {@code
+     * spec.selector}, or an empty string if no single field does.
+     */
     public String field() {
       return field;
     }

@@ -20,25 +20,33 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Keeps the assignments of missing speakers: those that have been unreachable for a while without
- * having announced their shutdown. The allocator cannot tell whether they are dead, or cut off and
- * still answering.
+ * Corrects the result of {@link Placement} so that missing speakers keep their addresses. A speaker
+ * is missing if it has been unreachable for 5 s, or was removed from the cluster, without having
+ * announced its shutdown. The allocator cannot tell whether its node is dead, or cut off and still
+ * answering clients.
  *
- * <p>It does not need to. A standby takes over without the plan and reports its claim. A standby
- * that may itself be cut off marks its claim as doubtful, and the plan does not follow that. So a
- * speaker loses an address only when another one has taken it over. A missing speaker:
+ * <p>The allocator does not have to know. If the node is dead, a standby takes over without waiting
+ * for the plan and reports that, and the plan follows. If the standby may itself be cut off, it
+ * marks its takeover as doubtful, and the plan does not follow. So a missing speaker:
  *
  * <ul>
- *   <li>keeps its addresses and their epochs. The node that would own them if it were dead is the
- *       first standby, so that a reachable node can always take over.
+ *   <li>keeps its addresses and their epochs until another node takes them over. The node that
+ *       would own an address if the speaker were dead becomes the first standby, so that a
+ *       reachable node can always take over.
  *   <li>remains a standby for other addresses, after all reachable nodes.
  *   <li>gets no new addresses.
- *   <li>is not a standby if it fails a check, and then loses its addresses to a node that passes.
+ *   <li>is not a standby if its node fails a health check, and then loses its addresses to a node
+ *       that passes.
+ *   <li>counts as dead once its Node is deleted or has the out-of-service or a shutdown taint, or
+ *       ten minutes after it has left the cluster ({@code DepartedSpeakers}).
  * </ul>
  *
- * <p>A plan without these speakers would be the newest one when a partition heals. If it came from
- * the smaller side, its epochs would move every address there, and addresses that this side may not
- * announce would be unannounced.
+ * <p>These rules make a network partition safe without counting the nodes on each side. The
+ * allocator runs wherever the API server is, which may be the smaller side, and its plan is the
+ * newest when the partition heals. If that plan left out the missing speakers, its higher epochs
+ * would move every address to the allocator's side, and addresses that this side may not announce
+ * would have no owner. What that side does take after the ten minutes stays there. In a cluster of
+ * two nodes, each ends up with the addresses that it took over from the other.
  */
 public final class UnreachableOwners {
 
@@ -61,11 +69,14 @@ public final class UnreachableOwners {
   }
 
   /**
-   * Returns the corrected plan. An address without a reachable eligible node counts as unannounced.
+   * Returns {@code placed} with a plan in which the missing speakers keep their addresses and
+   * remain standbys. An address that no reachable node may announce is still reported as
+   * unannounced, even if it stays with a missing speaker.
    *
-   * @param placed the result of {@link Placement}, which treats missing speakers as dead
-   * @param missingSpeakers the nodes of the missing speakers; one whose Node was deleted or is shut
-   *     down counts as dead
+   * @param placed the result of {@link Placement}, which treats nodes with missing speakers as dead
+   * @param missingSpeakers the nodes whose speakers are unreachable or gone without having
+   *     announced their shutdown. One whose Node was deleted or has a shutdown or out-of-service
+   *     taint counts as dead, and keeps nothing
    */
   public static PlacementResult keep(
       PlacementResult placed,
@@ -94,7 +105,8 @@ public final class UnreachableOwners {
           .map(Candidate::node)
           .filter(absentNodes::contains)
           .flatMap(node -> health.lastResort(node, kept.address().family()))
-          // Without pods, another node would not help.
+          // Report the owner's failed health check only if a Service has a serving endpoint.
+          // Without one, a healthy node could not serve the address either.
           .filter(
               why ->
                   kept.services().stream()
@@ -131,7 +143,8 @@ public final class UnreachableOwners {
       return new Assignment(
           old.address(), services, withAbsent(standbys, old), old.epoch(), old.retiring());
     }
-    // Without another candidate before it, a missing standby would become the owner.
+    // Append the former standbys whose speakers are missing, unless the new assignment has no
+    // owner. The first node of the list is the owner, so one of them would then own the address.
     return next.candidates().isEmpty()
         ? next
         : new Assignment(
@@ -150,7 +163,10 @@ public final class UnreachableOwners {
     return old.owner().map(Candidate::node).filter(absentNodes::contains).isPresent();
   }
 
-  /** Returns the Services that had the address and still have it. New ones are not added. */
+  /**
+   * Returns the Services of the previous assignment that still have its address. Services that have
+   * got the address since then are not included.
+   */
   private SortedSet<ServiceKey> remainingServices(Assignment old) {
     SortedSet<ServiceKey> services = new TreeSet<>(old.services());
     services.removeIf(

@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The nodes that may announce one address.
+ * The result of checking which nodes may announce one address.
  *
- * @param demands the Services that use it, sorted by name
- * @param reason the reason why no node may, if {@code contenders} is empty. Otherwise only its
- *     message counts, which describes another problem or is empty
+ * @param demands the Services that use the address, sorted by name
+ * @param contenders the nodes that may announce the address, by rank
+ * @param reason why no node may announce the address, if that is so. Otherwise only its message is
+ *     used, as a remark in the explanation of the owner: it says why some Services at the address
+ *     are left out, or is empty
+ * @param warnings the warning events to publish on the Services
  */
 record Verdict(
     IpAddress address,
@@ -19,23 +22,36 @@ record Verdict(
     Unannounced reason,
     List<Event> warnings) {
 
-  /** Whether the address is spread over the nodes, so that moving it breaks no connection. */
+  /**
+   * Returns whether the connections of all Services at the address are spread over several nodes.
+   * Changing the owner of such an address breaks no connection.
+   */
   boolean isSpread() {
     return !demands.isEmpty() && demands.stream().allMatch(demand -> demand.service().isSpread());
   }
 
-  /** Returns the node if it is retiring and keeps the address for its existing clients. */
+  /**
+   * Returns the entry of the named node if it has the label {@code herald.io/retiring} and may keep
+   * this address for its existing clients, while the first standby answers new ones. Returns empty
+   * for a spread address, which can move without breaking connections.
+   */
   Optional<Contender> retiring(String node) {
     return contenders.retiring(node).filter(contender -> !isSpread());
   }
 
-  /** Whether one of the Services prefers to be served on the same node. */
+  /**
+   * Returns whether a Service at the address has {@code trafficDistribution: PreferSameNode} with
+   * {@code externalTrafficPolicy: Cluster}, so that the address moves to a node with its pods.
+   */
   boolean followsPods() {
     return demands.stream()
         .anyMatch(demand -> demand.requirements().preferredLocalEndpoints().isPresent());
   }
 
-  /** Whether pods that the address follows are terminating on the node. */
+  /**
+   * Returns whether a Service at the address has {@code trafficDistribution: PreferSameNode} and
+   * only terminating pods on the node.
+   */
   boolean isDrainingOn(String node) {
     return demands.stream().anyMatch(demand -> demand.requirements().areDrainingOn(node));
   }

@@ -1,4 +1,7 @@
-/** Decides which node announces an address, and which ones stand by. DESIGN.md has the rules. */
+/**
+ * Decides which node announces each address with ARP or NDP, and which nodes are its standbys.
+ * Start reading at {@link io.herald.allocator.placement.Placement}.
+ */
 @NullMarked
 package io.herald.allocator.placement;
 

@@ -29,12 +29,23 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Finds the nodes that announce an address for given advertisements. The result is cached, since
- * thousands of Services share it. Valid for one snapshot; not thread-safe.
+ * Finds the nodes that advertise an address over BGP.
+ *
+ * <p>A node is eligible if a BGPAdvertisement selects it, it has a BGPPeer for the address's IP
+ * family, its network is available, and the address is not another node's own. With {@code
+ * externalTrafficPolicy: Local} it also needs a serving pod. The eligible nodes are ranked much as
+ * on layer 2, and all that rank as high as the best node with FRR advertise the address.
+ *
+ * <p>Results are cached, since thousands of Services have the same one. An instance is valid for
+ * one snapshot of the cluster. Not thread-safe.
  */
 final class AnnouncingNodes {
 
-  /** For a node without a pod of the Service, the missing pod is reported instead of these. */
+  /**
+   * The reasons for not advertising that matter less than a missing pod. If one of them applies to
+   * a node that also lacks the pod that {@code externalTrafficPolicy: Local} requires, the missing
+   * pod is reported instead.
+   */
   private static final Set<BgpRefusal> CHECKED_AFTER_PODS =
       EnumSet.of(BgpRefusal.EXCLUDED, BgpRefusal.NO_PEER);
 
@@ -49,7 +60,15 @@ final class AnnouncingNodes {
   private final Map<String, List<BgpPeer>> peersByNode = new HashMap<>();
   private final Map<CacheKey, Result> results = new HashMap<>();
 
-  /** A cache key. Advertisements are compared by name, which is faster. */
+  /**
+   * The inputs that determine which nodes advertise an address.
+   *
+   * @param advertisements the names of the BGPAdvertisements, which are faster to compare than the
+   *     objects
+   * @param holders the nodes whose own address it is
+   * @param local the nodes with the Service's pods, if it has {@code externalTrafficPolicy: Local}
+   * @param withoutRules the nodes whose kube-proxy is down and has no rules for the address
+   */
   private record CacheKey(
       List<String> advertisements,
       IpFamily family,
@@ -57,15 +76,22 @@ final class AnnouncingNodes {
       Optional<Pods> local,
       Set<String> withoutRules) {}
 
-  /** The nodes with pods of a Service whose traffic stays on the node. */
+  /**
+   * The nodes that have pods of a Service with {@code externalTrafficPolicy: Local}.
+   *
+   * @param serving the nodes with a serving pod, which may be terminating
+   * @param ready the nodes with a ready pod
+   */
   private record Pods(SortedSet<String> serving, SortedSet<String> ready) {}
 
   /**
-   * The nodes that may announce, regardless of where a Service has its pods.
+   * The nodes that may advertise an address, before the location of the Service's pods is
+   * considered.
    *
-   * @param eligible the advertisements that select each of them
-   * @param refusals the reason for each other node
-   * @param conflict advertisements that contradict each other on some node
+   * @param eligible each such node, with the BGPAdvertisements that select it
+   * @param refusals each other node, with the reason why it may not
+   * @param conflict a description of two BGPAdvertisements that contradict each other on some node,
+   *     if there are any
    */
   private record Candidates(
       SortedMap<String, List<BgpAdvertisement>> eligible,
@@ -73,14 +99,17 @@ final class AnnouncingNodes {
       Optional<String> conflict) {}
 
   /**
-   * The announcements for one address.
+   * How one address of one Service is advertised over BGP.
    *
-   * @param offers empty if no node may announce it
-   * @param refusal the reason why there are no offers
-   * @param unserved present if the offers are useless because all their nodes fail a check or lack
-   *     a session
-   * @param conflict advertisements that contradict each other on some node
-   * @param excludedOnly whether all nodes that announce have the exclude label
+   * @param offers for each BGPAdvertisement, the route's attributes and the nodes that advertise
+   *     it; empty if no node may advertise the address
+   * @param refusal the reason why no node may, if {@code offers} is empty
+   * @param unserved the reason why the routes deliver no traffic, if all advertising nodes fail a
+   *     health check or none has an established session
+   * @param conflict a description of two BGPAdvertisements that contradict each other on some node,
+   *     if there are any
+   * @param excludedOnly whether nodes that are excluded from load balancers by their label
+   *     advertise the address as a last resort
    */
   record Result(
       List<Offer> offers,
@@ -94,13 +123,21 @@ final class AnnouncingNodes {
     this.nodes.putAll(nodes);
     this.routers = routers;
     health = new NodeHealth(nodes);
-    // Only main addresses matter, since routers do not resolve routed addresses on the LAN.
+    // Pass no speaker reports, so that only the addresses in the Node objects count as a node's
+    // own. Other addresses on its interfaces do no harm, because a BGP router sends packets to the
+    // route's next hop and does not look the address up with ARP or NDP.
     holders = new AddressHolders(nodes, List.of());
     this.peers = peers;
     this.settings = settings;
   }
 
-  /** The nodes that announce; {@code endpoints} are given if traffic stays on the node. */
+  /**
+   * Returns the nodes that advertise the address, with the attributes of their routes.
+   *
+   * @param matching the BGPAdvertisements that apply to the address's pool and its Service
+   * @param endpoints the Service's endpoints if it has {@code externalTrafficPolicy: Local};
+   *     otherwise empty
+   */
   Result of(List<BgpAdvertisement> matching, IpAddress address, Optional<Endpoints> endpoints) {
     IpFamily family = address.family();
     Set<String> holding = holders.of(address);
@@ -139,7 +176,12 @@ final class AnnouncingNodes {
     return new Candidates(eligible, refusals, Optional.ofNullable(conflict));
   }
 
-  /** Chooses the nodes. For speed it visits only those with pods, unless it needs a reason. */
+  /**
+   * Picks the nodes that advertise an address from the eligible ones, and builds their routes. For
+   * a Service with {@code externalTrafficPolicy: Local}, only the nodes with its pods are visited,
+   * which is faster in a large cluster. All nodes are visited only to explain why none may
+   * advertise.
+   */
   private Result choose(
       List<BgpAdvertisement> matching,
       IpFamily family,
@@ -176,7 +218,9 @@ final class AnnouncingNodes {
       return new Unannounced(Cause.CONFLICTING_ADVERTISEMENTS, all.conflict().get());
     }
     SortedMap<String, BgpRefusal> refusals = new TreeMap<>(all.refusals());
-    // An able node that does not announce must be excluded, or lack a pod (see below).
+    // Give the eligible nodes a reason too. Since none of them advertises, each either has the
+    // label that excludes it from load balancers, or lacks a pod. The next statement corrects the
+    // reason for those that lack a pod.
     all.eligible().keySet().forEach(node -> refusals.put(node, BgpRefusal.EXCLUDED));
     local.ifPresent(
         pods ->
@@ -233,7 +277,10 @@ final class AnnouncingNodes {
         : Optional.empty();
   }
 
-  /** If none of the sessions that should carry the offers is established, names the first one. */
+  /**
+   * Returns a reason that describes the first session that is down, if none of the BGP sessions
+   * over which the routes should be advertised is established. Returns empty if at least one is.
+   */
   private Optional<Unannounced> withoutSession(List<Offer> offers, IpFamily family) {
     List<String> reasons = new ArrayList<>();
     for (Offer offer : offers) {
@@ -244,7 +291,7 @@ final class AnnouncingNodes {
             return Optional.empty();
           }
           reasons.add(
-              "no established BGP session carries it; that of node "
+              "no established BGP session carries it; the session of node "
                   + node
                   + " with BGPPeer "
                   + peer
@@ -271,7 +318,10 @@ final class AnnouncingNodes {
   }
 
   /**
-   * A node whose last pod is terminating comes late, since new connections to it would break soon.
+   * Returns the order in which nodes are preferred for advertising an address. From the most to the
+   * least important, a node should pass its health checks, have kube-proxy's rules for the address,
+   * have a good {@link Standing}, and have a ready pod if the traffic policy is Local. A node with
+   * only terminating pods ranks lower because new connections to it would soon break.
    */
   private Comparator<String> rank(IpFamily family, Optional<Pods> local, Set<String> withoutRules) {
     return Comparator.comparing((String node) -> health.fails(node, family))
@@ -281,8 +331,9 @@ final class AnnouncingNodes {
   }
 
   /**
-   * Returns the nodes that rank as high as the best one with a router. A node without a router thus
-   * displaces none, and finds its routes ready if it gets one.
+   * Returns the nodes that rank at least as high as the best node that runs FRR. A node without FRR
+   * cannot advertise anything, so it must not displace a lower-ranked node that can. It is still
+   * included, so that its routes are ready if FRR starts there.
    */
   private SortedSet<String> best(Set<String> eligible, Comparator<String> rank) {
     SortedSet<String> best = new TreeSet<>(eligible);

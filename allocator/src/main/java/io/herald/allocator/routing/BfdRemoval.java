@@ -15,15 +15,21 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Turns BFD off on one node at a time. Some routers, such as FRR 8.4 and BIRD 2.0, reset a session
- * even if its BFD ends in an orderly way, and would otherwise lose all routes at once. Not
- * thread-safe.
+ * Turns BFD off on one node at a time when a BGPPeer's BFD profile is removed. Some routers, such
+ * as FRR 8.4 and BIRD 2.0, reset a BGP session even if its BFD session ends in an orderly way. If
+ * all nodes turned BFD off together, such a router would lose all routes at once. Not thread-safe.
  */
 final class BfdRemoval {
-  /** By then a node has reported the reset, if there was one. */
+  /**
+   * The minimum time between turning BFD off on one node and on the next. It is long enough for the
+   * first node to report that the router has reset its BGP session.
+   */
   private static final Duration MIN_STEP = Duration.ofSeconds(5);
 
-  /** BIRD refuses a neighbor for a minute after an error. */
+  /**
+   * The longest wait for a node's BGP session to come back before BFD is turned off on the next
+   * node. It allows for BIRD, which refuses a neighbor for a minute after an error.
+   */
   private static final Duration MAX_STEP = Duration.ofMinutes(2);
 
   private record Step(String node, long began) {}
@@ -31,7 +37,9 @@ final class BfdRemoval {
   private final Map<String, Step> stepsByPeer = new HashMap<>();
 
   /**
-   * Returns {@code wanted}, except that nodes keep their published BFD profile until their turn.
+   * Returns the BGP neighbors to send to the speakers now. These are the {@code wanted} ones,
+   * except where a BGPPeer has a BFD profile in {@code published} and none in {@code wanted}. Its
+   * nodes then keep the old profile, and later calls remove it from one node after the other.
    */
   Neighbors stagger(Neighbors published, Neighbors wanted, Routers routers, long nanos) {
     List<PeerOfNodes> peers = new ArrayList<>();
@@ -52,7 +60,8 @@ final class BfdRemoval {
       TreeSet<String> done = new TreeSet<>(next.nodes());
       done.removeAll(waiting.get().nodes());
       peers.addAll(List.of(new PeerOfNodes(next.peer(), done), waiting.get()));
-      // The profile may have been deleted in the same edit.
+      // Keep the published BFD profiles for the nodes that still use BFD. The user may have deleted
+      // the BFDProfile together with the BGPPeer's reference to it.
       published.bfdProfiles().forEach(profile -> profiles.putIfAbsent(profile.name(), profile));
     }
     return new Neighbors(peers, List.copyOf(profiles.values()), wanted.extraConfiguration());
@@ -64,7 +73,11 @@ final class BfdRemoval {
         && next.bfdProfile().isEmpty();
   }
 
-  /** A node whose session is down has nothing to lose, and does not wait. */
+  /**
+   * Returns the BGPPeer with its old BFD profile and the nodes that must keep using it for now. One
+   * node is dropped from them if the previous node has had time to restore its session. A node
+   * whose session is down is dropped at once, since it has no routes to lose.
+   */
   private PeerOfNodes waiting(PeerOfNodes old, PeerOfNodes next, Routers routers, long nanos) {
     String peer = next.peer().name();
     Predicate<String> isUp = node -> routers.runsOn(node) && routers.whyDown(node, peer).isEmpty();

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Computes which node announces which Service to which neighbors, for the status objects. */
+/**
+ * Computes which node advertises which Service to which BGPPeers, for the ServiceBGPStatus objects.
+ */
 public final class BgpAnnouncements {
   private BgpAnnouncements() {}
 

@@ -1,6 +1,9 @@
 package io.herald.allocator.routing;
 
-/** The reason why a node does not announce an address over BGP. */
+/**
+ * The reason why a node does not advertise an address over BGP. In messages, the text of each
+ * constant follows the node's name.
+ */
 enum BgpRefusal {
   NOT_SELECTED("no matching BGPAdvertisement selects it"),
   CONFLICT("its BGPAdvertisements contradict each other"),
@@ -21,7 +24,10 @@ enum BgpRefusal {
     return text;
   }
 
-  /** Returns what lets the node announce, given the advertisements that cover the address. */
+  /**
+   * Returns advice for operators on how to remove this reason. {@code advertisements} names the
+   * BGPAdvertisements that apply to the address.
+   */
   String fix(String advertisements) {
     return switch (this) {
       case NOT_SELECTED ->

@@ -8,14 +8,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds advertisements that give a neighbor different attributes for one prefix. If they select
- * Services by label, the conflict depends on the Service; all other conflicts are rejected with the
- * configuration.
+ * Finds BGPAdvertisements that would send one neighbor different values of {@code localPref} for
+ * the same prefix. Most such conflicts are rejected when the configuration is validated. Those
+ * between advertisements with {@code serviceSelectors} depend on a Service's labels, and can only
+ * be found here.
  */
 final class Conflicts {
   private Conflicts() {}
 
-  /** The first conflict between advertisements that one node follows for one Service. */
+  /**
+   * Returns a description of the first two advertisements that have different values of {@code
+   * localPref} for the same prefix length and a common peer, or empty if there are none. The given
+   * advertisements must all apply to the same node and Service.
+   */
   static Optional<String> among(List<BgpAdvertisement> advertisements, IpFamily family) {
     for (int i = 1; i < advertisements.size(); i++) {
       BgpAdvertisement later = advertisements.get(i);

@@ -11,22 +11,29 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The raw FRR configuration from MetalLB's ConfigMap {@code bgpextras}. While the ConfigMap cannot
- * be read, the last lines are kept, since sessions may depend on them. Not thread-safe.
+ * Holds the extra FRR configuration, which users write into MetalLB's ConfigMap {@code bgpextras}.
+ * While the ConfigMap cannot be read, the last known lines are kept, since BGP sessions may depend
+ * on them. Not thread-safe.
  */
 final class ExtrasSource {
 
   private @Nullable ExtrasAnswer last;
   private String text = "";
 
-  /** Takes over the lines of an earlier term, unless the ConfigMap was read already. */
+  /**
+   * Adopts the extra FRR configuration that the previous allocator sent to the speakers, unless
+   * this allocator has just read the ConfigMap successfully.
+   */
   void inherit(Neighbors neighbors) {
     if (last == null || last.text().isEmpty()) {
       text = neighbors.extraConfiguration();
     }
   }
 
-  /** Handles the API server's response, and returns whether it has changed. */
+  /**
+   * Stores the result of reading the ConfigMap {@code bgpextras}, and returns whether it differs
+   * from the previous result.
+   */
   boolean update(ExtrasAnswer answer) {
     boolean changed = !answer.equals(last);
     last = answer;
@@ -34,7 +41,10 @@ final class ExtrasSource {
     return changed;
   }
 
-  /** Whether a read of the ConfigMap has completed, successfully or not. */
+  /**
+   * Returns whether an attempt to read the ConfigMap {@code bgpextras} has completed, successfully
+   * or not.
+   */
   boolean wasRead() {
     return last != null;
   }
@@ -43,7 +53,11 @@ final class ExtrasSource {
     return text;
   }
 
-  /** Returns the problems of the whole ConfigMap, and of lines that any router rejects. */
+  /**
+   * Returns the problems to report on the ConfigMap {@code bgpextras}: one that concerns the whole
+   * ConfigMap, such as a failure to read it, and one for each line that the FRR of any node has
+   * rejected.
+   */
   List<ConfigurationProblem> problems(Collection<RouterReport> reports) {
     ExtrasAnswer answer = last;
     if (answer == null) {

@@ -12,11 +12,18 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Works out which node has which neighbor, so that no node needs the Kubernetes API. Pure. */
+/**
+ * Resolves the node selectors and password Secrets of the BGPPeers into a table of each node's BGP
+ * neighbors, so that speakers can configure FRR without the Kubernetes API.
+ */
 final class NeighborTable {
   private NeighborTable() {}
 
-  /** Returns all neighbors except those whose password is unknown or unusable. */
+  /**
+   * Returns the BGP neighbors of all nodes, with the BFD profiles and the extra FRR configuration.
+   * A BGPPeer is left out if it selects no node, or if it needs a password and no usable one is
+   * known.
+   */
   static Neighbors of(ClusterSnapshot snapshot, Passwords passwords, String extras) {
     BgpConfiguration bgp =
         snapshot.configuration().map(Configuration::bgp).orElse(BgpConfiguration.NONE);

@@ -12,20 +12,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The passwords of BGP sessions. A neighbor keeps its previous password while its BGPPeer or the
- * Secret has no usable one, so that an established session stays up. Not thread-safe.
+ * Holds the passwords of BGP sessions. If the password in a BGPPeer or in its Secret becomes
+ * unusable, or the Secret cannot be read, the BGPPeer keeps its previous password, so that an
+ * established session stays up. Not thread-safe.
  */
 final class Passwords {
 
-  /** The passwords that were read, by the name of the Secret. */
   private final Map<String, String> passwordsBySecret = new HashMap<>();
 
   private final Map<String, String> problems = new HashMap<>();
 
-  /** The authentication that was last sent to the speakers, by the name of the BGPPeer. */
+  /**
+   * The password that was last sent to the speakers for each BGPPeer, by the BGPPeer's name. The
+   * value is empty for a session without a password.
+   */
   private final Map<String, Optional<Authentication>> published = new HashMap<>();
 
-  /** The names of the Secrets that these neighbors need. */
+  /** Returns the names of the Secrets that contain the passwords of these BGPPeers. */
   static Set<String> secrets(Collection<BgpPeer> peers) {
     Set<String> names = new HashSet<>();
     peers.forEach(peer -> secret(peer).ifPresent(names::add));
@@ -38,7 +41,10 @@ final class Passwords {
         : Optional.empty();
   }
 
-  /** Records the passwords that the speakers have, from this term or an earlier one. */
+  /**
+   * Records the passwords that this allocator or the previous one has sent to the speakers. They
+   * are the fallback for a BGPPeer whose current password is unknown or unusable.
+   */
   void remember(Neighbors neighbors) {
     published.clear();
     neighbors.peers().stream()
@@ -47,13 +53,20 @@ final class Passwords {
         .forEach(peer -> published.put(peer.name(), peer.authentication()));
   }
 
-  /** Whether the BGPPeer itself has a password that no session can have. */
+  /**
+   * Returns whether the BGPPeer's {@code spec.password} is one that FRR cannot use. A usable
+   * password has 1 to 80 printable ASCII characters and no spaces.
+   */
   static boolean hasUnusable(BgpPeer peer) {
     return peer.authentication().orElse(null) instanceof Authentication.Password password
         && !password.isUsable();
   }
 
-  /** Handles the API server's response, and returns whether it has changed. */
+  /**
+   * Stores the result of reading a password from the named Secret, and returns whether the password
+   * or the Secret's problem has changed. A failed read does not erase a password that was read
+   * earlier.
+   */
   boolean update(String secret, PasswordAnswer answer) {
     if (answer.password().isPresent()) {
       String password = answer.password().get();
@@ -64,18 +77,28 @@ final class Passwords {
         && !answer.problem().equals(problems.put(secret, answer.problem()));
   }
 
-  /** Whether a read of each of these Secrets has completed, successfully or not. */
+  /**
+   * Returns whether the API server has answered a read of each of these Secrets, with either a
+   * password or an error.
+   */
   boolean wereRead(Collection<String> secrets) {
     return secrets.stream()
         .allMatch(name -> passwordsBySecret.containsKey(name) || problems.containsKey(name));
   }
 
-  /** Returns the problem with the neighbor's Secret, if it has one. */
+  /**
+   * Returns the reason why no password could be read from the BGPPeer's Secret, or empty if the
+   * last read succeeded or the BGPPeer has no Secret.
+   */
   Optional<String> problem(BgpPeer peer) {
     return secret(peer).map(problems::get);
   }
 
-  /** Returns the neighbor with its current or last password; empty if neither is usable. */
+  /**
+   * Returns the BGPPeer with the password that its sessions should use. That is its current
+   * password, or the one last sent to the speakers if the current one is unknown or unusable.
+   * Returns empty if the BGPPeer needs a password and neither is available.
+   */
   Optional<BgpPeer> complete(BgpPeer peer) {
     Optional<String> secret = secret(peer);
     if (secret.isEmpty() && !hasUnusable(peer)) {

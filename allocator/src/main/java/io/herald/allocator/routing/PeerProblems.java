@@ -14,11 +14,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds BGPPeers that have no sessions because of a missing password or router. Pure. */
+/**
+ * Finds the mistakes that keep a BGPPeer from having sessions: its password is unreadable or
+ * unusable, it selects no node, or none of its nodes runs FRR.
+ */
 final class PeerProblems {
   private PeerProblems() {}
 
-  /** Returns the problems; {@code routers} is empty if unknown. */
+  /**
+   * Returns a warning for each reason why a BGPPeer cannot have sessions. {@code routers} has the
+   * names of the nodes that run FRR. It is an empty Optional while they are not known yet, and a
+   * lack of FRR is then not reported.
+   */
   static List<ConfigurationProblem> of(
       BgpConfiguration bgp,
       ClusterSnapshot snapshot,
@@ -45,7 +52,7 @@ final class PeerProblems {
                   object,
                   "spec.password",
                   Authentication.Password.UNUSABLE,
-                  "give another one here and at the neighbor"));
+                  "set a different password here and on the neighbor"));
         }
         List<String> nodes = nodes(peer, snapshot);
         if (nodes.isEmpty()) {

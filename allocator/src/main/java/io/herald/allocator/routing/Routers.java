@@ -6,10 +6,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the speakers have reported about their nodes' routers.
+ * What the speakers have reported about their routers. A router here is the FRR on a cluster node,
+ * and not the device at the other end of a BGP session.
  *
- * @param nodes the nodes that have a router; empty while that is not known
- * @param reports their reports by node; a node without one is assumed to have all its sessions
+ * @param nodes the nodes that run FRR. While they are not known yet, the Optional is empty and
+ *     every node is assumed to run FRR
+ * @param reports the state of each node's BGP sessions, by node name. All sessions of a node
+ *     without a report are assumed to be established
  */
 public record Routers(Optional<Set<String>> nodes, Map<String, RouterReport> reports) {
   public static final Routers UNKNOWN = new Routers(Optional.empty(), Map.of());
@@ -22,7 +25,10 @@ public record Routers(Optional<Set<String>> nodes, Map<String, RouterReport> rep
     return nodes.map(all -> all.contains(node)).orElse(true);
   }
 
-  /** Returns why a node has no established session with a BGPPeer; empty if it has one. */
+  /**
+   * Returns the reason why the node has no established session with the named BGPPeer. Returns
+   * empty if it has one, or if the node has not reported its sessions.
+   */
   Optional<String> whyDown(String node, String peer) {
     RouterReport report = reports.get(node);
     if (report == null) {

@@ -16,17 +16,23 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Decides what the allocator announces over BGP, and publishes the events. Not thread-safe. */
+/**
+ * Computes the BGP routes with {@link RoutingDecision} each time the allocator plans, and publishes
+ * the resulting Kubernetes events. It compares each result with the previous one, so that no event
+ * is repeated. Not thread-safe.
+ */
 public final class Routes {
 
-  /** An event lists at most this many nodes, and counts the others. */
+  /** The most nodes that a {@code nodeAssigned} event names. Further nodes are only counted. */
   private static final int MAX_LISTED_NODES = 5;
 
   private final PlacementSettings settings;
   private final Consumer<Event> publish;
   private Set<Event> publishedWarnings = Set.of();
 
-  /** The Services that were announced in the last pass. */
+  /**
+   * The Services that were advertised over BGP according to the previous call of {@link #route}.
+   */
   private Set<Announced> announced = Set.of();
 
   private boolean initialized;
@@ -38,7 +44,10 @@ public final class Routes {
     this.publish = publish;
   }
 
-  /** Computes the routes and publishes the events. */
+  /**
+   * Returns the BGP routes for the Services' addresses in {@code held}. It also publishes
+   * Kubernetes events for new warnings and for newly advertised Services.
+   */
   public RoutingResult route(
       ClusterSnapshot snapshot, Map<ServiceKey, List<IpAddress>> held, Routers routers) {
     RoutingResult result = RoutingDecision.decide(snapshot, held, routers, settings);
@@ -48,13 +57,21 @@ public final class Routes {
     return result;
   }
 
-  /** Predicts the result for addresses that are not in a status yet. Changes nothing. */
+  /**
+   * Returns the BGP routes that would result from addresses that have been allocated but not yet
+   * written to their Services' statuses. Unlike {@link #route}, it publishes no events and changes
+   * no state.
+   */
   public RoutingResult preview(
       ClusterSnapshot expected, Map<ServiceKey, List<IpAddress>> held, Routers routers) {
     return RoutingDecision.decide(expected, held, routers, settings);
   }
 
-  /** Publishes one event for all nodes, since a hundred may announce a new Service at once. */
+  /**
+   * Publishes a {@code nodeAssigned} event for each Service that has become advertised over BGP.
+   * One event covers all nodes, since a hundred may advertise a new Service at once. The first call
+   * publishes nothing, so that a new allocator does not repeat the events of all Services.
+   */
   private void reportNew(RoutingResult result, ClusterSnapshot snapshot) {
     Set<Announced> next = new HashSet<>();
     for (RoutedAddress routed : result.addresses()) {

@@ -27,9 +27,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Decides what is announced over BGP. Pure; every eligible node announces. */
+/**
+ * Decides which nodes advertise each Service address over BGP, and with which attributes. It does
+ * no I/O.
+ *
+ * <p>Unlike on layer 2, an address has no owner: all eligible nodes of the best rank advertise it
+ * (see {@link AnnouncingNodes}). The result therefore depends only on the current state of the
+ * cluster, and not on an earlier decision. Thousands of addresses share one {@link Offer}, which
+ * lists the nodes, so neither the computation nor the replicated data grows with the number of
+ * nodes times the number of Services.
+ *
+ * <p>A Service that no established session carries keeps its routes, but is reported as not
+ * announced.
+ */
 public final class RoutingDecision {
-  /** A few nodes are enough to show where to look. */
+  /**
+   * The most nodes that the message about missing FRR names. A few are enough to show an operator
+   * where to look.
+   */
   private static final int MAX_NAMED_NODES = 3;
 
   private final ClusterSnapshot snapshot;
@@ -57,7 +72,11 @@ public final class RoutingDecision {
         new AnnouncingNodes(snapshot.nodes(), configuration.bgp().peers(), routers, settings);
   }
 
-  /** Decides as if all sessions were established; {@code routers} is empty if unknown. */
+  /**
+   * Returns the BGP routes for all Services, assuming that every BGP session is established. {@code
+   * routers} has the names of the nodes that run FRR. If it is an empty Optional, all nodes are
+   * assumed to.
+   */
   public static RoutingResult decide(
       ClusterSnapshot snapshot,
       Map<ServiceKey, List<IpAddress>> held,
@@ -66,7 +85,10 @@ public final class RoutingDecision {
     return decide(snapshot, held, new Routers(routers, Map.of()), settings);
   }
 
-  /** Decides for the whole cluster. */
+  /**
+   * Returns the BGP routes for all Services, whose addresses are given in {@code held}. The result
+   * is empty if there is no BGPAdvertisement.
+   */
   public static RoutingResult decide(
       ClusterSnapshot snapshot,
       Map<ServiceKey, List<IpAddress>> held,
@@ -122,7 +144,10 @@ public final class RoutingDecision {
   }
 
   /**
-   * A pool that follows the network shares its subnet with other hosts, whose traffic must stay.
+   * Replaces an aggregated route by a host route (/32 or /128) if it could cover addresses of other
+   * hosts. This concerns pools that take their addresses from the network, by DHCP or from its IPv6
+   * prefix. Such a pool shares its subnet with other hosts, whose traffic must not be drawn to the
+   * nodes.
    */
   private List<Offer> narrowed(List<Offer> offers, IpAddress address) {
     PoolNetwork network = pools.covering(address).orElseThrow().network();
@@ -153,7 +178,7 @@ public final class RoutingDecision {
             .collect(Collectors.joining(", "));
     return new Unannounced(
         Cause.NO_ROUTER,
-        "no node that may announce it has an FRR for Herald and a working speaker; check " + nodes);
+        "no node that may announce it has both FRR and a working speaker; check " + nodes);
   }
 
   private List<BgpAdvertisement> covering(AddressPool pool) {
@@ -166,7 +191,10 @@ public final class RoutingDecision {
         || service.isSelectedBy(advertisement.serviceSelectors());
   }
 
-  /** If several addresses of a Service are not announced, the reason is that of the first. */
+  /**
+   * Records why the Service is not announced over BGP. If there are several reasons, for example
+   * for different addresses, the first one is kept.
+   */
   private void refuse(Service service, Unannounced why) {
     unannounced.putIfAbsent(service.key(), why);
   }

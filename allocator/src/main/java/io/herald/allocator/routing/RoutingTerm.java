@@ -28,20 +28,37 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs BGP while this allocator plans. It adds the neighbors and their passwords to the routes,
- * publishes them, and reports changes of the sessions. It does nothing if BGP is not used.
+ * The actor that distributes the BGP configuration to the speakers while this allocator is the
+ * active one. It receives the routes that {@link RoutingDecision} has computed, adds each node's
+ * BGP neighbors, their passwords from Secrets and the extra FRR configuration, and replicates the
+ * result. It also publishes Kubernetes events when sessions go up or down. It replicates nothing
+ * while there is no BGPPeer and no node runs FRR.
+ *
+ * <p>The data is replicated beside the plan, with the neighbors in one register and the addresses
+ * in sixteen, by their hash, so that a change costs one message. A speaker acts only once it has
+ * all registers, since it would otherwise withdraw the missing routes. Speakers keep the passwords,
+ * so they do not need the API server.
  */
 public final class RoutingTerm {
 
-  /** How often Secrets and the extra configuration are read again, as users may change them. */
+  /**
+   * How often the password Secrets and the ConfigMap with extra FRR configuration are read again,
+   * since users may change them.
+   */
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
 
-  /** How long speakers have to report that their nodes have a router. */
+  /**
+   * How long the actor waits after its start for a speaker to report that its node runs FRR. Until
+   * the first report or this timeout, every node is assumed to run FRR.
+   */
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(3);
 
   public sealed interface Command {}
 
-  /** The routes that a pass has computed. */
+  /**
+   * Delivers the BGP routes that the allocator has just computed, with the snapshot of the cluster
+   * that they are based on.
+   */
   public record Decided(ClusterSnapshot snapshot, List<RoutedAddress> addresses)
       implements Command {}
 
@@ -59,9 +76,11 @@ public final class RoutingTerm {
   }
 
   /**
-   * The state of BGP, for the owner.
+   * The current state of BGP, which this actor sends to the allocator whenever it changes.
    *
-   * @param problems why neighbors have no sessions
+   * @param routing the neighbors and routes of all nodes
+   * @param routers the nodes that run FRR, and the state of their sessions
+   * @param problems the mistakes in BGPPeers and in the extra FRR configuration
    */
   public record State(Routing routing, Routers routers, List<ConfigurationProblem> problems) {
 
@@ -106,7 +125,7 @@ public final class RoutingTerm {
     timers.startSingleTimer(Time.REPORTS_ARE_IN, REPORT_TIMEOUT);
   }
 
-  /** Creates the actor, which sends its state to {@code owner}. */
+  /** Creates the actor, which sends every change of its {@link State} to the given actor. */
   public static Behavior<Command> create(KubernetesApi api, ActorRef<State> owner) {
     return Behaviors.setup(
         context ->
@@ -188,7 +207,11 @@ public final class RoutingTerm {
     return !bgp().peers().isEmpty();
   }
 
-  /** Without a router on any node, Herald has no permission to read the ConfigMap. */
+  /**
+   * Returns whether to read the ConfigMap {@code bgpextras}, which is so if there is a BGPPeer and
+   * some node runs FRR. Herald is given the permission to read that ConfigMap only when it is
+   * installed with FRR.
+   */
   private boolean mayHaveExtras() {
     return hasPeers() && !reports.isEmpty();
   }
@@ -213,7 +236,11 @@ public final class RoutingTerm {
         .orElse(BgpConfiguration.NONE);
   }
 
-  /** Publishes once all reads have completed. Until then the nodes keep their routes. */
+  /**
+   * Replicates the BGP neighbors and routes to the speakers and sends the {@link State} to the
+   * allocator, each only if it has changed. Nothing is sent before the password Secrets and the
+   * extra FRR configuration have been read. Until then, the nodes keep the routes that they have.
+   */
   private Behavior<Command> publish() {
     if (decided == null
         || !passwords.wereRead(secrets())

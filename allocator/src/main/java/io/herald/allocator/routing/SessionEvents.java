@@ -11,23 +11,33 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the events in the routers' reports: a session that came up, ended or stays down, on its
- * BGPPeer, and a router that failed, on its Node. Not thread-safe.
+ * Derives Kubernetes events from the speakers' reports about their FRR. A BGP session that comes
+ * up, goes down or fails to come up causes an event on its BGPPeer. A failure of FRR itself causes
+ * an event on the Node. Not thread-safe.
  */
 final class SessionEvents {
 
-  /** The time that a new session has to come up. */
+  /** How long a new BGP session may take to come up before it is reported as down. */
   private static final Duration GRACE = Duration.ofSeconds(10);
 
   private record Key(String node, String peer, String neighbor, String vrf) {}
 
-  /** A session's state, since when it has had it, and whether users know that. */
+  /**
+   * The last known state of a BGP session.
+   *
+   * @param since when the session was first seen in this state, as {@code System.nanoTime()}
+   * @param reported whether this state has had its event, or needs none
+   */
   private record Seen(boolean established, long since, boolean reported) {}
 
   private Map<String, RouterReport> lastReports = Map.of();
   private Map<Key, Seen> sessions = Map.of();
 
-  /** Returns the new events. A node's first report yields none at once, since it may be old. */
+  /**
+   * Returns the events for the changes since the previous call. A node's first report causes no
+   * immediate event, since it may describe an old state that the previous allocator has reported. A
+   * session that is down in that report gets an event if it is still down after 10 s.
+   */
   List<Event> update(Map<String, RouterReport> reports, Map<String, ObjectRef> peers, long nanos) {
     List<Event> events = new ArrayList<>();
     Map<Key, Seen> next = new HashMap<>();

@@ -1,4 +1,7 @@
-/** Decides what the nodes announce over BGP, and writes it to every speaker. */
+/**
+ * Decides which routes each node advertises over BGP, and replicates the routes and the BGP
+ * neighbors to the speakers. Start reading at {@link io.herald.allocator.routing.RoutingDecision}.
+ */
 @NullMarked
 package io.herald.allocator.routing;
 

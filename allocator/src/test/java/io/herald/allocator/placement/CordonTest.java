@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Node a announces the address, and all nodes have verified their rings. */
+/**
+ * Node a announces the address, and all nodes have verified that they can forward to each other.
+ */
 class CordonTest {
   private static final String ADDRESS = "192.168.1.10";
 

@@ -164,7 +164,7 @@ class EligibilityTest {
         .isEqualTo(
             Map.of(
                 other,
-                "NoEligibleNode: IP \"192.168.1.210\" is not announced for this Service: only from "
+                "NoEligibleNode: IP \"192.168.1.210\" is not announced for this Service: its owner is "
                     + site.owner(VIP)
                     + ": externalTrafficPolicy is Local and no endpoint serves there"));
   }

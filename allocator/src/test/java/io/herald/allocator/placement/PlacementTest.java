@@ -189,7 +189,8 @@ class PlacementTest {
     site.dies("a").place();
     site.node("a").services(8).place();
     assertThat(site.load()).containsEntry("a", 2L).containsEntry("b", 6L);
-    assertThat(site.explanation("192.168.1.7")).isEqualTo("a announces least of 2 eligible nodes");
+    assertThat(site.explanation("192.168.1.7"))
+        .isEqualTo("a announces the fewest addresses of 2 eligible nodes");
   }
 
   @Test

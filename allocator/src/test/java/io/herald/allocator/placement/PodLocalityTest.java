@@ -167,7 +167,8 @@ class PodLocalityTest {
 
     site.steadyOn(VIP, "b").place();
     assertThat(site.explanation(VIP))
-        .isEqualTo("b took over from a, which has no ready pod, as trafficDistribution prefers");
+        .isEqualTo(
+            "b took over from a, which has no ready pod, while trafficDistribution prefers a node with one");
     assertThat(site.result.nodesWithLocalPods()).isEmpty();
   }
 

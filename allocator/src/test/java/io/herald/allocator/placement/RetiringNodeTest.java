@@ -39,7 +39,8 @@ class RetiringNodeTest {
 
     assertThat(ownerAndSuccessor()).isEqualTo("a " + next);
     assertThat(site.assignment(VIP).epoch()).isEqualTo(epoch);
-    assertThat(site.explanation(VIP)).isEqualTo("stays on a for the clients that it has");
+    assertThat(site.explanation(VIP))
+        .isEqualTo("stays on a, which is retiring, for its existing clients");
     assertThat(site.warnings()).isEmpty();
     Assignment planned = site.assignment(VIP);
     assertThat(site.place().assignment(VIP)).isEqualTo(planned);

@@ -41,7 +41,7 @@ class PeerProblemsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'has a space', spec.password: is not 1 to 80 printable ASCII characters without spaces; give",
+    "'has a space', spec.password: is not 1 to 80 printable ASCII characters without spaces; set",
     "'good', ",
     "' good ', ",
   })
