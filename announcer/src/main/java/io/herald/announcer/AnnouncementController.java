@@ -73,11 +73,11 @@ public final class AnnouncementController implements SpeakerOutput {
             Behaviors.withTimers(
                 timers -> {
                   var out = new AnnouncementController(context, timers, receivers);
-                  var speaker =
+                  var announcerContext =
                       new AnnouncerContext(node, out.lane, wire, out, listener, System::nanoTime);
-                  AnnouncerSharding.start(context.getSystem(), speaker);
+                  AnnouncerActor.initSharding(context.getSystem(), announcerContext);
                   TakeoverWarmUp.run();
-                  var core = new AnnouncementCore(speaker, onReady);
+                  var core = new AnnouncementCore(announcerContext, onReady);
                   timers.startTimerWithFixedDelay(
                       ControllerCommand.Signal.TICK, Duration.ZERO, AnnouncementCore.TICK);
                   out.otherSpeakers.join(context);

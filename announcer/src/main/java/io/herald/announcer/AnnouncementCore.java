@@ -16,9 +16,11 @@ import io.herald.announcer.ControllerCommand.Resume;
 import io.herald.announcer.ControllerCommand.Signal;
 import io.herald.announcer.ControllerCommand.Silenced;
 import io.herald.announcer.ControllerCommand.StepAside;
+import io.herald.announcer.lane.LaneEntityId;
 import io.herald.announcer.takeover.OwnLinks;
 import io.herald.announcer.takeover.SituationTracker;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import io.herald.model.plan.Claim;
 import java.time.Duration;
 import java.util.Set;
@@ -35,10 +37,13 @@ public final class AnnouncementCore {
   /** The time between two ticks, on which pending addresses are reconciled. */
   public static final Duration TICK = Duration.ofMillis(500);
 
+  /** An address that no pool has (0.0.0.0). Its announcer only serves to start the shard. */
+  private static final IpAddress PLACEHOLDER = IpAddress.first(IpFamily.IPV4);
+
   private static final Logger log = LoggerFactory.getLogger(AnnouncementCore.class);
 
-  private final AnnouncerContext speaker;
-  private final OwnLane lane;
+  private final AnnouncerContext context;
+  private final Runnable onReady;
   private final SituationTracker tracker;
   private final Reconciliation reconciliation;
   private final Claims claims;
@@ -46,23 +51,19 @@ public final class AnnouncementCore {
   private final StandInDuty standIn;
   private final NodeShutdown nodeShutdown;
   private final PodShutdown podShutdown;
+  private boolean shardStarted;
 
   /** {@code onReady} runs once when this node's lane has started. Only then may a plan name it. */
-  public AnnouncementCore(AnnouncerContext speaker, Runnable onReady) {
-    this.speaker = speaker;
-    lane = new OwnLane(speaker, onReady);
-    tracker = new SituationTracker(speaker.node(), speaker.wire().announced(), speaker.nanoTime());
-    reconciliation = new Reconciliation(speaker, tracker, lane::hasStarted);
-    claims = new Claims(speaker, tracker, reconciliation);
-    peers = new PeerChanges(speaker, tracker, reconciliation, claims);
-    standIn = new StandInDuty(speaker, tracker, peers::states);
-    nodeShutdown = new NodeShutdown(tracker, speaker.nanoTime());
-    podShutdown = new PodShutdown(speaker, peers::states);
-  }
-
-  /** Returns the facts on which this node decides. */
-  public SituationTracker tracker() {
-    return tracker;
+  public AnnouncementCore(AnnouncerContext context, Runnable onReady) {
+    this.context = context;
+    this.onReady = onReady;
+    tracker = new SituationTracker(context.node(), context.wire().announced(), context.nanoTime());
+    reconciliation = new Reconciliation(context, tracker, () -> shardStarted);
+    claims = new Claims(context, tracker, reconciliation);
+    peers = new PeerChanges(context, tracker, reconciliation, claims);
+    standIn = new StandInDuty(context, tracker, peers::states);
+    nodeShutdown = new NodeShutdown(tracker, context.nanoTime());
+    podShutdown = new PodShutdown(context, peers::states);
   }
 
   public void handle(ControllerCommand command) {
@@ -92,7 +93,7 @@ public final class AnnouncementCore {
       peers.applyReports(changed.reports());
       standIn.update(changed.reports());
     } else if (command instanceof LinksChanged changed) {
-      updateLinks(speaker.links().get().with(changed.links()));
+      updateLinks(context.links().get().with(changed.links()));
       tracker.candidacies().forEach(reconciliation::reconcile);
     } else if (command instanceof Connected connected) {
       tracker.peers().updateConnected(connected.hostPorts());
@@ -112,7 +113,7 @@ public final class AnnouncementCore {
       case TICK -> onTick();
       case LANE_STARTED -> onLaneStarted();
       case REANNOUNCE ->
-          tracker.own().claims().forEach(claim -> speaker.wire().reannounce(claim.address()));
+          tracker.own().claims().forEach(claim -> context.wire().reannounce(claim.address()));
       case TELL_CHANGED -> {
         standIn.update();
         claims.tellChanged();
@@ -121,21 +122,21 @@ public final class AnnouncementCore {
   }
 
   private void onAssignmentsChanged(Set<IpAddress> addresses) {
-    speaker.wire().updatePools(tracker.plan().pools());
-    speaker.wire().standBy(tracker.candidacies());
+    context.wire().updatePools(tracker.plan().pools());
+    context.wire().standBy(tracker.candidacies());
     addresses.forEach(reconciliation::reconcile);
     standIn.update();
   }
 
-  private void updateLinks(OwnLinks now) {
-    speaker.links().set(now);
-    tracker.updateLinks(now);
+  private void updateLinks(OwnLinks links) {
+    context.links().set(links);
+    tracker.updateLinks(links);
   }
 
   private void onClaimChanged(Claim claim) {
     tracker.recordOwnClaim(claim);
     if (claims.recordChange(claim.address())) {
-      speaker.out().toController(Signal.TELL_CHANGED);
+      context.out().toController(Signal.TELL_CHANGED);
     }
     reconciliation.reconcile(claim.address());
     nodeShutdown.advance();
@@ -159,17 +160,18 @@ public final class AnnouncementCore {
   }
 
   private void onLaneStarted() {
-    if (!lane.hasStarted()) {
-      lane.markStarted();
+    if (!shardStarted) {
+      shardStarted = true;
+      onReady.run();
       tracker.candidacies().forEach(reconciliation::reconcile);
       // The allocator may have forgotten what an earlier actor system left on the wire.
-      tracker.own().claims().forEach(claim -> speaker.out().toController(new ClaimChanged(claim)));
+      tracker.own().claims().forEach(claim -> context.out().toController(new ClaimChanged(claim)));
     }
   }
 
   private void onTick() {
-    if (!lane.hasStarted()) {
-      lane.requestStart();
+    if (!shardStarted) {
+      requestShardStart();
     }
     standIn.update();
     reconciliation.retryPending();
@@ -179,9 +181,26 @@ public final class AnnouncementCore {
     nodeShutdown.advance();
   }
 
+  /**
+   * Starts this speaker's shard ahead of need, so that a takeover does not depend on the shard
+   * coordinator. Akka starts a shard only for its first entity, so this method starts a placeholder
+   * announcer, which reports to the controller and stops again.
+   */
+  private void requestShardStart() {
+    context
+        .out()
+        .toAnnouncer(
+            new LaneEntityId(context.lane(), PLACEHOLDER),
+            new AnnouncerActor.StandBy(
+                announcer -> {
+                  announcer.tell(AnnouncerActor.Stop.INSTANCE);
+                  context.out().toController(Signal.LANE_STARTED);
+                }));
+  }
+
   private void onDrain(Drain drain) {
     log.atInfo().addKeyValue("addresses", tracker.own().claims().size()).log("draining");
-    updateLinks(speaker.links().get().asLeaving());
+    updateLinks(context.links().get().asLeaving());
     nodeShutdown.begin(() -> drain.replyTo().tell(Done.getInstance()));
     tracker.own().claims().forEach(claim -> reconciliation.reconcile(claim.address()));
     nodeShutdown.advance();

@@ -106,7 +106,7 @@ final class OtherSpeakers {
     at(id.lane())
         .filter(other -> !id.lane().equals(own))
         .ifPresentOrElse(
-            other -> other.tell(message), () -> AnnouncerSharding.tell(system, id, message));
+            other -> other.tell(message), () -> AnnouncerActor.tell(system, id, message));
   }
 
   /** The speaker that runs this lane. */

@@ -36,9 +36,8 @@ final class Reconciliation {
 
   private static final Logger log = LoggerFactory.getLogger(Reconciliation.class);
 
-  private final AnnouncerContext speaker;
+  private final AnnouncerContext context;
   private final SituationTracker tracker;
-
   private final BooleanSupplier laneStarted;
 
   /** Addresses that wait for a probe result or a confirmation, and are reconciled on each tick. */
@@ -48,11 +47,9 @@ final class Reconciliation {
   private final Map<IpAddress, ActorRef<AnnouncerCommand>> standbyAnnouncers =
       new ConcurrentHashMap<>();
 
-  Reconciliation(AnnouncerContext speaker, SituationTracker tracker, BooleanSupplier laneStarted) {
-
-    this.speaker = speaker;
+  Reconciliation(AnnouncerContext context, SituationTracker tracker, BooleanSupplier laneStarted) {
+    this.context = context;
     this.tracker = tracker;
-
     this.laneStarted = laneStarted;
   }
 
@@ -65,25 +62,25 @@ final class Reconciliation {
     Situation situation = tracker.situation(address);
     Decision decision = Takeover.decide(situation);
     boolean steady = false;
-    if (decision instanceof Decision.Announce now) {
-      steady = announce(situation, now.epoch(), false, now.reason());
-    } else if (decision instanceof Decision.Provisional now) {
-      announce(situation, now.epoch(), true, now.reason());
-    } else if (decision instanceof Decision.HandOver now) {
-      handOver(situation.assignment().orElseThrow(), now);
-    } else if (decision instanceof Decision.AnswerUntilReplaced now) {
-      speaker
+    if (decision instanceof Decision.Announce planned) {
+      steady = announce(situation, planned.epoch(), false, decision.reason());
+    } else if (decision instanceof Decision.Provisional provisional) {
+      announce(situation, provisional.epoch(), true, decision.reason());
+    } else if (decision instanceof Decision.HandOver handOver) {
+      handOver(situation.assignment().orElseThrow(), handOver);
+    } else if (decision instanceof Decision.AnswerUntilReplaced) {
+      context
           .announcedAddress(address)
           .filter(own -> !own.announcementsStopped())
-          .ifPresent(own -> stopAnnouncing(address, now.reason()));
-    } else if (decision instanceof Decision.Probe now) {
-      probe(address, situation, now.reason());
-    } else if (decision instanceof Decision.StopAnswering now) {
+          .ifPresent(own -> stopAnnouncing(address, decision.reason()));
+    } else if (decision instanceof Decision.Probe) {
+      probe(address, situation, decision.reason());
+    } else if (decision instanceof Decision.StopAnswering) {
       steady =
           situation.ownClaim().isEmpty()
               && situation.competitor().isEmpty()
               && situation.probe() == WireProbe.NOT_ASKED;
-      situation.ownClaim().ifPresent(claim -> stop(claim, now.reason()));
+      situation.ownClaim().ifPresent(claim -> stop(claim, decision.reason()));
       if (steady) {
         tellReady(address, AnnouncerActor.Stop.INSTANCE);
       }
@@ -98,9 +95,9 @@ final class Reconciliation {
   /** Announces the address, and returns whether it was already announced in this way. */
   private boolean announce(Situation situation, long epoch, boolean provisional, String reason) {
     Assignment planned = Retirement.ownersView(situation, situation.assignment().orElseThrow());
-    Claim claim = new Claim(planned.address(), speaker.node(), epoch, provisional);
+    Claim claim = new Claim(planned.address(), context.node(), epoch, provisional);
     boolean done =
-        speaker
+        context
             .announcedAddress(planned.address())
             .filter(own -> own.matches(claim, planned))
             .isPresent();
@@ -143,12 +140,12 @@ final class Reconciliation {
       // An announcer that stands by for a probe's result has to keep running.
       waiting
           .filter(announcer -> !announcer.equals(standbyAnnouncers.get(address)))
-          .ifPresent(announcer -> announcer.tell(new AnnouncerActor.RefuseHandOver()));
+          .ifPresent(announcer -> announcer.tell(AnnouncerActor.RefuseHandOver.INSTANCE));
     } else {
-      speaker
+      context
           .out()
           .toAnnouncer(
-              new LaneEntityId(speaker.lane(), address), new AnnouncerActor.AcceptHandOver(hand));
+              new LaneEntityId(context.lane(), address), new AnnouncerActor.AcceptHandOver(hand));
     }
   }
 
@@ -158,7 +155,7 @@ final class Reconciliation {
         .addKeyValue("address", address)
         .addKeyValue("reason", reason)
         .log("yielding the address");
-    speaker.wire().stopAnnouncing(address);
+    context.wire().stopAnnouncing(address);
   }
 
   /** Also works before the lane has started, so that two nodes never both keep answering. */
@@ -166,7 +163,7 @@ final class Reconciliation {
     if (laneStarted.getAsBoolean()) {
       send(own.address(), new AnnouncerActor.StopAnswering(own.epoch(), reason));
     } else {
-      speaker.stop(own, reason);
+      context.stop(own, reason);
     }
   }
 
@@ -175,7 +172,7 @@ final class Reconciliation {
     if (!tracker.peers().hasReports()) {
       return;
     }
-    LinkSelection links = situation.assignment().map(speaker::linksIn).orElse(LinkSelection.ALL);
+    LinkSelection links = situation.assignment().map(context::linksIn).orElse(LinkSelection.ALL);
     ProbePlan plan = plan(address, situation).withUnicastTo(tracker.ownersMacs(address));
     boolean urgent = situation.betterCandidates().isEmpty() && !situation.isUnheard();
     if (tracker.recordProbeStart(address)) {
@@ -190,11 +187,11 @@ final class Reconciliation {
     send(
         address,
         new AnnouncerActor.StandBy(announcer -> standbyAnnouncers.put(address, announcer)));
-    speaker
+    context
         .wire()
         .probe(address, links, plan)
         .exceptionally(failure -> new ProbeResult.NotProbed(address, failure.toString()))
-        .thenAccept(result -> speaker.out().toController(new ControllerCommand.Probed(result)));
+        .thenAccept(result -> context.out().toController(new ControllerCommand.Probed(result)));
   }
 
   private ProbePlan plan(IpAddress address, Situation situation) {
@@ -247,11 +244,11 @@ final class Reconciliation {
         .addKeyValue("link", held.link())
         .addKeyValue("defended", inUse)
         .log("address conflict");
-    speaker
+    context
         .out()
-        .toAllocator(new Conflict(address, speaker.node(), held.link(), held.mac(), inUse));
+        .toAllocator(new Conflict(address, context.node(), held.link(), held.mac(), inUse));
     if (inUse) {
-      speaker.listener().claimed(address, held.mac());
+      context.listener().claimed(address, held.mac());
     }
     return WireProbe.OTHER_HOST;
   }
@@ -259,7 +256,7 @@ final class Reconciliation {
   /** Sends to the address's announcer. Does nothing until the lane has started. */
   private void send(IpAddress address, AnnouncerCommand message) {
     if (laneStarted.getAsBoolean()) {
-      speaker.out().toAnnouncer(new LaneEntityId(speaker.lane(), address), message);
+      context.out().toAnnouncer(new LaneEntityId(context.lane(), address), message);
     }
   }
 }

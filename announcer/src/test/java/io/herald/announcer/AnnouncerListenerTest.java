@@ -92,7 +92,7 @@ class AnnouncerListenerTest {
     AnnouncerContext context =
         new AnnouncerContext(
             "a", LANE, wire, new RecordingOutput((id, message) -> {}), listener, System::nanoTime);
-    return KIT.spawn(AnnouncerSharding.entity(context, new LaneEntityId(LANE, VIP).toString()));
+    return KIT.spawn(AnnouncerActor.create(context, new LaneEntityId(LANE, VIP)));
   }
 
   private static Assignment assignment(long epoch) {

@@ -129,7 +129,7 @@ class HandOverTest {
             new RecordingOutput((id, message) -> sent.ref().tell(new Sent(id.lane(), message))),
             AnnouncerListener.NONE,
             System::nanoTime);
-    return KIT.spawn(AnnouncerSharding.entity(context, new LaneEntityId(OURS, VIP).toString()));
+    return KIT.spawn(AnnouncerActor.create(context, new LaneEntityId(OURS, VIP)));
   }
 
   private static AnnouncerActor.HandOver handOver(Lane to) {

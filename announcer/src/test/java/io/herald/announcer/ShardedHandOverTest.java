@@ -78,7 +78,7 @@ class ShardedHandOverTest extends ThreeSpeakers {
   }
 
   private void tellAnnouncerOfB(String from, AnnouncerCommand message) {
-    AnnouncerSharding.tell(
+    AnnouncerActor.tell(
         speakers.get(from).kit().system(), new LaneEntityId(reports.get("b").lane(), VIP), message);
   }
 }

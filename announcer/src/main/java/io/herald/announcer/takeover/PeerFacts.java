@@ -1,5 +1,9 @@
 package io.herald.announcer.takeover;
 
+import io.herald.health.neighbor.NeighborPath;
+import io.herald.health.neighbor.NodeIdentity;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
@@ -11,6 +15,7 @@ import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,9 +39,11 @@ public final class PeerFacts {
   /** The minimum time after which other nodes can declare an isolated node failed. */
   private static final Duration MIN_ISOLATION = Duration.ofMillis(1500);
 
+  private record Reported(SpeakerReport report, long since) {}
+
   private final String node;
   private final LongSupplier nanoTime;
-  private final Reports reports;
+  private Map<String, Reported> reports = Map.of();
   private NodeView nodes = NodeView.EMPTY;
   private Map<String, NodeStatus> statuses = Map.of();
   private Map<String, NodeStatus> takeoverStatuses = Map.of();
@@ -45,7 +52,6 @@ public final class PeerFacts {
   PeerFacts(String node, LongSupplier nanoTime) {
     this.node = node;
     this.nanoTime = nanoTime;
-    this.reports = new Reports(node);
   }
 
   /**
@@ -54,7 +60,20 @@ public final class PeerFacts {
    * @return the nodes whose interfaces have changed, this one included
    */
   public Set<String> updateReports(Map<String, SpeakerReport> next) {
-    return reports.update(next, nanoTime.getAsLong());
+    long now = nanoTime.getAsLong();
+    Set<String> changed = new HashSet<>();
+    Map<String, Reported> all = new HashMap<>();
+    next.forEach(
+        (name, report) -> {
+          Reported before = reports.get(name);
+          boolean same = before != null && before.report().links().equals(report.links());
+          all.put(name, new Reported(report, same ? before.since() : now));
+          if (!same) {
+            changed.add(name);
+          }
+        });
+    reports = all;
+    return changed;
   }
 
   /** Sets the {@code host:port} of the speakers that the cluster reaches. */
@@ -100,12 +119,17 @@ public final class PeerFacts {
 
   /** The other node that has an interface with this hardware address. */
   public Optional<String> nodeOf(MacAddress mac) {
-    return reports.nodeOf(mac);
+    return reports.values().stream()
+        .map(Reported::report)
+        .filter(report -> report.links().stream().flatMap(Link::macs).anyMatch(mac::equals))
+        .map(SpeakerReport::node)
+        .filter(other -> !other.equals(node))
+        .findFirst();
   }
 
   /** The lane of a node's speaker, once it has reported. */
   public Optional<Lane> laneOf(String other) {
-    return reports.laneOf(other);
+    return Optional.ofNullable(reports.get(other)).map(known -> known.report().lane());
   }
 
   /**
@@ -127,12 +151,43 @@ public final class PeerFacts {
     return disconnected;
   }
 
+  /** The node whose speaker is the cluster's member at {@code host:port}. */
   Optional<String> nodeAt(String hostPort) {
-    return reports.nodeAt(hostPort);
+    return reports.entrySet().stream()
+        .filter(known -> known.getValue().report().lane().hostPort().equals(hostPort))
+        .map(Map.Entry::getKey)
+        .findFirst();
   }
 
+  /**
+   * The MAC addresses of the interfaces on which a candidate answers. Each costs a probe, so those
+   * of private bridges and tunnels are omitted if another interface is on this node's subnet.
+   */
   Set<MacAddress> macsOf(Candidate candidate) {
-    return reports.macsOf(candidate);
+    Reported known = reports.get(candidate.node());
+    if (known == null) {
+      return Set.of();
+    }
+    List<Link> selected =
+        known.report().links().stream()
+            .filter(link -> candidate.links().includes(link.name()))
+            .toList();
+    List<Link> near =
+        selected.size() < 2
+            ? selected
+            : selected.stream().filter(nearLinks(known.report())::contains).toList();
+    return (near.isEmpty() ? selected : near)
+        .stream().flatMap(Link::macs).collect(Collectors.toSet());
+  }
+
+  private List<Link> nearLinks(SpeakerReport other) {
+    Reported own = reports.get(node);
+    return own == null
+        ? List.of()
+        : NodeIdentity.of(other, List.of(other, own.report())).paths(own.report().links()).stream()
+            .filter(NeighborPath::sharesSubnet)
+            .flatMap(path -> path.remote().stream())
+            .toList();
   }
 
   boolean isDown(String other) {
@@ -155,9 +210,10 @@ public final class PeerFacts {
 
   boolean isSettledOwner(Candidate owner) {
     long now = nanoTime.getAsLong();
+    Reported known = reports.get(owner.node());
     return nodes.status(owner.node()) == NodeStatus.UP
         && isUnchangedFor(owner.node(), SETTLE_TIME)
-        && reports.areOlderThan(owner.node(), SETTLE_TIME.toNanos(), now);
+        && (known == null || now - known.since() > SETTLE_TIME.toNanos());
   }
 
   /** Returns the candidates that fail a check, or none if no other candidate can take over. */
@@ -165,7 +221,7 @@ public final class PeerFacts {
     if (nodes.failures().isEmpty()) {
       return Set.of();
     }
-    Set<String> unableCandidates = reports.candidatesWithoutCarrier(planned);
+    Set<String> unableCandidates = candidatesWithoutCarrier(planned);
     Set<String> failed = new HashSet<>();
     boolean replaceable = false;
     for (Candidate candidate : planned.candidates()) {
@@ -185,15 +241,15 @@ public final class PeerFacts {
   boolean isOutdone(Assignment assignment) {
     return assignment
         .candidate(node)
-        .map(own -> reports.fitness(own, assignment.address()))
+        .map(own -> fitness(own, assignment.address()))
         .filter(own -> !own.equals(Fitness.NONE))
-        .filter(own -> !reports.betterThan(own, assignment).isEmpty())
+        .filter(own -> !withBetterLinks(own, assignment).isEmpty())
         .isPresent();
   }
 
   /** Returns the other candidates that have no carrier or have to give way after a failed check. */
   Set<String> unable(Assignment planned) {
-    Set<String> unable = new HashSet<>(reports.candidatesWithoutCarrier(planned));
+    Set<String> unable = new HashSet<>(candidatesWithoutCarrier(planned));
     unable.addAll(failed(planned));
     unable.remove(node);
     return unable;
@@ -201,9 +257,48 @@ public final class PeerFacts {
 
   /** Returns the candidates that pass their checks and have better interfaces than {@code own}. */
   Set<String> betterThan(Fitness own, Assignment planned) {
-    return reports.betterThan(own, planned).stream()
+    return withBetterLinks(own, planned).stream()
         .filter(name -> !nodes.fails(name, planned.address()))
         .collect(Collectors.toSet());
+  }
+
+  /** The other candidates of an address that have no interface with a carrier for it. */
+  private Set<String> candidatesWithoutCarrier(Assignment assignment) {
+    Set<String> unable = Set.of();
+    for (Candidate candidate : assignment.candidates()) {
+      if (!candidate.node().equals(node) && !couldAnswer(candidate, assignment.address())) {
+        unable = unable.isEmpty() ? new HashSet<>() : unable;
+        unable.add(candidate.node());
+      }
+    }
+    return unable;
+  }
+
+  /** Returns the other candidates that can carry the address's traffic better than {@code own}. */
+  private Set<String> withBetterLinks(Fitness own, Assignment assignment) {
+    if (own.missing().isEmpty()) {
+      return Set.of();
+    }
+    return assignment.candidates().stream()
+        .filter(candidate -> !candidate.node().equals(node))
+        .filter(candidate -> couldAnswer(candidate, assignment.address()))
+        .filter(candidate -> fitness(candidate, assignment.address()).isBetterThan(own))
+        .map(Candidate::node)
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns a candidate's fitness according to its report, or the lowest without a report. */
+  private Fitness fitness(Candidate candidate, IpAddress address) {
+    Reported known = reports.get(candidate.node());
+    return known == null
+        ? Fitness.NONE
+        : Fitness.of(known.report().links(), candidate.links(), address);
+  }
+
+  /** A node without a report is assumed to have a usable interface. */
+  private boolean couldAnswer(Candidate candidate, IpAddress address) {
+    Reported known = reports.get(candidate.node());
+    return known == null || OwnLinks.carries(known.report().links(), address, candidate.links());
   }
 
   private boolean isUnchangedFor(String other, Duration time) {

@@ -22,12 +22,12 @@ import java.util.Optional;
  * unanswered, and if both nodes answer, epochs and names settle the conflict.
  */
 public final class Takeover {
-  private final Situation now;
-  private final Assignment plan;
+  private final Situation situation;
+  private final Assignment assignment;
 
-  private Takeover(Situation situation, Assignment plan) {
-    this.now = situation;
-    this.plan = plan;
+  private Takeover(Situation situation, Assignment assignment) {
+    this.situation = situation;
+    this.assignment = assignment;
   }
 
   /** Decides what this node does about an address. */
@@ -55,10 +55,10 @@ public final class Takeover {
   }
 
   private Decision decide() {
-    if (plan.candidates().isEmpty()) {
+    if (assignment.candidates().isEmpty()) {
       return new StopAnswering("no node may announce it");
     }
-    if (!now.carrier()) {
+    if (!situation.carrier()) {
       return new StopAnswering("no carrier");
     }
     Optional<Claim> competitor = winningCompetitor();
@@ -66,15 +66,15 @@ public final class Takeover {
       return new StopAnswering(
           "node " + competitor.get().node() + " answers with epoch " + competitor.get().epoch());
     }
-    if (!now.eligible()) {
+    if (!situation.eligible()) {
       return isAnswering()
           ? handOverToAny("this node is not eligible")
           : new StopAnswering("not eligible");
     }
-    if (isAnswering() && !now.betterCandidates().isEmpty()) {
+    if (isAnswering() && !situation.betterCandidates().isEmpty()) {
       return stepBack();
     }
-    if (plan.isOwnedBy(now.node())) {
+    if (assignment.isOwnedBy(situation.node())) {
       return planned();
     }
     return isAnswering() ? answeringUnplanned() : silentUnplanned();
@@ -87,15 +87,19 @@ public final class Takeover {
   private Optional<Claim> winningCompetitor() {
     return outrankingClaim()
         .filter(
-            competitor -> isAnswering() || now.status(competitor.node()) != NodeStatus.NODE_DOWN);
+            competitor ->
+                isAnswering() || situation.status(competitor.node()) != NodeStatus.NODE_DOWN);
   }
 
   /** The claim of another node that outranks ours or, while we are silent, the plan's. */
   private Optional<Claim> outrankingClaim() {
-    Claim planned = new Claim(plan.address(), owner(), plan.epoch(), false);
-    boolean confirmed = plan.isOwnedBy(now.node()) && plan.epoch() >= now.ownEpoch();
-    Claim effectiveClaim = now.ownClaim().filter(own -> !confirmed).orElse(planned);
-    return now.competitor().filter(competitor -> ClaimOrder.outranks(competitor, effectiveClaim));
+    Claim planned = new Claim(assignment.address(), owner(), assignment.epoch(), false);
+    boolean confirmed =
+        assignment.isOwnedBy(situation.node()) && assignment.epoch() >= situation.ownEpoch();
+    Claim effectiveClaim = situation.ownClaim().filter(own -> !confirmed).orElse(planned);
+    return situation
+        .competitor()
+        .filter(competitor -> ClaimOrder.outranks(competitor, effectiveClaim));
   }
 
   // ---- this node cannot carry the traffic, and another can
@@ -108,10 +112,11 @@ public final class Takeover {
    */
   private Decision stepBack() {
     String reason = "this node lacks an address or a route that others have";
-    return plan.candidates().stream()
+    return assignment.candidates().stream()
         .map(Candidate::node)
-        .filter(node -> now.hasBetterAlternative() && now.betterCandidates().contains(node))
-        .filter(node -> now.status(node) == NodeStatus.UP)
+        .filter(
+            node -> situation.hasBetterAlternative() && situation.betterCandidates().contains(node))
+        .filter(node -> situation.status(node) == NodeStatus.UP)
         .findFirst()
         .<Decision>map(node -> new HandOver(node, handOverEpoch(node), reason))
         .orElseGet(() -> new AnswerUntilReplaced(reason));
@@ -120,22 +125,22 @@ public final class Takeover {
   // ---- the plan names this node
 
   private Decision planned() {
-    long epoch = Math.max(plan.epoch(), now.ownEpoch());
-    if (now.competitorEpoch() > epoch || outrankingClaim().isPresent()) {
+    long epoch = Math.max(assignment.epoch(), situation.ownEpoch());
+    if (situation.competitorEpoch() > epoch || outrankingClaim().isPresent()) {
       // The node that had that epoch is gone or in doubt, and must not win with it later.
       Decision above =
           new Provisional(
-              nextEpoch(), "planned, above the epoch " + now.competitorEpoch() + " seen");
+              nextEpoch(), "planned, above the epoch " + situation.competitorEpoch() + " seen");
       return isAnswering() ? above : ifFree(above);
     }
-    if (epoch > plan.epoch()) {
+    if (epoch > assignment.epoch()) {
       return new Provisional(epoch, "planned, ahead of the plan's epoch");
     }
-    if (!isAnswering() && now.resuming()) {
+    if (!isAnswering() && situation.resuming()) {
       // Another node may have taken over since the plan was made.
       return ifFree(new Announce(epoch, "planned, after a silence"));
     }
-    return now.isNew()
+    return situation.isNew()
         ? ifFree(new Announce(epoch, "planned, new to the LAN"))
         : new Announce(epoch, "planned");
   }
@@ -148,8 +153,10 @@ public final class Takeover {
       return new Hold("nobody else can answer");
     }
     String node = first.get();
-    boolean ahead = now.ownEpoch() > plan.epoch() && plan.candidate(now.node()).isPresent();
-    if (node.equals(now.node())) {
+    boolean ahead =
+        situation.ownEpoch() > assignment.epoch()
+            && assignment.candidate(situation.node()).isPresent();
+    if (node.equals(situation.node())) {
       return ahead ? holding() : new Provisional(nextEpoch(), ownerIsGone());
     }
     if (!ahead) {
@@ -159,38 +166,41 @@ public final class Takeover {
   }
 
   private Decision holding() {
-    return now.probe() == WireProbe.SPEAKER && isAble(owner())
+    return situation.probe() == WireProbe.SPEAKER && isAble(owner())
         ? new HandOver(owner(), nextEpoch(), "the owner still answers on the LAN")
-        : new Provisional(now.ownEpoch(), "holding until the plan confirms");
+        : new Provisional(situation.ownEpoch(), "holding until the plan confirms");
   }
 
   /** Whether the owner should have its address back although we took it over. */
   private boolean giveBack() {
-    boolean back = now.status(owner()) == NodeStatus.UP && now.ownerSettled();
-    return isAble(owner()) && (back || now.probe() == WireProbe.SPEAKER);
+    boolean back = situation.status(owner()) == NodeStatus.UP && situation.ownerSettled();
+    return isAble(owner()) && (back || situation.probe() == WireProbe.SPEAKER);
   }
 
   private Decision silentUnplanned() {
-    if (plan.candidate(now.node()).isEmpty()) {
+    if (assignment.candidate(situation.node()).isEmpty()) {
       return new StopAnswering("not a candidate");
     }
     String node = firstInLine().orElseThrow();
-    if (node.equals(now.node())) {
+    if (node.equals(situation.node())) {
       return ifFree(new Provisional(nextEpoch(), ownerIsGone()));
     }
-    return node.equals(owner()) && now.status(node) == NodeStatus.LEAVING
+    return node.equals(owner()) && situation.status(node) == NodeStatus.LEAVING
         ? new Hold("the owner is leaving and hands over")
         : new StopAnswering("node " + node + " comes first");
   }
 
   /** The first candidate that may be alive: the owner unless suspected, a standby that is heard. */
   private Optional<String> firstInLine() {
-    return plan.candidates().stream().map(Candidate::node).filter(this::mayAnswer).findFirst();
+    return assignment.candidates().stream()
+        .map(Candidate::node)
+        .filter(this::mayAnswer)
+        .findFirst();
   }
 
   private boolean mayAnswer(String node) {
     return isAble(node)
-        && switch (now.status(node)) {
+        && switch (situation.status(node)) {
           case UP -> true;
           case LEAVING, SPEAKER_DOWN -> node.equals(owner()) && !isAnswering();
           case UNKNOWN -> node.equals(owner());
@@ -199,7 +209,7 @@ public final class Takeover {
   }
 
   private boolean isAble(String node) {
-    return !now.unableCandidates().contains(node);
+    return !situation.unableCandidates().contains(node);
   }
 
   // ---- probing the LAN
@@ -212,12 +222,12 @@ public final class Takeover {
     String reason = claim.reason();
     // A speaker that still answers for an address that is new to the plan has not read the plan
     // yet.
-    boolean leftOver = now.isNew() && !now.resuming();
-    return switch (now.probe()) {
+    boolean leftOver = situation.isNew() && !situation.resuming();
+    return switch (situation.probe()) {
       case NOT_ASKED -> new Probe(reason);
       case ASKED -> new Hold("the LAN is asked: " + reason);
       case SPEAKER -> leftOver ? claim : new Hold("a speaker answers on the LAN: " + reason);
-      case OTHER_HOST -> now.isNew() ? new StopAnswering("another host holds it") : claim;
+      case OTHER_HOST -> situation.isNew() ? new StopAnswering("another host holds it") : claim;
       case NOBODY, PROXY -> claim;
     };
   }
@@ -225,10 +235,10 @@ public final class Takeover {
   // ---- handing the address over
 
   private Decision handOverToAny(String reason) {
-    return plan.candidates().stream()
+    return assignment.candidates().stream()
         .map(Candidate::node)
-        .filter(node -> !node.equals(now.node()) && isAble(node))
-        .filter(node -> now.status(node) == NodeStatus.UP)
+        .filter(node -> !node.equals(situation.node()) && isAble(node))
+        .filter(node -> situation.status(node) == NodeStatus.UP)
         .findFirst()
         .<Decision>map(node -> new HandOver(node, handOverEpoch(node), reason))
         .orElseGet(() -> new Hold("nobody else can answer, though " + reason));
@@ -236,21 +246,21 @@ public final class Takeover {
 
   /** The plan's epoch if the plan names that node, else one above all that were seen. */
   private long handOverEpoch(String to) {
-    boolean planned = to.equals(owner()) && plan.epoch() > now.ownEpoch();
-    return planned ? plan.epoch() : nextEpoch();
+    boolean planned = to.equals(owner()) && assignment.epoch() > situation.ownEpoch();
+    return planned ? assignment.epoch() : nextEpoch();
   }
 
   private long nextEpoch() {
     return Claim.epochAfter(
-        Math.max(plan.epoch(), Math.max(now.ownEpoch(), now.competitorEpoch())));
+        Math.max(assignment.epoch(), Math.max(situation.ownEpoch(), situation.competitorEpoch())));
   }
 
   private boolean isAnswering() {
-    return now.ownClaim().isPresent();
+    return situation.ownClaim().isPresent();
   }
 
   private String owner() {
-    return plan.candidates().get(0).node();
+    return assignment.candidates().get(0).node();
   }
 
   private String ownerIsGone() {

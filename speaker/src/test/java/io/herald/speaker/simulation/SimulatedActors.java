@@ -1,5 +1,7 @@
 package io.herald.speaker.simulation;
 
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
@@ -11,6 +13,7 @@ import io.herald.announcer.AnnouncerListener;
 import io.herald.announcer.ControllerCommand;
 import io.herald.announcer.SpeakerOutput;
 import io.herald.announcer.lane.LaneEntityId;
+import io.herald.announcer.takeover.SituationTracker;
 import io.herald.health.NodeEvidence;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Claim;
@@ -31,13 +34,16 @@ final class SimulatedActors implements SpeakerOutput {
   /** A local message takes some time, so that a loop of messages cannot stop the clock. */
   private static final long LOCAL_DELAY = World.MS / 20;
 
-  final AnnouncementCore core;
-
   private final Speaker speaker;
   private final Machine machine;
   private final World world;
   private final AnnouncerContext context;
-  private final Map<IpAddress, AnnouncerActor> announcers = new HashMap<>();
+  private final AnnouncementCore core;
+
+  /** Gets the same node states as the core, and so marks the same claims as in doubt. */
+  private final SituationTracker tracker;
+
+  private final Map<IpAddress, Receive<AnnouncerCommand>> announcers = new HashMap<>();
   private final Map<ControllerCommand, Long> timers = new HashMap<>();
 
   /** The claims of other nodes that have caused the message that is being handled. */
@@ -56,6 +62,12 @@ final class SimulatedActors implements SpeakerOutput {
             AnnouncerListener.NONE,
             () -> world.now);
     core = new AnnouncementCore(context, onLaneStarted);
+    tracker = new SituationTracker(machine.name, machine.wire.announced(), context.nanoTime());
+  }
+
+  /** Returns this node's claim on an address, marked if it is in doubt. */
+  Optional<Claim> ownClaim(IpAddress address) {
+    return tracker.own().claim(address);
   }
 
   /** Returns the claim to which this node is giving up an address now, if there is one. */
@@ -79,7 +91,12 @@ final class SimulatedActors implements SpeakerOutput {
   public void toController(ControllerCommand message) {
     deliver(
         message instanceof ControllerCommand.ClaimsHeard heard ? heard.claims() : List.of(),
-        () -> core.handle(message));
+        () -> {
+          if (message instanceof ControllerCommand.HealthChanged changed) {
+            tracker.updateNodes(changed.health().view());
+          }
+          core.handle(message);
+        });
   }
 
   @Override
@@ -118,21 +135,31 @@ final class SimulatedActors implements SpeakerOutput {
     }
   }
 
-  private AnnouncerActor start(IpAddress address) {
-    AtomicReference<AnnouncerActor> announcer = new AtomicReference<>();
+  private Receive<AnnouncerCommand> start(IpAddress address) {
+    AtomicReference<Receive<AnnouncerCommand>> announcer = new AtomicReference<>();
     Consumer<AnnouncerCommand> mailbox =
         message ->
             deliver(
                 message instanceof HandOverDone done ? List.of(done.claim()) : List.of(),
                 () -> handle(address, announcer.get(), message));
-    announcer.set(new AnnouncerActor(new Mailbox<>(machine.host(), mailbox), context, address));
+    announcer.set(
+        new AnnouncerActor(new Mailbox<>(machine.host(), mailbox), context, address)
+            .createReceive());
     return announcer.get();
   }
 
   /** A message to an announcer that has stopped is lost. */
-  private void handle(IpAddress address, AnnouncerActor announcer, AnnouncerCommand message) {
-    if (announcers.get(address) == announcer && !announcer.handle(message)) {
-      announcers.remove(address);
+  private void handle(
+      IpAddress address, Receive<AnnouncerCommand> announcer, AnnouncerCommand message) {
+    try {
+      if (announcers.get(address) == announcer
+          && Behaviors.stopped().equals(announcer.receiveMessage(message))) {
+        announcers.remove(address);
+      }
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
     }
   }
 

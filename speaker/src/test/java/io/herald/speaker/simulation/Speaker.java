@@ -290,12 +290,7 @@ final class Speaker implements KubeletProbes {
         .yieldingTo(address)
         .ifPresent(
             other ->
-                actors
-                    .core
-                    .tracker()
-                    .own()
-                    .claim(address)
-                    .ifPresent(mine -> world.epochs.givesWay(mine, other)));
+                actors.ownClaim(address).ifPresent(mine -> world.epochs.givesWay(mine, other)));
   }
 
   // ---- pauses and shutdowns

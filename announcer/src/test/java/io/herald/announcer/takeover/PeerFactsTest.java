@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests which MAC addresses of node "b" are probed by node "a" before a takeover. */
-class ReportsTest {
+class PeerFactsTest {
   private static final Link ETH0 = link("eth0", 1, "192.0.2.2/24");
   private static final Link BRIDGE = link("docker0", 2, "172.17.0.1/16");
   private static final Link TUNNEL = link("cilium_vxlan", 3, "fe80::3/64");
@@ -41,9 +41,9 @@ class ReportsTest {
   }
 
   private static Set<MacAddress> macsOf(LinkSelection selection, Link... links) {
-    Reports reports = new Reports("a");
-    reports.update(Map.of("a", A, "b", report("b", "192.0.2.2", links)), 0);
-    return reports.macsOf(new Candidate("b", selection));
+    PeerFacts peers = new PeerFacts("a", () -> 0);
+    peers.updateReports(Map.of("a", A, "b", report("b", "192.0.2.2", links)));
+    return peers.macsOf(new Candidate("b", selection));
   }
 
   @Test
@@ -67,14 +67,14 @@ class ReportsTest {
 
   @Test
   void ownReportIsMissing_allInterfacesAreProbed() {
-    Reports reports = new Reports("a");
-    reports.update(Map.of("b", report("b", "192.0.2.2", ETH0, BRIDGE)), 0);
-    assertThat(reports.macsOf(new Candidate("b", LinkSelection.ALL)))
+    PeerFacts peers = new PeerFacts("a", () -> 0);
+    peers.updateReports(Map.of("b", report("b", "192.0.2.2", ETH0, BRIDGE)));
+    assertThat(peers.macsOf(new Candidate("b", LinkSelection.ALL)))
         .containsExactlyInAnyOrder(mac(1), mac(2));
   }
 
   @Test
   void candidateHasNoReport_nothingIsProbed() {
-    assertThat(new Reports("a").macsOf(new Candidate("b", LinkSelection.ALL))).isEmpty();
+    assertThat(new PeerFacts("a", () -> 0).macsOf(new Candidate("b", LinkSelection.ALL))).isEmpty();
   }
 }
