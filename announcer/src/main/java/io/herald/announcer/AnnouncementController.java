@@ -22,16 +22,20 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The actor, one per speaker, that runs {@link AnnouncementCore}. Its mailbox puts plans, claims
- * and views of the other nodes in order, and it carries the core's output.
+ * The actor, one on each speaker, that decides which addresses this node announces. Its mailbox
+ * serializes plans, node health, probe results and messages from other speakers. The decisions are
+ * made in {@link AnnouncementCore}; this class connects that logic to Akka by implementing {@link
+ * SpeakerOutput}.
  */
 public final class AnnouncementController implements SpeakerOutput {
 
   /**
-   * The other parts of the speaker.
+   * The destinations of the controller's messages, other than announcers and other controllers.
    *
-   * @param allocator the allocator, wherever it runs
-   * @param claimSender carries claims to a node that the cluster does not reach
+   * @param allocator reaches the allocator, on whichever node it runs
+   * @param health passes evidence that another node is alive to this speaker's health monitor
+   * @param claimSender sends the named node a list of the addresses that this node announces. It
+   *     uses the heartbeat sockets, and so reaches nodes that the Akka cluster does not
    */
   public record Receivers(
       ActorRef<AllocatorCommand> allocator,
@@ -57,10 +61,13 @@ public final class AnnouncementController implements SpeakerOutput {
   }
 
   /**
-   * Creates the actor.
+   * Creates the controller's behavior, which also starts Cluster Sharding for the announcers.
    *
-   * @param wire holds the addresses that this node answers for, and outlives this actor
-   * @param onReady called once, on the actor's thread, when this node's lane has started
+   * @param node the name of this node
+   * @param wire the packet I/O, which stores the addresses that this node answers for and outlives
+   *     this actor
+   * @param onReady called once, on the actor's thread, when this speaker's shard is running and
+   *     announcers can start in it
    */
   public static Behavior<ControllerCommand> create(
       String node,

@@ -28,16 +28,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this node announce the right addresses. Each message updates the {@link SituationTracker},
- * and {@link Reconciliation} then acts on the affected addresses. {@link AnnouncementController}
- * passes it one message at a time, and so does the simulation.
+ * The logic of {@link AnnouncementController}, which makes this node announce the right addresses.
+ * Each message updates the facts in {@link SituationTracker}, and {@link Reconciliation} then acts
+ * on the affected addresses. The class needs no actor system, so the deterministic simulation runs
+ * it too. Not thread-safe.
+ *
+ * <p>When the actor system is replaced, the packet I/O keeps answering. The next instance starts
+ * from the previous plan, reads the announced addresses from the packet I/O, and decides about each
+ * as usual. Conflicts are resolved over the heartbeat sockets even before there is a cluster.
  */
 public final class AnnouncementCore {
 
-  /** The time between two ticks, on which pending addresses are reconciled. */
+  /**
+   * The interval of the controller's timer. Each tick retries unfinished decisions, and tells the
+   * other speakers again about the takeovers that the plan does not show yet.
+   */
   public static final Duration TICK = Duration.ofMillis(500);
 
-  /** An address that no pool has (0.0.0.0). Its announcer only serves to start the shard. */
+  /** The address (0.0.0.0) of the announcer that only serves to start this speaker's shard. */
   private static final IpAddress PLACEHOLDER = IpAddress.first(IpFamily.IPV4);
 
   private static final Logger log = LoggerFactory.getLogger(AnnouncementCore.class);
@@ -53,7 +61,12 @@ public final class AnnouncementCore {
   private final PodShutdown podShutdown;
   private boolean shardStarted;
 
-  /** {@code onReady} runs once when this node's lane has started. Only then may a plan name it. */
+  /**
+   * Creates the controller's logic.
+   *
+   * @param onReady runs once, when this speaker's shard is running. The plan must not give this
+   *     node an address before that, because no announcer could start
+   */
   public AnnouncementCore(AnnouncerContext context, Runnable onReady) {
     this.context = context;
     this.onReady = onReady;
@@ -79,8 +92,8 @@ public final class AnnouncementCore {
     } else if (command instanceof ClaimsHeard heard) {
       onClaimsHeard(heard);
     } else if (command instanceof CompetitorSeen seen) {
-      // The stand-in targets are updated on the next tick, as thousands of these can arrive at
-      // once.
+      // Leave the update of the nodes that this speaker stands in for to the next tick. It scans
+      // the whole plan, and thousands of these messages can arrive at once.
       claims.onCompetitorSeen(seen.address(), seen.mac());
       standIn.markOutdated();
     } else if (command instanceof HandOverRequested requested) {
@@ -145,7 +158,7 @@ public final class AnnouncementCore {
   private void onSilenced(Set<IpAddress> addresses) {
     log.atWarn()
         .addKeyValue("addresses", addresses.size())
-        .log("not answering until the LAN has been probed");
+        .log("the process was paused; not answering until the LAN has been probed");
     addresses.forEach(reconciliation::reconcile);
   }
 
@@ -153,7 +166,8 @@ public final class AnnouncementCore {
     boolean repeated = heard.claims().stream().allMatch(tracker::isRepeated);
     heard.claims().forEach(claim -> claims.onClaim(claim, heard.viaHeartbeat()));
     peers.confirmClaimants(heard.claims());
-    // Around a partition, every speaker repeats its claims to all others twice a second.
+    // Skip the costly stand-in update if the message only repeats earlier ones. Around a partition,
+    // every speaker repeats its list of addresses to all others twice a second.
     if (!repeated || standIn.isOutdated()) {
       standIn.update();
     }
@@ -164,7 +178,8 @@ public final class AnnouncementCore {
       shardStarted = true;
       onReady.run();
       tracker.candidacies().forEach(reconciliation::reconcile);
-      // The allocator may have forgotten what an earlier actor system left on the wire.
+      // Report the addresses that this node kept announcing while its actor system was replaced,
+      // because the allocator may no longer know about them.
       tracker.own().claims().forEach(claim -> context.out().toController(new ClaimChanged(claim)));
     }
   }

@@ -258,7 +258,7 @@ public final class AnnouncerActor {
   }
 
   /**
-   * Takes an address from another speaker and confirms that, if this node can announce it. A
+   * Announces a handed-over address, if this node can, and confirms that to the old owner. A
    * speaker that gets no confirmation goes on answering, and asks again.
    */
   private Behavior<AnnouncerCommand> onAcceptHandOver(AcceptHandOver command) {

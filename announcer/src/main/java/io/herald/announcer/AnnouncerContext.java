@@ -18,9 +18,10 @@ import org.slf4j.LoggerFactory;
  * The dependencies that the controller and all announcers of one speaker share.
  *
  * @param node the name of this node
- * @param lane the shard of this process
- * @param wire holds the addresses that this node answers for
- * @param links this node's currently usable interfaces
+ * @param lane this speaker's cluster member ID, which is also the ID of its shard
+ * @param wire the packet I/O, which stores the addresses that this node answers for
+ * @param out sends messages to other actors and other speakers
+ * @param links this node's usable interfaces, which the controller updates and the announcers read
  */
 public record AnnouncerContext(
     String node,
@@ -47,12 +48,15 @@ public record AnnouncerContext(
     return nanoTime.getAsLong();
   }
 
-  /** Returns the wire's entry for the address, if this node answers for it. */
+  /** Returns how this node announces the address, or empty if it does not answer for it. */
   Optional<AnnouncedAddress> announcedAddress(IpAddress address) {
     return Optional.ofNullable(wire.announced().get(address));
   }
 
-  /** Stops answering for an address at once. */
+  /**
+   * Stops answering ARP or NDP for the address of {@code own} at once, and notifies the controller
+   * and the listener.
+   */
   void stop(Claim own, String reason) {
     wire.withdraw(own.address());
     log.atInfo()
@@ -63,12 +67,14 @@ public record AnnouncerContext(
     listener.stopped(own.address());
   }
 
-  /** The interfaces of this node that the address is announced on. */
+  /** Returns the interfaces of this node on which the assignment's address is to be announced. */
   LinkSelection linksIn(Assignment assignment) {
     return AnnouncedAddress.linksOf(node, assignment);
   }
 
-  /** Whether this node would take the address if it were handed over now. */
+  /**
+   * Returns whether this node would take the assignment's address if another node handed it over.
+   */
   boolean accepts(Assignment handed) {
     return links.get().accepts(handed.address(), linksIn(handed));
   }

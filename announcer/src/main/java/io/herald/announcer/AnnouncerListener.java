@@ -4,26 +4,37 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 
 /**
- * Receives the events of this node's announcers, for metrics and {@code /state}. It is called on
- * the actors' threads and must not block.
+ * Receives the events of this node's announcers, for metrics and the {@code /state} endpoint. The
+ * methods are called on the actors' threads and must not block.
  */
 public interface AnnouncerListener {
 
   /** A listener that ignores everything. */
   AnnouncerListener NONE = new AnnouncerListener() {};
 
-  /** This node has stopped announcing {@code address}. */
+  /** Called when this node has stopped answering for {@code address}. */
   default void stopped(IpAddress address) {}
 
-  /** Another host answers for an address that is in use and that this node is about to announce. */
+  /**
+   * Called when this node probes an address before announcing it, and a host that is not a speaker
+   * replies from {@code mac}. It is called only for addresses that Herald has announced before,
+   * which this node takes despite the conflict.
+   */
   default void claimed(IpAddress address, MacAddress mac) {}
 
-  /** This node considers {@code node} dead and may take over its addresses. */
+  /**
+   * Called when this node starts to consider {@code node} dead, and may take over its addresses.
+   */
   default void lost(String node) {}
 
-  /** This node has taken over an address from a dead node, ahead of the plan. */
+  /**
+   * Called when this node has taken over an address on its own, before the plan confirms the move.
+   */
   default void tookOver(IpAddress address) {}
 
-  /** A node that was considered dead, or had lost a carrier, is back. */
+  /**
+   * Called when a node that was considered dead is up again, or when one of a node's interfaces has
+   * regained its carrier.
+   */
   default void returned(String node) {}
 }

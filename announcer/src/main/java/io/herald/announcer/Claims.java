@@ -15,13 +15,24 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Sends this node's claims (see {@link Claim}) to the other speakers and the allocator, and
- * compares their claims with its own. Speakers that the cluster does not reach get them through the
- * heartbeat sockets. This class is part of {@link AnnouncementController} and runs on its thread.
+ * Exchanges claims, the messages in which a node says that it announces an address, and so resolves
+ * conflicts between speakers. This class runs on the thread of {@link AnnouncementController}.
+ *
+ * <p>A node that receives a claim that outranks its own ({@link ClaimOrder}) withdraws the address
+ * at once. A node that receives a lower claim replies with its own, and repeats its gratuitous
+ * frames so that clients end up with the right MAC address.
+ *
+ * <p>Claims travel through the Akka cluster twice a second until the plan confirms them. They also
+ * go over the heartbeat sockets to speakers that the cluster does not reach or that have just
+ * returned, because Akka takes seconds to reconnect. A node that was cut off therefore yields about
+ * 50 ms after the partition ends.
  */
 final class Claims {
 
-  /** How long claims are repeated to speakers that have just joined, in case the first is lost. */
+  /**
+   * For how long after a change of cluster members the messages of {@link #tellNewcomers} are
+   * repeated, in case a new member misses the first one.
+   */
   private static final Duration NEW_MEMBER_PERIOD = Duration.ofSeconds(5);
 
   private final AnnouncerContext speaker;
@@ -38,7 +49,8 @@ final class Claims {
   }
 
   /**
-   * Records that this node's claim on {@code address} has changed.
+   * Records that this node has started or stopped announcing {@code address}, or changed its epoch.
+   * The changes are sent in batches.
    *
    * @return whether this starts a new batch, so that the caller has to schedule {@link
    *     #tellChanged}
@@ -47,13 +59,21 @@ final class Claims {
     return changedAddresses.add(address) && changedAddresses.size() == 1;
   }
 
-  /** Holds back doubtful claims, since the plan would follow them even if the owner is alive. */
+  /**
+   * Tells the allocator which addresses this node announces. Takeovers that are less than a second
+   * old, or were made while this node seemed cut off, are held back: the allocator would move those
+   * addresses here even if their owners were still alive.
+   */
   private void tellAllocator(List<Claim> claims) {
     OtherSpeakers.messages(claims.stream().filter(tracker.own()::isCertain).toList())
         .forEach(message -> speaker.out().toAllocator(new Announced(message)));
   }
 
-  /** Sends the changed claims. Other speakers learn the confirmed ones from the plan. */
+  /**
+   * Reports the addresses that this node has started to announce since the last call. The allocator
+   * gets planned and unplanned ones. The other speakers get only those that the plan has not
+   * confirmed, because they find the rest in the plan.
+   */
   void tellChanged() {
     List<Claim> started =
         changedAddresses.stream()
@@ -67,9 +87,11 @@ final class Claims {
   }
 
   /**
-   * Handles another speaker's claim, and decides again if this node answers for the address.
+   * Handles another speaker's message that it announces an address. If this node answers for the
+   * same address, it either yields or tells the other speaker that it has the higher rank.
    *
-   * @param viaHeartbeat whether it came over the heartbeat sockets, which the reply must use too
+   * @param viaHeartbeat whether the message came over the heartbeat sockets instead of the Akka
+   *     cluster. The reply then takes that route too
    */
   void onClaim(Claim claim, boolean viaHeartbeat) {
     IpAddress address = claim.address();
@@ -99,12 +121,19 @@ final class Claims {
     }
   }
 
-  /** Sends all claims to a node that is back, since it may answer for the same addresses. */
+  /**
+   * Tells a node whose heartbeats have started or resumed which addresses this node announces,
+   * since both may be answering for the same ones.
+   */
   void tellAll(String node) {
     speaker.out().toNode(node, tracker.own().claims());
   }
 
-  /** Handles a speaker that was seen announcing one of this node's addresses. */
+  /**
+   * Handles a frame in which another speaker, with MAC address {@code mac}, announces an address
+   * that this node answers for. This node sends that speaker its own epoch, or guesses the
+   * speaker's epoch if the two cannot compare them.
+   */
   void onCompetitorSeen(IpAddress address, MacAddress mac) {
     tracker.peers().nodeOf(mac).ifPresent(node -> onCompetitorSeen(address, node));
   }
@@ -123,9 +152,12 @@ final class Claims {
   }
 
   /**
-   * Sends the claims if speakers may just have joined the cluster.
+   * Tells all speakers about this node's unconfirmed takeovers and about speakers that are down, if
+   * the cluster's members have changed in the last 5 s. A speaker that has just joined cannot find
+   * either in the plan.
    *
-   * @param downClaims the claims of speakers that are down
+   * @param downClaims supplies one message in the name of each speaker that is down while its node
+   *     works
    */
   void tellNewcomers(Supplier<List<Claim>> downClaims) {
     if (membersChangedAt.isPresent()
@@ -136,8 +168,9 @@ final class Claims {
   }
 
   /**
-   * Repeats the claims that the plan has not confirmed. A claim that is not repeated expires, and a
-   * speaker that returns after a partition has not received it yet.
+   * Sends this node's takeovers again until the plan confirms them, because other speakers discard
+   * a takeover that is not repeated for 2 s. Speakers that the Akka cluster may not reach, as after
+   * a partition, get all of this node's addresses over the heartbeat sockets.
    */
   void repeat() {
     List<Claim> provisional = tracker.own().provisional();

@@ -21,80 +21,110 @@ import java.util.function.Consumer;
 /** The messages to this node's {@link AnnouncementController}. */
 public sealed interface ControllerCommand {
 
-  /** The last plan of this process's previous actor system. It arrives before any other plan. */
+  /**
+   * Passes on the last plan that this process had before its actor system was replaced. This
+   * message arrives before any {@link PlanChanged}.
+   */
   record Resume(Plan plan) implements ControllerCommand {}
 
-  /** A newer plan, or the first one. */
+  /** The first plan, or a newer one, has reached this speaker. */
   record PlanChanged(Plan plan) implements ControllerCommand {}
 
-  /** The reports of all speakers, this one included, by node name. */
+  /**
+   * A speaker has published a new report of its interfaces and its state.
+   *
+   * @param reports the current reports of all speakers, including this one, by node name
+   */
   record ReportsChanged(Map<String, SpeakerReport> reports) implements ControllerCommand {}
 
-  /** This node's usable interfaces. */
+  /** This node's interfaces have changed, and {@code links} lists all usable ones. */
   record LinksChanged(List<Link> links) implements ControllerCommand {}
 
   /**
-   * This speaker is about to stop: hand every address over to its first living standby.
+   * Tells the controller to hand each address over to its first live standby, because this speaker
+   * is about to stop. This works without an allocator.
    *
-   * @param replyTo is told when no address is left that another node could take now or soon
+   * @param replyTo is told when this node has no address left that another node could take soon
    */
   record Drain(ActorRef<Done> replyTo) implements ControllerCommand {}
 
   /**
-   * This speaker's pod is stopping but its node stays up, so other speakers will stand in for it
-   * and no address moves.
+   * Tells the controller that this speaker's pod is terminating while its node stays up. No address
+   * moves, because other speakers will answer ARP and NDP in this node's name.
    *
-   * @param since when this speaker told the others that it is leaving, as {@link System#nanoTime}
-   * @param leaving tells the others whether this speaker is leaving
-   * @param replyTo is told when another speaker stands in for this node
+   * @param since when this speaker's heartbeats began to say that it is leaving, by {@link
+   *     System#nanoTime}
+   * @param leaving sets or clears the "leaving" flag in this speaker's heartbeats
+   * @param replyTo is told when the speaker may exit: another speaker can stand in for this node,
+   *     or none is left
    */
   record StepAside(long since, Consumer<Boolean> leaving, ActorRef<Done> replyTo)
       implements ControllerCommand {}
 
-  /** This node has started or stopped answering with this claim. */
+  /**
+   * This node has started or stopped answering for the address in {@code claim}, or changed its
+   * epoch.
+   */
   record ClaimChanged(Claim claim) implements ControllerCommand {}
 
   /**
-   * Claims of another speaker.
+   * Another speaker has sent a list of addresses that it announces, with their epochs.
    *
-   * @param viaHeartbeat whether they came over the heartbeat sockets, which the reply must use too
+   * @param viaHeartbeat whether the list came over the heartbeat sockets instead of the Akka
+   *     cluster. A reply then takes that route too
    */
   record ClaimsHeard(List<Claim> claims, boolean viaHeartbeat) implements ControllerCommand {}
 
   /**
-   * The wire has withdrawn these addresses, because this process was paused for so long that other
-   * nodes may have taken them over.
+   * The packet I/O has stopped answering for these addresses, because this process was paused for
+   * so long that other nodes may have taken them over.
    */
   record Silenced(Set<IpAddress> addresses) implements ControllerCommand {}
 
-  /** Another speaker, with this hardware address, announces an address that this node announces. */
+  /**
+   * A frame on the LAN shows that another speaker, with this MAC address, announces an address that
+   * this node answers for.
+   */
   record CompetitorSeen(IpAddress address, MacAddress mac) implements ControllerCommand {}
 
   /**
-   * Another speaker hands an address over to this node.
+   * Another speaker asks this node to take over an address in a planned move. The request normally
+   * comes straight to the controller, and through Cluster Sharding only while Akka's receptionist
+   * does not list this speaker.
    *
-   * @param waiting the announcer that received the request, if it came through the sharding
+   * @param waiting the local announcer that passed the request on and awaits the controller's
+   *     reply; empty if the request came straight to the controller
    */
   record HandOverRequested(HandOverRequest hand, Optional<ActorRef<AnnouncerCommand>> waiting)
       implements ControllerCommand {}
 
-  /** The state of another node has changed. */
+  /** The health monitor's view of the nodes has changed, for example because one is now dead. */
   record HealthChanged(NodeHealthView health) implements ControllerCommand {}
 
-  /** The {@code host:port} of each speaker that the cluster reaches. */
+  /**
+   * The set of speakers that the Akka cluster reaches has changed.
+   *
+   * @param hostPorts the {@code host:port} of each of those speakers
+   */
   record Connected(Set<String> hostPorts) implements ControllerCommand {}
 
-  /** A probe of the LAN has ended. */
+  /** An ARP or NDP probe, which asks whether any host on the LAN has an address, has ended. */
   record Probed(ProbeResult result) implements ControllerCommand {}
 
-  /** The messages without content. */
+  /** The messages without content, which the controller sends to itself. */
   enum Signal implements ControllerCommand {
     TICK,
-    /** Claims have changed and have to be sent to the other speakers. */
+    /**
+     * Report the addresses that this node has started to announce to the other speakers and the
+     * allocator.
+     */
     TELL_CHANGED,
-    /** A node is back, and may have announced the same addresses as this node meanwhile. */
+    /**
+     * Repeat the gratuitous frames for all of this node's addresses. A node that seemed dead is
+     * back, and may have pointed clients to itself in the meantime.
+     */
     REANNOUNCE,
-    /** The first entity of this node's lane is running. */
+    /** This speaker's shard is running, so announcers can start without the shard coordinator. */
     LANE_STARTED
   }
 }

@@ -9,13 +9,14 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides when a speaker that hands over its addresses may stop: once it has none left that another
- * node can take. This class is part of {@link AnnouncementController} and runs on its thread.
+ * node can take. This class runs on the thread of {@link AnnouncementController}.
  */
 final class NodeShutdown {
 
   /**
-   * How long to wait for an unreachable standby. Most return quickly, and a hand-over is faster
-   * than a takeover. This must be much less than {@code herald.cluster.leave-timeout}.
+   * How long a stopping speaker waits for an unreachable standby to return and take an address.
+   * Most return quickly, and a hand-over disturbs clients less than a takeover. This must be much
+   * less than {@code herald.cluster.leave-timeout}.
    */
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(2);
 
@@ -35,7 +36,10 @@ final class NodeShutdown {
     draining = Optional.of(new Draining(nanoTime.getAsLong(), whenDone));
   }
 
-  /** Lets the speaker stop if it may. Call it regularly and after each withdrawal. */
+  /**
+   * Runs the callback given to {@link #begin} if no address is left to hand over. Call this method
+   * on each tick, and whenever this node has stopped answering for an address.
+   */
   void advance() {
     if (draining.filter(this::isDone).isPresent()) {
       Runnable done = draining.get().whenDone();

@@ -19,10 +19,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The speakers that the cluster reaches, as the receptionist lists them. A message for an announcer
- * on another node goes to that node's speaker and not through the sharding, which may have to ask
- * its coordinator first. The coordinator may run on the very node whose addresses have to move.
- * Thread-safe.
+ * Finds the other speakers through Akka's receptionist, and sends messages to them. Thread-safe.
+ *
+ * <p>A message for an announcer on another node goes straight to that node's controller if
+ * possible. Cluster Sharding may have to ask its coordinator first, which may run on the very node
+ * whose addresses have to move.
  */
 final class OtherSpeakers {
 
@@ -32,17 +33,24 @@ final class OtherSpeakers {
   private static final ServiceKey<TakeoverCommand> TAKEOVERS =
       ServiceKey.create(TakeoverCommand.class, "takeover");
 
-  /** This many fit into Akka's frame even if the node's name is as long as a name can be. */
+  /**
+   * The number of {@link Claim} records that fit into one Akka remoting frame, even if the node's
+   * name has the maximum length.
+   */
   private static final int MAX_CLAIMS_PER_MESSAGE = 400;
 
   private volatile Set<ActorRef<AnnouncerCommand>> announcers = Set.of();
   private volatile Set<ActorRef<TakeoverCommand>> takeovers = Set.of();
 
-  /** Registers this speaker, and subscribes the actor to the list of speakers. */
+  /**
+   * Registers the controller with Akka's receptionist, so that other speakers can send to it, and
+   * subscribes to the list of all registered speakers.
+   */
   void join(ActorContext<ControllerCommand> context) {
     ActorRef<Receptionist.Command> receptionist = context.getSystem().receptionist();
     ActorRef<ControllerCommand> self = context.getSelf();
-    // The receptionist refuses a subscriber that is registered itself.
+    // Subscribe through a child actor, because the receptionist refuses a subscriber that is itself
+    // registered.
     ActorRef<Receptionist.Listing> listings =
         context.spawn(
             Behaviors.receiveMessage(
@@ -80,20 +88,23 @@ final class OtherSpeakers {
     }
   }
 
-  /** Returns the {@code host:port} of every speaker that can receive claims. */
+  /** Returns the {@code host:port} of every other speaker that Akka's receptionist lists. */
   private Set<String> hostPorts() {
     return takeovers.stream()
         .flatMap(speaker -> hostPort(speaker).stream())
         .collect(Collectors.toSet());
   }
 
-  /** The {@code host:port} of an actor in another process. */
+  /** Returns the {@code host:port} of an actor's system, or empty if the actor is local. */
   static Optional<String> hostPort(ActorRef<?> actor) {
     Address address = actor.path().address();
     return address.getHost().flatMap(host -> address.getPort().map(port -> host + ":" + port));
   }
 
-  /** Sends claims to every speaker, including this one. */
+  /**
+   * Tells every speaker in the Akka cluster, including this one, that the addresses in {@code
+   * claims} are announced.
+   */
   void tell(List<Claim> claims) {
     for (List<Claim> part : messages(claims)) {
       TakeoverCommand.Claims message = new TakeoverCommand.Claims(part);
@@ -101,7 +112,13 @@ final class OtherSpeakers {
     }
   }
 
-  /** Sends a message from the speaker of {@code own} to an announcer on any node. */
+  /**
+   * Sends a message to the announcer {@code id}. The message goes to the controller on that
+   * announcer's node if that is another node and the receptionist lists it, and otherwise through
+   * Cluster Sharding.
+   *
+   * @param own this speaker's cluster member ID
+   */
   void send(ActorSystem<?> system, Lane own, LaneEntityId id, AnnouncerCommand message) {
     at(id.lane())
         .filter(other -> !id.lane().equals(own))
@@ -109,14 +126,17 @@ final class OtherSpeakers {
             other -> other.tell(message), () -> AnnouncerActor.tell(system, id, message));
   }
 
-  /** The speaker that runs this lane. */
+  /**
+   * Returns the reference at which the speaker with this cluster member ID receives hand-over
+   * requests, if Akka's receptionist lists it.
+   */
   private Optional<ActorRef<AnnouncerCommand>> at(Lane lane) {
     return announcers.stream()
         .filter(speaker -> hostPort(speaker).filter(lane.hostPort()::equals).isPresent())
         .findAny();
   }
 
-  /** Splits claims into parts that fit into a message. */
+  /** Splits a list into sublists that each fit into one Akka message. */
   static List<List<Claim>> messages(List<Claim> claims) {
     List<List<Claim>> parts = new ArrayList<>();
     for (int from = 0; from < claims.size(); from += MAX_CLAIMS_PER_MESSAGE) {

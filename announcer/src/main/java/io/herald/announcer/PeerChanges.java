@@ -25,14 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Acts on what changes about other nodes: it decides again for the addresses that they share with
- * this node. It runs on the thread of {@link AnnouncementController}.
+ * Reacts when another node's health or interfaces change, by deciding again about each address for
+ * which both that node and this one are owner or standby. A takeover starts here. This class runs
+ * on the thread of {@link AnnouncementController}.
  */
 final class PeerChanges {
 
   private static final Logger log = LoggerFactory.getLogger(PeerChanges.class);
 
-  /** By then a returning node has received the claims, and the lower epoch has yielded. */
+  /**
+   * How long after a dead node's return this node repeats its gratuitous frames. By then the two
+   * nodes have compared their epochs, and the one with the lower epoch has stopped answering.
+   */
   private static final Duration REANNOUNCE_AFTER = Duration.ofMillis(200);
 
   private final AnnouncerContext speaker;
@@ -40,7 +44,7 @@ final class PeerChanges {
   private final Reconciliation reconciliation;
   private final Claims claims;
 
-  /** How many interfaces of each node have a carrier. */
+  /** The number of interfaces with a carrier in each node's last report, by node name. */
   private final Map<String, Long> carriers = new HashMap<>();
 
   private Map<String, NodeState> states = Map.of();
@@ -79,14 +83,17 @@ final class PeerChanges {
     affected.forEach(reconciliation::reconcile);
     reports.forEach(
         (node, report) -> {
-          long now = report.links().stream().filter(Link::carrier).count();
-          if (now > Objects.requireNonNullElse(carriers.put(node, now), now)) {
+          long count = report.links().stream().filter(Link::carrier).count();
+          if (count > Objects.requireNonNullElse(carriers.put(node, count), count)) {
             speaker.listener().returned(node);
           }
         });
   }
 
-  /** Reports that the nodes of these claims are running. */
+  /**
+   * Tells the health monitor that the nodes named in these messages are up, since a message that
+   * they announce an address has just arrived.
+   */
   void confirmClaimants(List<Claim> heard) {
     heard.stream()
         .map(Claim::node)
@@ -95,31 +102,37 @@ final class PeerChanges {
         .forEach(node -> speaker.out().toHealthMonitor(new NodeEvidence.ConfirmedUp(node)));
   }
 
-  /** Decides again for the nodes that have changed. */
+  /**
+   * Stores the health monitor's new view, and decides again about the addresses that this node
+   * shares with each node whose status has changed.
+   */
   void applyHealth(NodeHealthView health) {
     states = health.states();
     NodeView before = tracker.peers().nodes();
-    NodeView now = health.view();
-    tracker.updateNodes(now).forEach(node -> onNodeChanged(node, before.status(node), now));
+    NodeView view = health.view();
+    tracker.updateNodes(view).forEach(node -> onNodeChanged(node, before.status(node), view));
   }
 
-  private void onNodeChanged(String node, NodeStatus before, NodeView now) {
-    NodeStatus status = now.status(node);
+  private void onNodeChanged(String node, NodeStatus before, NodeView view) {
+    NodeStatus status = view.status(node);
     log.atInfo()
         .addKeyValue("node", node)
         .addKeyValue("status", status)
         .addKeyValue("before", before)
-        .addKeyValue("awaited", now.awaited().contains(node))
+        .addKeyValue("awaited", view.awaited().contains(node))
         .addKeyValue(
             "failure",
-            Optional.ofNullable(now.failures().get(node)).map(NodeFailure::describe).orElse("none"))
+            Optional.ofNullable(view.failures().get(node))
+                .map(NodeFailure::describe)
+                .orElse("none"))
         .log("peer changed");
     if (status == NodeStatus.NODE_DOWN) {
       speaker.listener().lost(node);
     }
     tracker.sharedWith(node).forEach(reconciliation::reconcile);
     if (status.isHeard()) {
-      // It may answer for the same addresses: the node with the lower epoch yields at once.
+      // Send the node this node's addresses and epochs. If both answer for an address, the one with
+      // the lower epoch then yields at once.
       claims.tellAll(node);
       if (before == NodeStatus.NODE_DOWN) {
         if (status == NodeStatus.UP) {

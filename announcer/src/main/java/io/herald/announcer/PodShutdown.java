@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@link PodShutdownState} for a terminating pod, on the thread of {@link
- * AnnouncementController}.
+ * Decides when a speaker may exit if its pod is terminating but its node stays up. {@link
+ * PodShutdownState} has the rules; this class applies them on the thread of {@link
+ * AnnouncementController}, and updates the "leaving" flag in the heartbeats.
  */
 final class PodShutdown {
 
@@ -34,7 +35,10 @@ final class PodShutdown {
     terminating = Optional.of(new Terminating(next, state));
   }
 
-  /** Advances the shutdown. Call it regularly. */
+  /**
+   * Moves a pod shutdown that is in progress to its next step, if that is due. Call this method on
+   * each tick.
+   */
   void advance() {
     terminating.ifPresent(now -> advance(now.request(), now.state()));
   }

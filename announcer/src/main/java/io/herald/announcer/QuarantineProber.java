@@ -31,13 +31,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Probes a quarantined address at the allocator's request. An interface that passes no frames hears
- * nobody, so silence is reported only if the router or another node answers on the same interface.
- * If neither is known there, the interface's carrier has to suffice.
+ * Checks for the allocator whether another host still uses an address that is quarantined (withheld
+ * from Services) because of that host.
+ *
+ * <p>An interface that passes no frames would also get no reply. The address is therefore reported
+ * as free only if the router or another node does reply on the same interface. If no router or node
+ * is known there, it is enough that the interface has a carrier.
  */
 public final class QuarantineProber {
 
-  /** The probe takes 2.6 s. Nothing is urgent, so a busy host gets time to answer. */
+  /** Three ARP or NDP probes in 2.6 s. Nothing is urgent, so a busy host gets time to reply. */
   private static final ProbePlan PLAN =
       new ProbePlan(3, Duration.ofMillis(800), Duration.ofSeconds(1));
 
@@ -61,7 +64,10 @@ public final class QuarantineProber {
     this.routers = routers;
   }
 
-  /** Creates the actor. Each speaker runs one. */
+  /**
+   * Creates the actor, of which each speaker runs one. The allocator finds it through Akka's
+   * receptionist.
+   */
   public static Behavior<ProbeRequest> create(
       AddressWire wire, LanProbes lan, ClusterState cluster) {
     var prober = new QuarantineProber(wire, lan, cluster, KernelNeighborTable::defaultRouters);
@@ -87,7 +93,8 @@ public final class QuarantineProber {
 
   private void onResult(ProbeRequest request, ProbeResult result, List<NeighborPath> references) {
     if (result instanceof ProbeResult.Held held) {
-      // A host that only probes does not have the address, and a speaker is not another host.
+      // Report the host that has the address. Ignore Herald's own speakers, and a host that merely
+      // probes for the address and so does not have it yet.
       if (!held.speaker() && held.evidence() != HolderEvidence.PROBE) {
         reply(request, Optional.of(held.mac()));
       }
@@ -105,7 +112,10 @@ public final class QuarantineProber {
     }
   }
 
-  /** Returns the paths to the router and to other nodes, with the nodes that are down last. */
+  /**
+   * Returns up to three neighbors whose reply would show that the request's interface passes
+   * frames: the router first, then other nodes on the same subnet, with dead nodes last.
+   */
   private List<NeighborPath> references(ProbeRequest request) {
     List<Link> links =
         lan.links().stream().filter(link -> link.name().equals(request.link())).toList();

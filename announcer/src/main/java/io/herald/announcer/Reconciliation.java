@@ -30,7 +30,7 @@ import org.slf4j.event.Level;
 
 /**
  * Carries out the decisions of {@link Takeover}, by instructing the address's announcer or by
- * probing the LAN. This class is part of {@link AnnouncementController} and runs on its thread.
+ * probing the LAN. This class runs on the thread of {@link AnnouncementController}.
  */
 final class Reconciliation {
 
@@ -40,10 +40,17 @@ final class Reconciliation {
   private final SituationTracker tracker;
   private final BooleanSupplier laneStarted;
 
-  /** Addresses that wait for a probe result or a confirmation, and are reconciled on each tick. */
+  /**
+   * The addresses that are decided again on each tick, because they are not in a steady state. For
+   * example, a probe is running, or a hand-over or a takeover has not been confirmed.
+   */
   private final Set<IpAddress> pendingAddresses = new HashSet<>();
 
-  /** Announcers that were started in advance, during a probe. */
+  /**
+   * The announcers that were started in advance while their addresses were being probed. The
+   * command that follows the probe goes to them directly, which is faster than through Cluster
+   * Sharding.
+   */
   private final Map<IpAddress, ActorRef<AnnouncerCommand>> standbyAnnouncers =
       new ConcurrentHashMap<>();
 
@@ -92,7 +99,12 @@ final class Reconciliation {
     }
   }
 
-  /** Announces the address, and returns whether it was already announced in this way. */
+  /**
+   * Tells the address's announcer to announce it, unless this node already does so with the same
+   * epoch, Services and interfaces.
+   *
+   * @return true if the address was already announced in that way, so that nothing was sent
+   */
   private boolean announce(Situation situation, long epoch, boolean provisional, String reason) {
     Assignment planned = Retirement.ownersView(situation, situation.assignment().orElseThrow());
     Claim claim = new Claim(planned.address(), context.node(), epoch, provisional);
@@ -120,14 +132,21 @@ final class Reconciliation {
     Assignment handed =
         new Assignment(
             planned.address(), planned.services(), planned.candidates(), decided.epoch());
-    // A speaker without a report cannot be asked yet; the next decision tries again.
+    // Send nothing if the target has not yet published its report, which has its cluster member ID.
+    // The next tick tries again.
     tracker
         .peers()
         .laneOf(decided.to())
         .ifPresent(lane -> send(planned.address(), new AnnouncerActor.HandOver(handed, lane)));
   }
 
-  /** Passes another speaker's hand-over to the address's announcer, unless it is outdated. */
+  /**
+   * Tells the local announcer to accept another speaker's hand-over, unless the request is
+   * outdated.
+   *
+   * @param waiting the local announcer that passed the request on, if it came through Cluster
+   *     Sharding
+   */
   void checkHandOver(
       AnnouncerCommand.HandOverRequest hand, Optional<ActorRef<AnnouncerCommand>> waiting) {
     IpAddress address = hand.assignment().address();
@@ -137,7 +156,8 @@ final class Reconciliation {
           .addKeyValue("address", address)
           .addKeyValue("sender", sender)
           .log("ignoring a hand-over: another node announces the address, or the plan lacks it");
-      // An announcer that stands by for a probe's result has to keep running.
+      // Let the announcer that received the request stop, unless it was started in advance for a
+      // probe that is still running.
       waiting
           .filter(announcer -> !announcer.equals(standbyAnnouncers.get(address)))
           .ifPresent(announcer -> announcer.tell(AnnouncerActor.RefuseHandOver.INSTANCE));
@@ -149,7 +169,11 @@ final class Reconciliation {
     }
   }
 
-  /** Bypasses the announcer, since a node that cannot carry traffic may be out of the cluster. */
+  /**
+   * Stops the gratuitous frames for an address and lets other speakers take it, while clients still
+   * get replies. This method calls the packet I/O directly instead of the announcer, because a node
+   * that has lost its routes may be out of the Akka cluster.
+   */
   private void stopAnnouncing(IpAddress address, String reason) {
     log.atWarn()
         .addKeyValue("address", address)
@@ -158,7 +182,11 @@ final class Reconciliation {
     context.wire().stopAnnouncing(address);
   }
 
-  /** Also works before the lane has started, so that two nodes never both keep answering. */
+  /**
+   * Makes this node stop answering for the address of {@code own}. If this speaker's shard is not
+   * running yet, no announcer can do that, so the address is withdrawn directly. Otherwise two
+   * nodes could both keep answering.
+   */
   private void stop(Claim own, String reason) {
     if (laneStarted.getAsBoolean()) {
       send(own.address(), new AnnouncerActor.StopAnswering(own.epoch(), reason));
@@ -167,7 +195,11 @@ final class Reconciliation {
     }
   }
 
-  /** Does nothing before the first reports, as other speakers would look like foreign hosts. */
+  /**
+   * Starts an ARP or NDP probe for the address, and starts its announcer in the meantime. This
+   * method does nothing until the speakers' reports have arrived, because without their MAC
+   * addresses a speaker that replies would look like a foreign host.
+   */
   private void probe(IpAddress address, Situation situation, String reason) {
     if (!tracker.peers().hasReports()) {
       return;
@@ -176,8 +208,8 @@ final class Reconciliation {
     ProbePlan plan = plan(address, situation).withUnicastTo(tracker.ownersMacs(address));
     boolean urgent = situation.betterCandidates().isEmpty() && !situation.isUnheard();
     if (tracker.recordProbeStart(address)) {
-      // A takeover logs at DEBUG: a dead node may leave thousands of addresses, and each is logged
-      // when it is announced.
+      // Log the probe of a takeover only at DEBUG. A dead node may leave thousands of addresses,
+      // and each is logged anyway when it is announced.
       log.atLevel(urgent ? Level.DEBUG : Level.INFO)
           .addKeyValue("address", address)
           .addKeyValue("reason", reason)
@@ -201,12 +233,15 @@ final class Reconciliation {
     if (tracker.ownerMayLive(address)) {
       return ProbePlan.RECHECK;
     }
-    // A process that has just started has time for two probes, and may be too busy to read a reply
+    // Probe twice if this process has no history of the address, and only once in a takeover. The
+    // first case is not urgent, and a process that has just started may be too busy to read a reply
     // in time.
     return situation.isUnheard() ? ProbePlan.FIRST_CLAIM : ProbePlan.TAKEOVER;
   }
 
-  /** Handles the result of a probe. */
+  /**
+   * Records who answered an ARP or NDP probe for the address, and decides about the address again.
+   */
   void applyProbeResult(IpAddress address, ProbeResult result) {
     tracker.recordProbeResult(address, classify(address, result));
     reconcile(address);
@@ -217,7 +252,7 @@ final class Reconciliation {
       log.atWarn()
           .addKeyValue("address", address)
           .addKeyValue("reason", not.reason())
-          .log("not probed");
+          .log("could not probe the LAN; assuming that the address is free");
     }
     if (!(result instanceof ProbeResult.Held held)) {
       return WireProbe.NOBODY;
@@ -227,14 +262,16 @@ final class Reconciliation {
         .nodeOf(held.mac())
         .filter(node -> tracker.hasFailed(node, address))
         .isPresent()) {
-      // A node that fails a check has to give way, but may be cut off and not know it.
+      // Ignore the reply of a node that fails a health check. That node has to give up the address,
+      // but may be cut off and never be told so.
       return WireProbe.NOBODY;
     }
     if (held.speaker()) {
       return held.evidence() == HolderEvidence.ANSWER ? WireProbe.PROXY : WireProbe.SPEAKER;
     }
     if (tracker.peers().nodeOf(held.mac()).isPresent()) {
-      // The wire may not know a new speaker's MAC address yet.
+      // Count the reply as a speaker's, because its MAC address is in a speaker's report. The
+      // packet I/O may not have had that MAC address yet when the reply arrived.
       return WireProbe.SPEAKER;
     }
     boolean inUse = !tracker.situation(address).isNew();
@@ -253,7 +290,10 @@ final class Reconciliation {
     return WireProbe.OTHER_HOST;
   }
 
-  /** Sends to the address's announcer. Does nothing until the lane has started. */
+  /**
+   * Sends a message to the address's announcer on this node. The message is dropped if this
+   * speaker's shard is not running yet; all addresses are decided again once it is.
+   */
   private void send(IpAddress address, AnnouncerCommand message) {
     if (laneStarted.getAsBoolean()) {
       context.out().toAnnouncer(new LaneEntityId(context.lane(), address), message);

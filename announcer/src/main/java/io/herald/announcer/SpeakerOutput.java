@@ -9,27 +9,43 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Carries the messages of one speaker's announcing logic. Akka implements it in production, and a
- * model of the network in the simulation. No method blocks.
+ * Sends the messages of one speaker's controller and announcers. In production {@link
+ * AnnouncementController} implements it with Akka, and in the simulation a model of the network
+ * does. No method blocks.
  */
 public interface SpeakerOutput {
 
-  /** Sends to an announcer on any node, and starts it if necessary. Any thread may call it. */
+  /**
+   * Sends a message to an announcer on any node, and starts that announcer if necessary. Any thread
+   * may call this method.
+   */
   void toAnnouncer(LaneEntityId id, AnnouncerCommand message);
 
-  /** Sends to this speaker's controller. Any thread may call it. */
+  /**
+   * Sends a message to this speaker's {@link AnnouncementController}. Any thread may call this
+   * method.
+   */
   void toController(ControllerCommand message);
 
-  /** Sends to this speaker's controller later, in place of an equal message that still waits. */
+  /**
+   * Sends a message to this speaker's controller after {@code delay}. If an equal message is still
+   * scheduled, this one replaces it.
+   */
   void toController(ControllerCommand message, Duration delay);
 
   void toAllocator(AllocatorCommand message);
 
   void toHealthMonitor(NodeEvidence evidence);
 
-  /** Sends claims to every speaker that the cluster reaches, including this one. */
+  /**
+   * Tells every speaker that the Akka cluster reaches, including this one, that the addresses in
+   * {@code claims} are announced.
+   */
   void toCluster(List<Claim> claims);
 
-  /** Sends claims with the hello, which needs no cluster but may lose them. */
+  /**
+   * Tells one node that this node announces the addresses in {@code claims}. The message goes over
+   * the UDP heartbeat sockets, so it needs no Akka cluster but may be lost.
+   */
   void toNode(String node, List<Claim> claims);
 }

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Tells the wire what to answer for without a claim: the addresses of nodes whose speakers are
- * down, and new clients of nodes that retire. It runs on the thread of {@link
+ * Tells the packet I/O which addresses of other nodes to answer ARP and NDP for. There are two
+ * cases: this speaker stands in for a node whose speaker is down, or it answers new clients in
+ * place of an owner that is being drained. This class runs on the thread of {@link
  * AnnouncementController}.
  */
 final class StandInDuty {
@@ -22,7 +23,10 @@ final class StandInDuty {
   private final StandInTargets targets;
   private Map<String, SpeakerReport> reports = Map.of();
 
-  /** Whether another speaker was seen announcing an address since the last update. */
+  /**
+   * True if another speaker was seen announcing an address since the last {@link #update()}. That
+   * may be a takeover, after which this speaker must stop standing in for the address.
+   */
   private boolean outdated;
 
   StandInDuty(
@@ -37,7 +41,10 @@ final class StandInDuty {
     update();
   }
 
-  /** Scans the whole plan, so call it once for a batch of changes. */
+  /**
+   * Recomputes which addresses of other nodes this speaker answers for, and passes them to the
+   * packet I/O. This method scans the whole plan, so call it once for a batch of changes.
+   */
   void update() {
     outdated = false;
     if (wire.canStandIn()) {
@@ -54,7 +61,11 @@ final class StandInDuty {
     return outdated;
   }
 
-  /** Returns one claim on behalf of each speaker that is down. */
+  /**
+   * Returns one message in the name of each node whose speaker is down, saying that the node
+   * announces one of its addresses. A speaker that has just started concludes from it that the node
+   * still works, and does not take its addresses over.
+   */
   List<Claim> absentClaims() {
     return targets.claims(tracker.plan());
   }

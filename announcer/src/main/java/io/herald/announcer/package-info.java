@@ -1,8 +1,8 @@
 /**
- * Decides which node answers for an address. {@link io.herald.announcer.AnnouncementController},
- * one actor on each node, follows the plan and the other speakers, and starts an {@link
- * io.herald.announcer.AnnouncerActor} for each address that this node announces. {@code DESIGN.md}
- * explains the design.
+ * Decides which addresses this node answers ARP and NDP for. {@link
+ * io.herald.announcer.AnnouncementController}, one actor on each node, follows the plan and the
+ * state of the other speakers. It starts a sharded {@link io.herald.announcer.AnnouncerActor} for
+ * each address that this node announces.
  */
 @NullMarked
 package io.herald.announcer;

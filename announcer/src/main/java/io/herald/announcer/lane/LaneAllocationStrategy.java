@@ -16,9 +16,12 @@ import scala.concurrent.Future$;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Pins each lane (a speaker's own shard) to the speaker it is named after. The lane of a speaker
- * that is gone goes to the requesting region, where its entities notice that and stop. Leaving the
- * request unanswered would block the coordinator's shutdown. Runs on the coordinator's thread.
+ * Pins each shard to the speaker whose cluster member ID is the shard's ID. The methods run on the
+ * shard coordinator's thread.
+ *
+ * <p>If that speaker has left the cluster, the shard goes to the region that asked for it, where
+ * its entities see the foreign ID and stop. Leaving the request unanswered would block the
+ * coordinator's shutdown.
  */
 public final class LaneAllocationStrategy extends ShardCoordinator.AbstractShardAllocationStrategy {
 
@@ -55,7 +58,10 @@ public final class LaneAllocationStrategy extends ShardCoordinator.AbstractShard
         .isPresent();
   }
 
-  /** Returns the address of the member incarnation that the lane is named after, if any. */
+  /**
+   * Returns the Akka address of the cluster member with this ID ({@code host:port#uid}), or empty
+   * if there is no such member, for example because its speaker has restarted with a new UID.
+   */
   private Optional<Address> homeOf(String lane) {
     for (var member : cluster.state().getMembers()) {
       if (Members.lane(member.uniqueAddress()).id().equals(lane)) {
@@ -69,7 +75,10 @@ public final class LaneAllocationStrategy extends ShardCoordinator.AbstractShard
     return regions.stream().filter(region -> Objects.equals(addressOf(region), home)).findFirst();
   }
 
-  /** References to the coordinator's own node carry no host and port. */
+  /**
+   * Returns the Akka address of a shard region's node. A reference to the coordinator's own region
+   * has no host and port, so the cluster's own address is used for it.
+   */
   private Address addressOf(ActorRef region) {
     Address address = region.path().address();
     return address.hasLocalScope() ? cluster.selfAddress() : address;

@@ -3,7 +3,13 @@ package io.herald.announcer.lane;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Lane;
 
-/** An announcer's sharding entity ID, {@code lane|address}. A lane is one speaker's shard. */
+/**
+ * An announcer's entity ID in Cluster Sharding, such as {@code 10.0.0.1:7946#42|192.0.2.10}.
+ *
+ * @param lane the cluster member ID of the speaker that runs the announcer, which is also the shard
+ *     ID
+ * @param address the address that the announcer announces
+ */
 public record LaneEntityId(Lane lane, IpAddress address) {
 
   private static final char SEPARATOR = '|';
@@ -15,7 +21,10 @@ public record LaneEntityId(Lane lane, IpAddress address) {
         IpAddress.parse(entityId.substring(separator + 1)));
   }
 
-  /** Returns the lane part of an entity ID, which is the shard ID. */
+  /**
+   * Returns the part of an entity ID before the separator: the speaker's cluster member ID, which
+   * is the shard ID.
+   */
   static String laneOf(String entityId) {
     return entityId.substring(0, Math.max(0, entityId.lastIndexOf(SEPARATOR)));
   }

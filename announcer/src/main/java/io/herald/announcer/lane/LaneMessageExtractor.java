@@ -3,7 +3,10 @@ package io.herald.announcer.lane;
 import akka.cluster.sharding.typed.ShardingEnvelope;
 import akka.cluster.sharding.typed.ShardingMessageExtractor;
 
-/** Maps each entity to its lane, the shard of the speaker that runs it. */
+/**
+ * Tells Cluster Sharding that an announcer belongs to the shard of the speaker that its entity ID
+ * names.
+ */
 public final class LaneMessageExtractor<M>
     extends ShardingMessageExtractor<ShardingEnvelope<M>, M> {
 

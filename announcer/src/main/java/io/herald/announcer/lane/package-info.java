@@ -1,7 +1,7 @@
 /**
- * Cluster Sharding in which each speaker process has exactly one shard, called its lane. An address
- * moves when its entity starts in the new owner's lane and stops in the old one's. The plan
- * therefore moves addresses, and the shard coordinator never does.
+ * Configures Cluster Sharding so that each speaker has exactly one shard, whose ID is the speaker's
+ * cluster member ID. An address moves when an announcer starts in the new owner's shard and another
+ * stops in the old owner's. The shard coordinator never moves an address.
  */
 @NullMarked
 package io.herald.announcer.lane;

@@ -7,12 +7,15 @@ import io.herald.model.plan.Claim;
 import io.herald.model.plan.LinkSelection;
 
 /**
- * An address that this node answers for. Only the ARP and NDP responder holds this state.
+ * An address that this node answers ARP or NDP for. The packet I/O holds the only copy of this
+ * state, which decisions, metrics and restarted actors all read.
  *
- * @param claim the claim that it is announced with
- * @param assignment its assignment when the claim was made, from the plan or from a hand-over
- * @param since when the claim was made, by {@link System#nanoTime}
- * @param announcementsStopped whether they have stopped, so that another speaker may take it
+ * @param claim the address, this node's name and the epoch, as the other speakers are told them
+ * @param assignment the address's assignment when it was announced, from the plan or from a
+ *     hand-over
+ * @param since when this node began to announce with this {@code claim}, by {@link System#nanoTime}
+ * @param announcementsStopped whether this node only replies to clients and no longer sends
+ *     gratuitous frames, so that another speaker can take the address
  */
 public record AnnouncedAddress(
     Claim claim, Assignment assignment, long since, boolean announcementsStopped) {
@@ -25,27 +28,39 @@ public record AnnouncedAddress(
     return claim.address();
   }
 
-  /** The interfaces that it is announced on. */
+  /** Returns the interfaces of this node on which the address is announced. */
   public LinkSelection links() {
     return linksOf(claim.node(), assignment);
   }
 
-  /** The interfaces that {@code node} is to announce the address on. */
+  /**
+   * Returns the interfaces on which {@code node} is to announce the assignment's address, or all
+   * interfaces if the assignment does not list that node.
+   */
   public static LinkSelection linksOf(String node, Assignment assignment) {
     return assignment.candidate(node).map(Candidate::links).orElse(LinkSelection.ALL);
   }
 
-  /** Whether another node answers new clients. */
+  /**
+   * Returns whether this node owns the address but is being drained, so that it keeps its existing
+   * clients while the first standby answers new ones.
+   */
   public boolean retiring() {
     return assignment.isOwnedBy(claim.node()) && assignment.retiring();
   }
 
-  /** Returns a copy that is still answered for but no longer announced. */
+  /**
+   * Returns a copy for which this node still replies to clients, but sends no gratuitous frames.
+   */
   public AnnouncedAddress asQuiet() {
     return new AnnouncedAddress(claim, assignment, since, true);
   }
 
-  /** Whether it is announced with this claim already, for the same Services and interfaces. */
+  /**
+   * Returns whether announcing with {@code next} and the given assignment would change nothing: the
+   * epoch, Services, interfaces and drain state are the same, and the gratuitous frames have not
+   * been stopped.
+   */
   public boolean matches(Claim next, Assignment of) {
     return !announcementsStopped
         && claim.equals(next)
@@ -54,7 +69,11 @@ public record AnnouncedAddress(
         && links().equals(linksOf(claim.node(), of));
   }
 
-  /** Returns whether this node took it over. In a hand-over the assignment has the same epoch. */
+  /**
+   * Returns whether this node got the address by a takeover that the plan has not confirmed yet. A
+   * takeover uses an epoch above its assignment's, whereas a hand-over brings an assignment with
+   * the new epoch.
+   */
   boolean isTakeover() {
     return claim.provisional() && claim.epoch() > assignment.epoch();
   }

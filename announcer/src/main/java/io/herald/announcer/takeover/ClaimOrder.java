@@ -4,8 +4,9 @@ import io.herald.model.plan.Claim;
 import java.util.Comparator;
 
 /**
- * Decides which {@link Claim} on an address prevails. A claim that is not in doubt wins, then the
- * higher epoch (a counter of owner changes), then the higher node name.
+ * Decides which of two nodes keeps an address that both announce, by comparing their {@link Claim}
+ * messages. A claim that is "in doubt", because its node took over while it was probably cut off,
+ * loses to one that is not. Then the higher epoch wins, and then the higher node name.
  */
 public final class ClaimOrder {
 

@@ -14,16 +14,20 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Debounces the interface state that a node reports. A gain counts at once, but the loss of a
- * carrier, address, route or interface only after a while. Placement follows the reports and does
- * not move addresses back, so a short loss would move them permanently. Not thread-safe.
+ * Debounces the state of this node's interfaces before the speaker reports it to the cluster. A new
+ * carrier, IP address, route or interface is reported at once, but a lost one only after at least
+ * 200 ms. The allocator moves addresses according to these reports and does not move them back, so
+ * even a brief loss would move them permanently. Not thread-safe.
  */
 public final class DebouncedLinks {
 
   private static final Comparator<Cidr> ORDER =
       Comparator.comparing(Cidr::address).thenComparing(Cidr::prefixLength);
 
-  /** Something that an interface can lose. */
+  /**
+   * Something of the interface {@code link} that can go missing: the interface itself, its carrier,
+   * an IP address or a route.
+   */
   private record Part(String link, Object what) {}
 
   private enum Whole {
@@ -33,13 +37,19 @@ public final class DebouncedLinks {
 
   private record Route(Cidr to) {}
 
-  /** The parts that are missing but still reported, and since when. */
+  /**
+   * The time at which each interface, carrier, IP address or route went missing, for those that are
+   * still reported as present.
+   */
   private final Map<Part, Long> missingSince = new HashMap<>();
 
   private Map<String, Link> reported = Map.of();
   private Duration tolerated = Fitness.TOLERATED;
 
-  /** Sets how much longer than {@link Fitness#TOLERATED} a loss has to last. */
+  /**
+   * Sets an extra delay, on top of {@link Fitness#TOLERATED}, before a lost interface, carrier, IP
+   * address or route is reported.
+   */
   public void delayLosses(Duration delay) {
     tolerated = Fitness.TOLERATED.plus(delay);
   }
@@ -94,7 +104,13 @@ public final class DebouncedLinks {
     return what instanceof Route route && !seen.unrouted().contains(route.to());
   }
 
-  /** Whether something counts as present on an interface. */
+  /**
+   * Returns whether to report a carrier, IP address or route as present: it is present, or it went
+   * missing too recently.
+   *
+   * @param has whether the interface really has it
+   * @param counted whether it was reported as present last time
+   */
   private boolean has(String link, Object what, boolean has, boolean counted, long now) {
     if (has) {
       missingSince.remove(new Part(link, what));

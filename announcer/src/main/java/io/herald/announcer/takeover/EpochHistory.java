@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Remembers which epochs of each address have been used, here or on another node. */
+/**
+ * Records for each address the highest epoch that any node is known to have used, and the epoch up
+ * to which this node must probe the LAN before it follows the plan.
+ */
 final class EpochHistory {
 
   private final Map<IpAddress, Long> highestSeen = new HashMap<>();
@@ -16,7 +19,11 @@ final class EpochHistory {
     highestSeen.merge(address, epoch, Math::max);
   }
 
-  /** Records that a plan with this epoch, or a lower one, may be older than a takeover. */
+  /**
+   * Records that this node must probe the LAN before it announces the address under a plan with
+   * this epoch or a lower one. Another node may have taken the address over since such a plan was
+   * made.
+   */
   void requireProbe(IpAddress address, long epoch) {
     probeUpTo.merge(address, epoch, Math::max);
   }

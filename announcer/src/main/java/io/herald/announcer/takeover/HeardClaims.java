@@ -10,15 +10,22 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** The best claim of another node on each address, until it expires or the plan catches up. */
+/**
+ * Stores the claims of other nodes: their messages that they announce an address. For each address
+ * it keeps the highest-ranking claim, until that expires or the plan reaches its epoch.
+ */
 final class HeardClaims {
 
-  /** A provisional claim is repeated twice a second, and expires this long after the last. */
+  /**
+   * How long another node's message that it announces an address stays valid. That node repeats the
+   * message twice a second until the plan confirms its takeover.
+   */
   static final Duration CLAIM_TTL = Duration.ofSeconds(2);
 
   /**
-   * A claim is no longer repeated once the plan confirms it. That plan may reach a busy node this
-   * much later, and a stand-in for the previous owner must not answer for the address meanwhile.
+   * How long a new plan may take to reach a busy node. The node that took an address over stops
+   * repeating that fact once it has the plan. Until this node has the plan too, it must not answer
+   * for the address as a stand-in of the previous owner.
    */
   private static final Duration MAX_PLAN_DELAY = Duration.ofSeconds(10);
 
@@ -31,7 +38,11 @@ final class HeardClaims {
     this.nanoTime = nanoTime;
   }
 
-  /** Records a claim, unless a known claim outranks it and its node will therefore yield. */
+  /**
+   * Stores another node's message that it announces an address. The message is ignored if this
+   * node's {@code own} announcement or a third node's outranks it, because the sender will then
+   * yield.
+   */
   void record(Claim claim, Optional<Claim> own) {
     boolean outranked =
         Stream.concat(own.stream(), current(claim.address()).stream())
@@ -50,12 +61,18 @@ final class HeardClaims {
     claims.values().removeIf(heard -> isSettled(heard.claim(), plan));
   }
 
-  /** Returns the claim that another node still repeats. */
+  /**
+   * Returns another node's message that it announces the address, if one arrived in the last 2 s.
+   */
   Optional<Claim> current(IpAddress address) {
     return heardWithin(CLAIM_TTL, address);
   }
 
-  /** Returns a current claim, or one that a plan on its way here may have confirmed. */
+  /**
+   * Returns another node's message that it announces the address, if one arrived in the last 10 s.
+   * Unlike {@link #current}, this covers a takeover that has been confirmed by a plan which has not
+   * reached this node yet.
+   */
   Optional<Claim> recent(IpAddress address) {
     return heardWithin(MAX_PLAN_DELAY, address);
   }
@@ -66,7 +83,10 @@ final class HeardClaims {
         .map(Heard::claim);
   }
 
-  /** Whether the plan has the claim's epoch or a higher one. */
+  /**
+   * Returns whether the plan makes {@code claim} obsolete: it has the same epoch or a higher one,
+   * or no longer has the address.
+   */
   private static boolean isSettled(Claim claim, Plan plan) {
     return plan.assignment(claim.address())
         .map(assignment -> assignment.epoch() >= claim.epoch())

@@ -3,15 +3,22 @@ package io.herald.announcer.takeover;
 import java.time.Duration;
 
 /**
- * Tracks the periods in which most watched nodes seemed dead. This node was then probably cut off
- * itself, and the owners never stopped. They would yield to its takeovers, so it holds back such
- * claims until it has heard the others again for a while. Not thread-safe.
+ * Tracks the periods in which most of the nodes that this speaker watches seemed dead at once. Not
+ * thread-safe.
+ *
+ * <p>In such a period this node was probably cut off itself, and the owners never stopped
+ * answering. Its takeovers have higher epochs, so those owners would have to yield when the
+ * partition ends. The takeovers are therefore marked "in doubt": they lose every conflict with a
+ * node that is not in doubt, and are not reported to the allocator until the heartbeats have been
+ * back for a second.
  */
 final class IsolationTracker {
 
   /**
-   * How long the others must be heard again before the claims count. Claims made this long before
-   * the doubt began are in doubt too, as nodes are suspected one after the other.
+   * The margin on both sides of a period in which this node seemed cut off. Its takeovers stay
+   * suspect for this long after the heartbeats return, so that a live owner can object. Takeovers
+   * made this long before the period are suspect too, because the other nodes time out one after
+   * the other.
    */
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
 
@@ -20,7 +27,9 @@ final class IsolationTracker {
   private long isolatedFrom;
   private long isolatedUntil;
 
-  /** Records whether most of the others seem dead at {@code now}. */
+  /**
+   * Records whether most of the nodes that this speaker watches seem dead at the time {@code now}.
+   */
   void isolated(boolean nowIsolated, long now) {
     if (nowIsolated && !isolated && !isActive(now)) {
       isolatedFrom = now;
@@ -35,14 +44,20 @@ final class IsolationTracker {
     return isolated || (everIsolated && now - isolatedUntil <= GRACE_PERIOD.toNanos());
   }
 
-  /** Whether a takeover at {@code since} is in doubt. */
+  /**
+   * Returns whether a takeover at the time {@code since} may have been a mistake, because this node
+   * seemed cut off then or shortly afterwards. The doubt ends a second after the isolation does.
+   */
   boolean isInDoubt(long since, long now) {
     return isActive(now)
         && isRecent(since, isolatedFrom)
         && (isolated || since - isolatedUntil <= 0);
   }
 
-  /** Returns whether a takeover at {@code since} may still become doubtful. */
+  /**
+   * Returns whether a takeover at the time {@code since} is less than a second old, so that it
+   * would be suspect if this node turned out to be cut off at {@code now}.
+   */
   static boolean isRecent(long since, long now) {
     return now - since < GRACE_PERIOD.toNanos();
   }

@@ -8,7 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** This node's claims, as the wire has them. Takeovers made in isolation are marked as in doubt. */
+/**
+ * Provides this node's claims, the messages that tell other speakers which addresses it announces.
+ * It derives them from the packet I/O's live state. A takeover that this node made while it seemed
+ * cut off is marked "in doubt", so that it loses to an owner that never stopped.
+ */
 public final class OwnClaims {
 
   private final Map<IpAddress, AnnouncedAddress> announced;
@@ -24,19 +28,25 @@ public final class OwnClaims {
     isolation.isolated(view.isolatedSince().isPresent(), nanoTime.getAsLong());
   }
 
-  /** Returns the wire's entry for the address, if this node answers for it. */
+  /** Returns how this node announces the address, or empty if it does not answer for it. */
   public Optional<AnnouncedAddress> announcedAddress(IpAddress address) {
     return Optional.ofNullable(announced.get(address));
   }
 
-  /** Returns this node's claim on {@code address}, marked if it is in doubt. */
+  /**
+   * Returns this node's message that it announces {@code address}, or empty if it does not answer
+   * for it. {@link Claim#inDoubt} is set if this node took the address over while it seemed cut
+   * off.
+   */
   public Optional<Claim> claim(IpAddress address) {
     return announcedAddress(address).map(this::markedClaim);
   }
 
   /**
-   * Returns whether a claim of this node is not in doubt and cannot become so. A recent takeover
-   * can, because an isolated node loses its peers one by one.
+   * Returns whether the allocator may be told that this node announces the address of {@code
+   * claim}. It may not if this node took the address over while it seemed cut off, or less than a
+   * second ago. A node that is cut off loses its peers one by one, so it notices that only after
+   * its first takeovers.
    */
   public boolean isCertain(Claim claim) {
     long now = nanoTime.getAsLong();
@@ -46,12 +56,18 @@ public final class OwnClaims {
             .isPresent();
   }
 
-  /** Returns this node's claims that the plan has not confirmed. */
+  /**
+   * Returns a {@link Claim} for each address that this node announces although the plan has not
+   * confirmed it yet.
+   */
   public List<Claim> provisional() {
     return claims().stream().filter(Claim::provisional).toList();
   }
 
-  /** Returns all of this node's claims, marked if they are in doubt. */
+  /**
+   * Returns a {@link Claim} for each address that this node answers for. {@link Claim#inDoubt} is
+   * set for takeovers that this node made while it seemed cut off.
+   */
   public List<Claim> claims() {
     return announced.values().stream().map(this::markedClaim).toList();
   }

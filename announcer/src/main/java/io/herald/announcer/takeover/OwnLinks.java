@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which addresses this node's interfaces can answer for.
+ * This node's interfaces, which determine the addresses that it can answer for.
  *
- * @param links the usable interfaces; until they are known every address is possible
+ * @param links the usable interfaces, or empty until they are known. Until then every address is
+ *     assumed to have a suitable interface
  * @param leaving whether the speaker is about to stop and hands over its addresses
  */
 public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
@@ -29,19 +30,23 @@ public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
     return new OwnLinks(links, true);
   }
 
-  /** Whether an interface that the address would be announced on has its carrier. */
+  /** Returns whether an interface on which the address would be announced has a carrier. */
   public boolean hasCarrier(IpAddress address, LinkSelection selection) {
     return links.isEmpty() || carries(links.get(), address, selection);
   }
 
-  /** Whether this node may take the address: it has a suitable interface and is not leaving. */
+  /**
+   * Returns whether this node may take the address: the speaker is not about to stop, and a
+   * selected interface supports the address's IP family.
+   */
   public boolean mayTake(IpAddress address, LinkSelection selection) {
     return !leaving && suits(address, selection);
   }
 
   /**
-   * Returns whether this node accepts a hand-over of the address. It ignores the plan, whose next
-   * version may not have arrived. A node that is refused keeps answering and asks another.
+   * Returns whether this node accepts a hand-over of the address. Only its interfaces and its
+   * shutdown matter, because the plan that names this node may not have arrived yet. After a
+   * refusal, the old owner keeps answering and asks again or asks another node.
    */
   public boolean accepts(IpAddress address, LinkSelection selection) {
     return hasCarrier(address, selection) && mayTake(address, selection);
@@ -51,12 +56,18 @@ public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
     return links.isEmpty() || anySuits(links.get(), address, selection);
   }
 
-  /** What this node lacks now to carry the address's traffic. */
+  /**
+   * Returns what this node lacks to carry the address's traffic: an IP address in its subnet, a
+   * route to that subnet, or a default route.
+   */
   Fitness fitness(IpAddress address, LinkSelection selection) {
     return links.map(known -> Fitness.of(known, selection, address)).orElse(Fitness.COMPLETE);
   }
 
-  /** Whether one of {@code links} suits the address and has its carrier. */
+  /**
+   * Returns whether one of {@code links} is selected for the address, supports its IP family and
+   * has a carrier.
+   */
   static boolean carries(List<Link> links, IpAddress address, LinkSelection selection) {
     LinkSelection primary = selection.primary(links, address);
     for (Link link : links) {

@@ -24,19 +24,29 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** Says which other nodes can be reached, and which can carry an address. Not thread-safe. */
+/**
+ * Combines the speakers' published reports, the nodes' health and the Akka cluster's connections,
+ * to tell which other nodes can be reached and which can carry an address's traffic. Not
+ * thread-safe.
+ */
 public final class PeerFacts {
 
   /**
-   * An owner that has been back for this long gets its address again if the plan still names it. An
-   * allocator that comes back is quicker, and changes the plan instead.
+   * How long an owner must be up again before the node that took over its address hands it back.
+   * This matters only while no allocator runs: an allocator changes the plan sooner, so that the
+   * address stays where it is.
    */
   private static final Duration SETTLE_TIME = Duration.ofSeconds(15);
 
-  /** The time that the cluster needs to reconnect to a node that was silent. */
+  /**
+   * How long the Akka cluster may need to reconnect to a node after its heartbeats have resumed.
+   */
   private static final Duration RECONNECT_TIME = Duration.ofSeconds(3);
 
-  /** The minimum time after which other nodes can declare an isolated node failed. */
+  /**
+   * How long this node must have been cut off before the other speakers can have declared it
+   * failed.
+   */
   private static final Duration MIN_ISOLATION = Duration.ofMillis(1500);
 
   private record Reported(SpeakerReport report, long since) {}
@@ -76,12 +86,15 @@ public final class PeerFacts {
     return changed;
   }
 
-  /** Sets the {@code host:port} of the speakers that the cluster reaches. */
+  /** Sets the {@code host:port} of the speakers that the Akka cluster reaches. */
   public void updateConnected(Set<String> hostPorts) {
     connected = hostPorts;
   }
 
-  /** Returns the nodes whose status or failure has changed, this one included. */
+  /**
+   * Stores the health monitor's new view, and returns the nodes whose status or failed health check
+   * has changed. The result may include this node.
+   */
   Set<String> updateNodes(NodeView next) {
     NodeView before = nodes;
     nodes = next;
@@ -103,7 +116,12 @@ public final class PeerFacts {
     return statuses;
   }
 
-  /** Omits the awaited nodes, since an owner of unknown status keeps its address. */
+  /**
+   * Returns the node statuses by which this node decides on a takeover. Nodes that seem dead but
+   * are to keep their addresses for now, for example because this node may be the one that is cut
+   * off, are left out. Their status is then unknown, and an owner of unknown status is not
+   * replaced.
+   */
   Map<String, NodeStatus> takeoverStatuses() {
     return takeoverStatuses;
   }
@@ -112,12 +130,15 @@ public final class PeerFacts {
     return nodes;
   }
 
-  /** Whether any speaker, this one at least, has reported. */
+  /**
+   * Returns whether any speaker's report of its interfaces has arrived, even if only this
+   * speaker's.
+   */
   public boolean hasReports() {
     return !reports.isEmpty();
   }
 
-  /** The other node that has an interface with this hardware address. */
+  /** Returns the name of the other node that has an interface with this MAC address. */
   public Optional<String> nodeOf(MacAddress mac) {
     return reports.values().stream()
         .map(Reported::report)
@@ -127,14 +148,17 @@ public final class PeerFacts {
         .findFirst();
   }
 
-  /** The lane of a node's speaker, once it has reported. */
+  /**
+   * Returns the cluster member ID of a node's speaker, or empty until that speaker has published a
+   * report.
+   */
   public Optional<Lane> laneOf(String other) {
     return Optional.ofNullable(reports.get(other)).map(known -> known.report().lane());
   }
 
   /**
-   * The nodes that are heard but that the cluster may not reach: they are in another cluster or in
-   * none yet, or were silent a moment ago.
+   * Returns the nodes whose heartbeats arrive, but which the Akka cluster may not reach. They are
+   * in another cluster or in none yet, or their heartbeats resumed less than 3 s ago.
    */
   public Set<String> disconnected() {
     Set<String> disconnected = new HashSet<>();
@@ -151,7 +175,7 @@ public final class PeerFacts {
     return disconnected;
   }
 
-  /** The node whose speaker is the cluster's member at {@code host:port}. */
+  /** Returns the name of the node whose speaker is the Akka cluster member at {@code host:port}. */
   Optional<String> nodeAt(String hostPort) {
     return reports.entrySet().stream()
         .filter(known -> known.getValue().report().lane().hostPort().equals(hostPort))
@@ -160,8 +184,9 @@ public final class PeerFacts {
   }
 
   /**
-   * The MAC addresses of the interfaces on which a candidate answers. Each costs a probe, so those
-   * of private bridges and tunnels are omitted if another interface is on this node's subnet.
+   * Returns the MAC addresses of the interfaces on which an owner or standby answers, for unicast
+   * probes. Each MAC address costs a probe. So if some of the interfaces share a subnet with this
+   * node, the rest, such as private bridges and tunnels, are omitted.
    */
   Set<MacAddress> macsOf(Candidate candidate) {
     Reported known = reports.get(candidate.node());
@@ -195,13 +220,17 @@ public final class PeerFacts {
     return status == NodeStatus.NODE_DOWN || status == NodeStatus.SPEAKER_DOWN;
   }
 
-  /** Returns whether a node is down, or was never heard and is not reachable in the cluster. */
+  /**
+   * Returns whether messages cannot reach a node's speaker: it is down, or it has never sent this
+   * node a heartbeat and the Akka cluster does not reach it either.
+   */
   boolean isOutOfReach(String other) {
     return isDown(other) || (nodes.status(other) == NodeStatus.UNKNOWN && !isConnected(other));
   }
 
   /**
-   * Whether this node has been isolated for so long that the others may have declared it failed.
+   * Returns whether this node has been cut off for so long that the other speakers may have
+   * declared it failed.
    */
   boolean areCutOff() {
     long now = nanoTime.getAsLong();
@@ -216,7 +245,10 @@ public final class PeerFacts {
         && (known == null || now - known.since() > SETTLE_TIME.toNanos());
   }
 
-  /** Returns the candidates that fail a check, or none if no other candidate can take over. */
+  /**
+   * Returns those of an address's owner and standbys that fail a health check. The result is empty
+   * if none of the rest could take over, because a failing node is better than none.
+   */
   Set<String> failed(Assignment planned) {
     if (nodes.failures().isEmpty()) {
       return Set.of();
@@ -237,7 +269,11 @@ public final class PeerFacts {
     return replaceable ? failed : Set.of();
   }
 
-  /** Uses this node's published report, which ignores short outages. */
+  /**
+   * Returns whether another owner or standby of the address has an IP address or a route that this
+   * node lacks, and lacks nothing that this node has. This node is judged by its published report,
+   * in which a loss appears only after 200 ms or more.
+   */
   boolean isOutdone(Assignment assignment) {
     return assignment
         .candidate(node)
@@ -247,7 +283,10 @@ public final class PeerFacts {
         .isPresent();
   }
 
-  /** Returns the other candidates that have no carrier or have to give way after a failed check. */
+  /**
+   * Returns the owner and standbys, other than this node, that cannot have the address because they
+   * have no interface with a carrier for it or fail a health check.
+   */
   Set<String> unable(Assignment planned) {
     Set<String> unable = new HashSet<>(candidatesWithoutCarrier(planned));
     unable.addAll(failed(planned));
@@ -255,14 +294,20 @@ public final class PeerFacts {
     return unable;
   }
 
-  /** Returns the candidates that pass their checks and have better interfaces than {@code own}. */
+  /**
+   * Returns the other owner or standbys that pass their health checks and could carry the address's
+   * traffic better than this node, which lacks the IP addresses or routes in {@code own}.
+   */
   Set<String> betterThan(Fitness own, Assignment planned) {
     return withBetterLinks(own, planned).stream()
         .filter(name -> !nodes.fails(name, planned.address()))
         .collect(Collectors.toSet());
   }
 
-  /** The other candidates of an address that have no interface with a carrier for it. */
+  /**
+   * Returns the owner and standbys, other than this node, that report no interface with a carrier
+   * for the address.
+   */
   private Set<String> candidatesWithoutCarrier(Assignment assignment) {
     Set<String> unable = Set.of();
     for (Candidate candidate : assignment.candidates()) {
@@ -274,7 +319,10 @@ public final class PeerFacts {
     return unable;
   }
 
-  /** Returns the other candidates that can carry the address's traffic better than {@code own}. */
+  /**
+   * Returns the owner and standbys, other than this node, that have a carrier and lack only a
+   * strict subset of the IP addresses and routes that are missing in {@code own}.
+   */
   private Set<String> withBetterLinks(Fitness own, Assignment assignment) {
     if (own.missing().isEmpty()) {
       return Set.of();
@@ -287,7 +335,10 @@ public final class PeerFacts {
         .collect(Collectors.toSet());
   }
 
-  /** Returns a candidate's fitness according to its report, or the lowest without a report. */
+  /**
+   * Returns which IP addresses and routes an owner or standby lacks for the address's traffic,
+   * according to its speaker's report. Without a report, it counts as lacking all of them.
+   */
   private Fitness fitness(Candidate candidate, IpAddress address) {
     Reported known = reports.get(candidate.node());
     return known == null
@@ -295,7 +346,10 @@ public final class PeerFacts {
         : Fitness.of(known.report().links(), candidate.links(), address);
   }
 
-  /** A node without a report is assumed to have a usable interface. */
+  /**
+   * Returns whether an owner or standby reports an interface with a carrier for the address. A node
+   * whose speaker has published no report is assumed to have one.
+   */
   private boolean couldAnswer(Candidate candidate, IpAddress address) {
     Reported known = reports.get(candidate.node());
     return known == null || OwnLinks.carries(known.report().links(), address, candidate.links());

@@ -7,37 +7,56 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Caches valid results of LAN probes. Not thread-safe; times are {@link System#nanoTime}. */
+/**
+ * Caches for each address who answered the last ARP or NDP probe for it, until that result expires.
+ * Not thread-safe; times are those of {@link System#nanoTime}.
+ */
 final class ProbeResultCache {
 
   private static final Duration TTL = Duration.ofSeconds(2);
 
-  /** Thousands of probes at once take a while, and repeating them would only add to the delay. */
+  /**
+   * How long a probe may be in progress before it is started again. Thousands of simultaneous
+   * probes take a while, and repeating them would only add to the delay.
+   */
   private static final Duration PENDING_TTL = Duration.ofSeconds(30);
 
-  /** This is short, because nobody answers clients if that speaker has stopped. */
+  /**
+   * How long the result "another speaker answers for the address" is valid. The time is short,
+   * because clients get no replies if that speaker has stopped since. A waiting standby thus probes
+   * twice a second.
+   */
   private static final Duration SPEAKER_TTL = Duration.ofMillis(400);
 
-  /** A foreign host keeps its address for longer, so frequent probes would only be noise. */
+  /**
+   * How long the result "a foreign host has the address" is valid. Such a host rarely gives its
+   * address up, so frequent probes would only be noise.
+   */
   private static final Duration OTHER_HOST_TTL = Duration.ofSeconds(60);
 
   /**
-   * A live speaker also sends a request for the address whenever it is probed. If only replies
-   * arrive for this long, which lost frames cannot explain, they come from a proxy.
+   * How long probes must get only replies in a speaker's name before they are attributed to a
+   * switch that answers from its cache. A live speaker that is probed also sends a request for the
+   * address, which such a switch never does. Lost frames cannot explain missing requests for this
+   * long.
    */
   private static final Duration PROXY_AFTER = Duration.ofSeconds(2);
 
   /**
-   * The last result.
+   * The result of the last probe for an address.
    *
-   * @param epoch the plan's epoch at the time of the probe
-   * @param proxySince since when there have been only replies and no requests
+   * @param epoch the address's epoch in the plan at the time of the probe
+   * @param proxySince since when probes have got replies in a speaker's name, but not the request
+   *     by which a live speaker shows that it sent them itself
    */
   private record Answer(WireProbe result, long epoch, long at, Optional<Long> proxySince) {}
 
   private final Map<IpAddress, Answer> answers = new HashMap<>();
 
-  /** Stores a result, and returns whether there was no recent one. */
+  /**
+   * Stores a probe's start or result, and returns true if nothing was stored for this address and
+   * epoch in the last 2 s.
+   */
   boolean put(IpAddress address, WireProbe result, long epoch, long now) {
     Optional<Answer> before =
         Optional.ofNullable(answers.get(address))
@@ -53,7 +72,11 @@ final class ProbeResultCache {
     return before.isEmpty();
   }
 
-  /** The answer that is valid at {@code now}, under the plan's {@code epoch} for the address. */
+  /**
+   * Returns the result of the last probe for the address, or {@link WireProbe#NOT_ASKED} if it has
+   * expired or the plan's {@code epoch} has changed since. Replies that may come from a switch's
+   * cache count as a live speaker's for the first 2 s.
+   */
   WireProbe of(IpAddress address, long epoch, long now) {
     Answer last = answers.get(address);
     if (last == null || last.epoch() != epoch || now - last.at() > ttl(last.result()).toNanos()) {
@@ -64,7 +87,10 @@ final class ProbeResultCache {
     return last.result() == WireProbe.PROXY && mayLive ? WireProbe.SPEAKER : last.result();
   }
 
-  /** Returns whether a live speaker answered the last probe recently and none has failed since. */
+  /**
+   * Returns whether a live speaker answered the last probe for the address, less than 2 s ago, and
+   * no speaker has failed since.
+   */
   boolean hadSpeaker(IpAddress address, long now) {
     Answer last = answers.get(address);
     return last != null && last.result() == WireProbe.SPEAKER && now - last.at() < TTL.toNanos();
@@ -84,8 +110,8 @@ final class ProbeResultCache {
   }
 
   /**
-   * Invalidates the results that name a speaker, because a speaker has failed. The time until
-   * replies count as a proxy's keeps running.
+   * Discards all results that say that a speaker answered, because a speaker has just failed. The
+   * time after which replies are attributed to a switch's cache keeps running.
    */
   void invalidateSpeakers() {
     answers.replaceAll(

@@ -6,17 +6,23 @@ import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
 
 /**
- * Decides which node answers which clients while the owner of an address retires: the owner answers
- * clients that know it, its successor answers new ones. The successor has no claim, and is an
- * ordinary standby until the plan makes it the owner.
+ * Decides which node answers which clients while an owner retires, which means that it is being
+ * drained with {@code kubectl herald drain --wait}.
+ *
+ * <p>The owner answers clients that already have its MAC address. Its successor, the first standby,
+ * answers new clients with its own. Both nodes forward traffic, so there is no conflict to resolve,
+ * and the successor stays a standby until the plan makes it the owner. If the owner dies, a normal
+ * takeover follows. The plan has no deadline for this state: the command keeps the time, and then
+ * excludes the node with a label.
  */
 public final class Retirement {
 
   private Retirement() {}
 
   /**
-   * Returns the assignment that the owner should follow. When its successor has died, the owner
-   * announces the address again and answers everybody, as some clients know only the successor.
+   * Returns the plan's assignment, but with its {@code retiring} flag cleared if the standby that
+   * should answer new clients during a drain is dead or unusable. The owner then announces the
+   * address again and answers all clients, since some have only that standby's MAC address.
    */
   public static Assignment ownersView(Situation situation, Assignment planned) {
     return planned.retiring(
@@ -29,8 +35,9 @@ public final class Retirement {
   }
 
   /**
-   * Whether this node is the successor and answers new clients. While the owner's speaker is down
-   * it does not, because stand-ins answer all clients.
+   * Returns whether this node is the standby that answers new clients while the owner is being
+   * drained. It does not answer while the owner's speaker is down, because stand-ins then answer
+   * all clients in the owner's name.
    */
   public static boolean answersNewClients(Situation situation) {
     return situation

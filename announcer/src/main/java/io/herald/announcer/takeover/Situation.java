@@ -9,28 +9,35 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The inputs of the decision about one address.
+ * The facts from which {@link Takeover} decides what this node does about one address. A candidate
+ * is the address's owner or one of its standbys, and a {@link Claim} is a node's message that it
+ * announces the address.
  *
+ * @param node the name of this node
  * @param assignment the plan's entry for the address; empty if no Service holds it
  * @param peers the status of the other nodes; a missing node is {@link NodeStatus#UNKNOWN}. A
- *     speaker is {@link NodeStatus#RESTARTED}, and not the owner, until it has rejoined the cluster
- * @param unableCandidates the other candidates that fail a check, or report no interface with a
- *     carrier for the address
- * @param ownerSettled whether the owner has been {@link NodeStatus#UP} and usable for long enough
- *     to get the address back
- * @param ownClaim this node's claim while it answers, marked if it is in doubt
- * @param resuming whether this node may have answered under the current assignment before it lost
- *     its carrier, was paused or restarted. Another node may have taken over meanwhile
+ *     restarted speaker is {@link NodeStatus#RESTARTED}, and is passed over as owner, until it has
+ *     rejoined the cluster
+ * @param unableCandidates the other candidates that fail a health check, or report no interface
+ *     with a carrier for the address
+ * @param ownerSettled whether the owner has been {@link NodeStatus#UP} with unchanged interfaces
+ *     for 15 s, so that it may get the address back after a takeover
+ * @param ownClaim this node's claim, or empty if it does not answer for the address
+ * @param resuming whether another node may be answering although the plan does not say so. That is
+ *     possible after this node lost its carrier, was paused or restarted, and if the previous owner
+ *     cannot have received the plan
  * @param competitor the highest claim of another node, by {@link ClaimOrder}. It is dropped when it
- *     is no longer repeated or its process has died, or else nobody would answer for the address
- * @param epochSeen the highest known epoch of the address, including this node's; 0 for none
- * @param probe the result of probing the LAN
- * @param carrier whether an interface that the address would be announced on has a carrier
- * @param eligible whether this node may take the address: it passes the checks, has a usable
+ *     is no longer repeated or its speaker has died, or else nobody would answer for the address
+ * @param epochSeen the highest epoch that any node, including this one, is known to have used for
+ *     the address; 0 for none
+ * @param probe who answered the last ARP or NDP probe for the address
+ * @param carrier whether an interface on which the address would be announced has a carrier
+ * @param eligible whether this node may take the address: it passes the health checks, has a usable
  *     interface and is not about to stop
- * @param betterCandidates the other candidates that, by their last reports, can carry the address's
- *     traffic better than this node ({@link io.herald.model.report.Fitness})
- * @param hasBetterAlternative whether {@code betterCandidates} has been non-empty for too long
+ * @param betterCandidates the other candidates that, by their last reports, have an IP address or a
+ *     route that this node lacks, and lack nothing that it has
+ * @param hasBetterAlternative whether this node has lacked that IP address or route for so long, at
+ *     least 200 ms, that it should hand the address over
  */
 public record Situation(
     String node,
@@ -48,19 +55,23 @@ public record Situation(
     Set<String> betterCandidates,
     boolean hasBetterAlternative) {
 
-  /** The state of {@code other}; this node itself is alive. */
+  /** Returns the status of a node. This node itself is always {@link NodeStatus#UP}. */
   NodeStatus status(String other) {
     return other.equals(node) ? NodeStatus.UP : peers.getOrDefault(other, NodeStatus.UNKNOWN);
   }
 
-  /** Returns the epoch of this node's claim, or 0 if it has none. */
+  /**
+   * Returns the epoch with which this node announces the address, or 0 if it does not answer for
+   * it.
+   */
   long ownEpoch() {
     return ownClaim.map(Claim::epoch).orElse(0L);
   }
 
   /**
-   * Whether the plan gives this node an address that nobody is known to have announced before. If
-   * another host has such an address, it keeps it (RFC 5227, 2.1); any other address is in use.
+   * Returns whether the plan gives this node an address that no speaker is known to have announced
+   * before. If a foreign host turns out to have such an address, that host keeps it (RFC 5227,
+   * section 2.1). An address that Herald has announced before is defended instead.
    */
   public boolean isNew() {
     return isUnheard()
@@ -68,8 +79,9 @@ public record Situation(
   }
 
   /**
-   * Whether this node knows nothing of an address except that the plan gives it to this node: the
-   * address is new, or this process is.
+   * Returns whether the plan names this node as the owner, and this process knows of no node,
+   * including this one, that has announced the address. Either the address is new, or this process
+   * has just started.
    */
   public boolean isUnheard() {
     return assignment.filter(plan -> plan.isOwnedBy(node)).isPresent()
@@ -78,8 +90,9 @@ public record Situation(
   }
 
   /**
-   * Whether another candidate can take the address now or soon. One that is out of reach is usually
-   * back at once; one that is leaving is not.
+   * Returns whether the owner or a standby, other than this node, could accept a hand-over of the
+   * address soon. An unreachable node counts, because it is usually back in a moment. A node whose
+   * speaker is shutting down does not.
    */
   public boolean mayHaveStandby() {
     return assignment.stream()
@@ -89,7 +102,10 @@ public record Situation(
         .anyMatch(other -> status(other) != NodeStatus.LEAVING);
   }
 
-  /** The highest epoch of any claim but this node's present one, valid or not; 0 for none. */
+  /**
+   * Returns the highest epoch that any node is known to have used for the address, even if that
+   * node has stopped announcing it since; 0 for none.
+   */
   long competitorEpoch() {
     return Math.max(epochSeen, competitor.map(Claim::epoch).orElse(0L));
   }

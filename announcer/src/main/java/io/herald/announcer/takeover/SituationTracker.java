@@ -20,8 +20,9 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps each address's {@link Situation}, the input of {@link Takeover}, up to date as plans,
- * claims, probe results and node states arrive. Not thread-safe.
+ * Collects plans, node health, probe results and other speakers' messages as they arrive, and
+ * derives from them each address's {@link Situation}, the input of {@link Takeover}. Not
+ * thread-safe.
  */
 public final class SituationTracker {
 
@@ -36,7 +37,11 @@ public final class SituationTracker {
   private Plan plan = Plan.EMPTY;
   private OwnLinks links = OwnLinks.UNKNOWN;
 
-  /** {@code announced} is a live view of the addresses that this node answers for. */
+  /**
+   * Creates a tracker for the node {@code node}.
+   *
+   * @param announced a live view of the addresses that this node answers for
+   */
   public SituationTracker(
       String node, Map<IpAddress, AnnouncedAddress> announced, LongSupplier nanoTime) {
     this.node = node;
@@ -46,7 +51,7 @@ public final class SituationTracker {
     competitors = new HeardClaims(nanoTime);
   }
 
-  // ---- updates
+  // ---- Methods that record new facts
 
   /**
    * Applies a plan if it is newer than the current one.
@@ -69,8 +74,9 @@ public final class SituationTracker {
   }
 
   /**
-   * Whether another node may answer without knowing of the new plan. The first plan that this
-   * process reads may be older than a takeover, and an unreachable owner lacks the new plan.
+   * Returns whether another node may be answering for the address, contrary to the plan that is
+   * about to be applied. That is possible if this is the process's first plan, which may be older
+   * than a takeover, or if the previous owner is unreachable and so cannot receive the plan.
    */
   private boolean mayBeAnswered(IpAddress address) {
     return plan.version().equals(PlanVersion.NONE)
@@ -82,8 +88,9 @@ public final class SituationTracker {
   }
 
   /**
-   * Continues from the last plan of this process's previous actor system. Its epochs stay known, as
-   * the cluster's next plan may be based on an older one. Call this before any other plan.
+   * Applies the last plan that this process had before its actor system was replaced. Its epochs
+   * are recorded as used, so that they never decrease even if the cluster's next plan is based on
+   * an older one. Call this method before {@link #applyPlan}.
    */
   public void resume(Plan last) {
     applyPlan(last);
@@ -104,9 +111,10 @@ public final class SituationTracker {
   }
 
   /**
-   * Sets the state of the other nodes.
+   * Stores the health monitor's new view of the nodes, and discards what it makes obsolete, such as
+   * the messages of speakers that have died.
    *
-   * @return the nodes whose status or failure has changed, this one included
+   * @return the nodes whose status or failed health check has changed, which may include this node
    */
   public Set<String> updateNodes(NodeView next) {
     Set<String> changed = peers.updateNodes(next);
@@ -123,8 +131,9 @@ public final class SituationTracker {
   }
 
   /**
-   * Records that this node has started or stopped answering with this claim. Nothing is kept for an
-   * address that has left the plan, as another Service may get it.
+   * Records that this node has started or stopped answering for an address with the epoch in {@code
+   * claim}. The epoch is not kept if the address has left the plan, because another Service may get
+   * the address and start again at the first epoch.
    */
   public void recordOwnClaim(Claim claim) {
     IpAddress address = claim.address();
@@ -138,7 +147,10 @@ public final class SituationTracker {
     }
   }
 
-  /** Records another node's claim, unless a known claim outranks it and that node will yield. */
+  /**
+   * Records another node's message that it announces an address. If this node or a third one
+   * outranks the sender, only the epoch is kept, because the sender will yield.
+   */
   public void recordClaim(Claim claim) {
     IpAddress address = claim.address();
     epochs.recordSeen(address, claim.epoch());
@@ -146,9 +158,13 @@ public final class SituationTracker {
   }
 
   /**
-   * Records that another speaker announces an address that this node announces or stands in for.
+   * Records that the speaker on node {@code other} was seen on the LAN announcing an address that
+   * this node announces or stands in for. ARP and NDP frames carry no epoch, so this method may
+   * have to guess one.
    *
-   * @return the claim to assume for that speaker if it is unreachable or has not sent one yet
+   * @return a {@link Claim} with the guessed epoch, to be handled as if that speaker had sent it;
+   *     empty if none is needed, for example because the two speakers can exchange their real
+   *     epochs
    */
   public Optional<Claim> recordCompetitor(IpAddress address, String other) {
     if (own.announcedAddress(address).isEmpty()) {
@@ -160,7 +176,8 @@ public final class SituationTracker {
       return own.claim(address).map(mine -> new Claim(address, other, 0, true, true));
     }
     if (situation(address).betterCandidates().contains(other) || isReplacedBy(other, address)) {
-      // This node cannot carry the traffic and may hear nobody, and the other has taken over.
+      // Assume that the other node has taken over with the next epoch, so that this node yields.
+      // This node cannot carry the traffic, and may be unable to receive the other node's messages.
       return own.claim(address)
           .map(
               mine ->
@@ -173,19 +190,26 @@ public final class SituationTracker {
         .map(mine -> unreachableCompetitors.claimOf(other, mine, planned, nanoTime.getAsLong()));
   }
 
-  /** Whether this node is cut off from the others, and one of them has taken its address. */
+  /**
+   * Returns whether node {@code other}, which was seen announcing the address, must have taken it
+   * over from this node: this node is the owner, but has been cut off from the other speakers for
+   * long enough to be declared failed.
+   */
   private boolean isReplacedBy(String other, IpAddress address) {
     return peers.isOutOfReach(other)
         && peers.areCutOff()
         && plan.assignment(address).filter(planned -> planned.isOwnedBy(node)).isPresent();
   }
 
-  /** Records the start of a probe. Returns whether there was no other probe a moment ago. */
+  /**
+   * Records that an ARP or NDP probe for the address has started. Returns false if the address was
+   * already probed in the last 2 s, so that the caller can avoid logging each repetition.
+   */
   public boolean recordProbeStart(IpAddress address) {
     return lan.put(address, WireProbe.ASKED, plannedEpoch(address), nanoTime.getAsLong());
   }
 
-  /** Records the result of a probe. */
+  /** Records who answered an ARP or NDP probe for the address. */
   public void recordProbeResult(IpAddress address, WireProbe answer) {
     lan.put(address, answer, plannedEpoch(address), nanoTime.getAsLong());
   }
@@ -194,7 +218,7 @@ public final class SituationTracker {
     return plan.assignment(address).map(Assignment::epoch).orElse(0L);
   }
 
-  // ---- queries
+  // ---- Methods that query the recorded facts
 
   public Plan plan() {
     return plan;
@@ -208,19 +232,25 @@ public final class SituationTracker {
     return peers;
   }
 
-  /** Whether the claim only repeats the last one that was recorded for its address. */
+  /**
+   * Returns whether another node's message that it announces an address equals the one that is
+   * already recorded for that address.
+   */
   public boolean isRepeated(Claim claim) {
     return competitors.current(claim.address()).filter(claim::equals).isPresent();
   }
 
-  /** Whether no node but the planned owner is known to answer for an address. */
+  /**
+   * Returns whether no node but the owner in {@code planned} is known to answer for the address.
+   * Only then may this speaker stand in for that owner.
+   */
   public boolean isWithItsOwner(Assignment planned) {
     IpAddress address = planned.address();
     return own.announcedAddress(address).isEmpty()
         && competitors.recent(address).filter(claim -> !planned.isOwnedBy(claim.node())).isEmpty();
   }
 
-  /** Whether another node has to give up an address because it fails a check. */
+  /** Returns whether another node has to give up an address because it fails a health check. */
   public boolean hasFailed(String other, IpAddress address) {
     return peers.nodes().fails(other, address)
         && plan.assignment(address)
@@ -231,8 +261,9 @@ public final class SituationTracker {
   }
 
   /**
-   * Returns whether the owner may be alive although it counts as down: a speaker answered for the
-   * address a moment ago, or a new process is heard on the owner's node.
+   * Returns whether the address's owner may be alive although it counts as dead, which calls for a
+   * more thorough probe before a takeover. That is the case if a speaker answered a probe for the
+   * address in the last 2 s, or if a restarted speaker sends heartbeats from the owner's node.
    */
   public boolean ownerMayLive(IpAddress address) {
     return plan.assignment(address)
@@ -256,8 +287,10 @@ public final class SituationTracker {
   }
 
   /**
-   * Returns whether a hand-over from the speaker at {@code host:port} does not fit what this node
-   * knows. An address that its plan lacks would be withdrawn right after the sender has stopped.
+   * Returns whether to ignore a hand-over request from the speaker at {@code host:port}. A
+   * partition or an overloaded speaker can delay a request until a third node answers for the
+   * address, or until the address has left the plan. In the second case this node would withdraw it
+   * right after the sender has stopped answering.
    */
   public boolean isOutdatedHandOver(IpAddress address, String hostPort) {
     if (!plan.version().equals(PlanVersion.NONE) && plan.assignment(address).isEmpty()) {
@@ -269,7 +302,9 @@ public final class SituationTracker {
         .isPresent();
   }
 
-  /** The addresses for which both this node and {@code other} are candidates. */
+  /**
+   * Returns the addresses for which both this node and {@code other} are the owner or a standby.
+   */
   public List<IpAddress> sharedWith(String other) {
     return plan.assignments().values().stream()
         .filter(assignment -> assignment.candidate(other).isPresent())
@@ -278,7 +313,7 @@ public final class SituationTracker {
         .toList();
   }
 
-  /** The addresses for which this node is a candidate. */
+  /** Returns the addresses for which this node is the owner or a standby. */
   public List<IpAddress> candidacies() {
     return plan.assignments().values().stream()
         .filter(assignment -> assignment.candidate(node).isPresent())
@@ -286,7 +321,10 @@ public final class SituationTracker {
         .toList();
   }
 
-  /** Returns the addresses of retiring owners for which this node answers new clients. */
+  /**
+   * Returns the addresses for which this node answers new clients because their owners are being
+   * drained, each with the interfaces to answer on.
+   */
   public Map<IpAddress, LinkSelection> newClientAddresses() {
     Map<IpAddress, LinkSelection> newClientAddresses = new HashMap<>();
     for (Assignment planned : plan.assignments().values()) {
@@ -297,11 +335,13 @@ public final class SituationTracker {
     return newClientAddresses;
   }
 
-  /** Collects the inputs of the decision about {@code address}. */
+  /** Returns the facts from which {@link Takeover} decides about {@code address}. */
   public Situation situation(IpAddress address) {
-    // Read once, as an announcer may change it at any time.
+    // Read this node's state for the address only once, because the announcer may change it from
+    // another thread at any time.
     Optional<AnnouncedAddress> announced = own.announcedAddress(address);
-    // Without a plan, the assignment that was stored with the address applies.
+    // Until the first plan arrives, use the assignment with which this node began to announce the
+    // address.
     Optional<Assignment> assignment =
         plan.version().equals(PlanVersion.NONE)
             ? announced.map(AnnouncedAddress::assignment)
@@ -332,7 +372,11 @@ public final class SituationTracker {
         assignment.filter(peers::isOutdone).isPresent());
   }
 
-  /** Whether the claim is new: the previous owner may have read a newer plan than this node. */
+  /**
+   * Returns whether this node began to announce the address less than 2 s ago. Such an address is
+   * not handed back yet, because the previous owner may have handed it over under a plan that has
+   * not reached this node.
+   */
   private boolean isFresh(AnnouncedAddress announced) {
     return nanoTime.getAsLong() - announced.since() < HeardClaims.CLAIM_TTL.toNanos();
   }

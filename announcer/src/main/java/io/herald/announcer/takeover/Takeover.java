@@ -14,12 +14,18 @@ import io.herald.model.plan.Claim;
 import java.util.Optional;
 
 /**
- * Decides whether this node should answer for an address. In {@link #decide}, the first rule that
- * applies wins. {@code announcer/DESIGN.md} has the full table, and a test compares the two.
+ * Decides whether this node should answer ARP and NDP for an address. The decision is a function of
+ * a {@link Situation} alone, and the first rule that applies wins. {@code
+ * announcer/takeover-table.md} lists the outcome of every combination, and a test compares it with
+ * this class.
  *
- * <p>An owner that was never heard is assumed to be alive, since this node may have just started.
- * An earlier standby that was never heard is skipped: waiting for it could leave the address
- * unanswered, and if both nodes answer, epochs and names settle the conflict.
+ * <p>The first of the address's owner and standbys that is not considered dead answers. An owner
+ * that has never sent this node a heartbeat is assumed to be alive, since this node may have just
+ * started. An earlier standby that has never sent one is skipped: waiting for it could leave the
+ * address unanswered, and if both nodes answer, {@link ClaimOrder} resolves the conflict.
+ *
+ * <p>After a takeover, this node keeps the address until the plan names it, or until the owner has
+ * been back for 15 s.
  */
 public final class Takeover {
   private final Situation situation;
@@ -39,9 +45,9 @@ public final class Takeover {
   }
 
   /**
-   * Returns whether a hand-over from {@code sender} is outdated because another node answers by
-   * now. That happens when the message waited for the cluster to reconnect, and its sender has
-   * yielded.
+   * Returns whether a hand-over request from the node {@code sender} is outdated because a third
+   * node answers for the address. That happens when the request waited for the Akka cluster to
+   * reconnect, and its sender has yielded to that node in the meantime.
    */
   static boolean isOutdatedHandOver(Situation situation, String sender) {
     return situation.ownClaim().isEmpty()
@@ -81,8 +87,9 @@ public final class Takeover {
   }
 
   /**
-   * Returns the claim that this node has to yield to. A node that answers also yields to a node
-   * that seems down, since its claim did arrive, and the LAN must be probed before overriding it.
+   * Returns the announcement by another node that this node has to yield to. If that node seems
+   * dead, its announcement counts only while this node is answering too. This node then stops,
+   * because the message did arrive, and probes the LAN before it takes the address again.
    */
   private Optional<Claim> winningCompetitor() {
     return outrankingClaim()
@@ -91,7 +98,11 @@ public final class Takeover {
                 isAnswering() || situation.status(competitor.node()) != NodeStatus.NODE_DOWN);
   }
 
-  /** The claim of another node that outranks ours or, while we are silent, the plan's. */
+  /**
+   * Returns another node's announcement of the address if it outranks this node's by {@link
+   * ClaimOrder}. If this node does not answer, or the plan has confirmed it as the owner, the
+   * comparison is with the plan's owner and epoch instead.
+   */
   private Optional<Claim> outrankingClaim() {
     Claim planned = new Claim(assignment.address(), owner(), assignment.epoch(), false);
     boolean confirmed =
@@ -102,13 +113,15 @@ public final class Takeover {
         .filter(competitor -> ClaimOrder.outranks(competitor, effectiveClaim));
   }
 
-  // ---- this node cannot carry the traffic, and another can
+  // ---- This node lacks an IP address or a route for the traffic, and another node has it
 
   /**
-   * A node that has lost its address or routes may be unreachable. Its standby then considers it
-   * dead and probes for the address, so this node has to ignore such probes from the start. If the
-   * loss lasts and the node is still heard, it hands the address over itself. In both cases it
-   * answers until another node does.
+   * Decides how this node gives up an address when it has lost an IP address or a route that a
+   * standby still has. Clients get replies until another node answers.
+   *
+   * <p>The loss may have made this node unreachable. The standby then considers it dead and probes
+   * for the address, so this node ignores such probes from the start. If the loss lasts 200 ms and
+   * the standby's heartbeats still arrive, this node hands the address over itself.
    */
   private Decision stepBack() {
     String reason = "this node lacks an address or a route that others have";
@@ -122,30 +135,32 @@ public final class Takeover {
         .orElseGet(() -> new AnswerUntilReplaced(reason));
   }
 
-  // ---- the plan names this node
+  // ---- The plan names this node as the owner
 
   private Decision planned() {
     long epoch = Math.max(assignment.epoch(), situation.ownEpoch());
     if (situation.competitorEpoch() > epoch || outrankingClaim().isPresent()) {
-      // The node that had that epoch is gone or in doubt, and must not win with it later.
+      // Announce with an epoch above the one that another node has used. That node is dead or took
+      // over while it was cut off, and must not win a later conflict with its epoch.
       Decision above =
           new Provisional(
-              nextEpoch(), "planned, above the epoch " + situation.competitorEpoch() + " seen");
+              nextEpoch(), "planned, superseding the earlier epoch " + situation.competitorEpoch());
       return isAnswering() ? above : ifFree(above);
     }
     if (epoch > assignment.epoch()) {
-      return new Provisional(epoch, "planned, ahead of the plan's epoch");
+      return new Provisional(epoch, "planned, with an epoch that the plan does not have yet");
     }
     if (!isAnswering() && situation.resuming()) {
-      // Another node may have taken over since the plan was made.
-      return ifFree(new Announce(epoch, "planned, after a silence"));
+      // Probe before announcing, because another node may have taken over since the plan was made.
+      // If a speaker replies, wait for its epoch or for the next plan.
+      return ifFree(new Announce(epoch, "planned, resuming after an interruption"));
     }
     return situation.isNew()
         ? ifFree(new Announce(epoch, "planned, new to the LAN"))
         : new Announce(epoch, "planned");
   }
 
-  // ---- the plan names another node
+  // ---- The plan names another node as the owner
 
   private Decision answeringUnplanned() {
     Optional<String> first = firstInLine();
@@ -168,10 +183,13 @@ public final class Takeover {
   private Decision holding() {
     return situation.probe() == WireProbe.SPEAKER && isAble(owner())
         ? new HandOver(owner(), nextEpoch(), "the owner still answers on the LAN")
-        : new Provisional(situation.ownEpoch(), "holding until the plan confirms");
+        : new Provisional(situation.ownEpoch(), "keeping the takeover until the plan confirms it");
   }
 
-  /** Whether the owner should have its address back although we took it over. */
+  /**
+   * Returns whether this node should hand an address that it took over back to the owner. The owner
+   * must be usable, and either have been up for 15 s or still answer probes for the address.
+   */
   private boolean giveBack() {
     boolean back = situation.status(owner()) == NodeStatus.UP && situation.ownerSettled();
     return isAble(owner()) && (back || situation.probe() == WireProbe.SPEAKER);
@@ -190,7 +208,11 @@ public final class Takeover {
         : new StopAnswering("node " + node + " comes first");
   }
 
-  /** The first candidate that may be alive: the owner unless suspected, a standby that is heard. */
+  /**
+   * Returns the node that should answer: the first of the owner and standbys that is usable and not
+   * considered dead. A standby counts only if its heartbeats arrive, whereas the owner also counts
+   * if its status is unknown.
+   */
   private Optional<String> firstInLine() {
     return assignment.candidates().stream()
         .map(Candidate::node)
@@ -212,16 +234,18 @@ public final class Takeover {
     return !situation.unableCandidates().contains(node);
   }
 
-  // ---- probing the LAN
+  // ---- Probing the LAN before announcing
 
   /**
-   * Claims the address unless the LAN shows that it is taken. An address in use is defended against
-   * another host (RFC 5227, section 2.4); a new one is left to that host.
+   * Returns the given decision to announce once an ARP or NDP probe has shown that the address is
+   * free, and until then a decision to probe or to wait. If a foreign host replies, an address that
+   * Herald has announced before is defended (RFC 5227, section 2.4), and a new one is left to that
+   * host.
    */
   private Decision ifFree(Decision claim) {
     String reason = claim.reason();
-    // A speaker that still answers for an address that is new to the plan has not read the plan
-    // yet.
+    // Do not wait for a speaker that replies for a newly allocated address. That speaker still
+    // answers for the address's previous Service, and will stop when it reads the plan.
     boolean leftOver = situation.isNew() && !situation.resuming();
     return switch (situation.probe()) {
       case NOT_ASKED -> new Probe(reason);
@@ -232,7 +256,7 @@ public final class Takeover {
     };
   }
 
-  // ---- handing the address over
+  // ---- Handing the address over
 
   private Decision handOverToAny(String reason) {
     return assignment.candidates().stream()
@@ -244,7 +268,10 @@ public final class Takeover {
         .orElseGet(() -> new Hold("nobody else can answer, though " + reason));
   }
 
-  /** The plan's epoch if the plan names that node, else one above all that were seen. */
+  /**
+   * Returns the epoch that node {@code to} is to use after a hand-over. That is the plan's epoch if
+   * the plan has moved the address to that node, and otherwise one above all known epochs.
+   */
   private long handOverEpoch(String to) {
     boolean planned = to.equals(owner()) && assignment.epoch() > situation.ownEpoch();
     return planned ? assignment.epoch() : nextEpoch();

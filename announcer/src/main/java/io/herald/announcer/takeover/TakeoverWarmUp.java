@@ -32,7 +32,10 @@ public final class TakeoverWarmUp {
 
   private TakeoverWarmUp() {}
 
-  /** Runs the simulation, and returns the decision that follows an unanswered probe. */
+  /**
+   * Simulates the takeover from a dead node, and returns the decision that follows the unanswered
+   * probe.
+   */
   public static Decision run() {
     Map<IpAddress, AnnouncedAddress> wire = new HashMap<>();
     SituationTracker tracker = new SituationTracker(STANDBY, wire, System::nanoTime);

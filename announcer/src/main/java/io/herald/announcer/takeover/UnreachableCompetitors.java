@@ -7,20 +7,30 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Resolves conflicts with speakers that announce the same address while neither heartbeats nor the
- * cluster connect them, so that their claims cannot be compared. The speaker that announces against
- * its own plan yields. If their plans differ, the lower node name yields after a while. Not
- * thread-safe; times are those of {@link System#nanoTime}.
+ * Resolves conflicts with speakers that announce the same address as this node, while neither
+ * heartbeats nor the Akka cluster connect the two, so that they cannot compare epochs. The speaker
+ * whose own plan names the other as the owner yields. If their plans differ and neither does, the
+ * one with the lower node name yields after 3 s. Not thread-safe; times are those of {@link
+ * System#nanoTime}.
  */
 final class UnreachableCompetitors {
 
-  /** If claims do get through, they have resolved the conflict by then. */
+  /**
+   * How long this node waits before it yields to an unreachable speaker that its plan names as the
+   * owner. If messages do get through, the real epochs have resolved the conflict by then.
+   */
   private static final Duration CLAIM_TIMEOUT = Duration.ofMillis(500);
 
-  /** If both speakers have the same plan, one has yielded by then. */
+  /**
+   * How long two speakers may announce the same address before their node names decide. If both
+   * have the same plan, the one that is not the owner has yielded by then.
+   */
   private static final Duration TIE_BREAK_AFTER = Duration.ofSeconds(3);
 
-  /** Two speakers that both announce see each other about once a second. */
+  /**
+   * How long after the other speaker's last frame a conflict counts as over. Two speakers that
+   * announce the same address receive each other's frames about once a second.
+   */
   private static final Duration EXPIRY = Duration.ofSeconds(4);
 
   private record Seen(long first, long last) {}
@@ -28,11 +38,14 @@ final class UnreachableCompetitors {
   private final Map<IpAddress, Seen> seen = new HashMap<>();
 
   /**
-   * Records that a rival was seen announcing.
+   * Records that the speaker on node {@code competitor} was seen announcing an address of this
+   * node, and guesses its epoch. The guess is lower than this node's at first. It is higher after
+   * 0.5 s if the plan names that node, and otherwise equal after 3 s, so that the node names
+   * decide.
    *
-   * @param mine this node's claim
-   * @param planned whether this node's plan says that the rival is to announce
-   * @return the claim that the rival is assumed to have
+   * @param mine this node's own announcement of the address
+   * @param planned whether this node's plan names the competitor as the owner
+   * @return a {@link Claim} with the guessed epoch, to be handled as if the competitor had sent it
    */
   Claim claimOf(String competitor, Claim mine, boolean planned, long now) {
     Seen before = seen.get(mine.address());

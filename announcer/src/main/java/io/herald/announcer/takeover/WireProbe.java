@@ -1,20 +1,20 @@
 package io.herald.announcer.takeover;
 
-/** The result of probing the LAN for an address. */
+/** The state of the ARP or NDP probe that asks the LAN whether any host has an address. */
 public enum WireProbe {
-  /** There was no probe, or its result has expired. */
+  /** The address has not been probed, or the result has expired. */
   NOT_ASKED,
   /** A probe is in progress. */
   ASKED,
-  /** Nobody answered in time. */
+  /** No host answered the probe in time. */
   NOBODY,
-  /** Another speaker has it and is alive. */
+  /** Another speaker is alive and answers for the address. */
   SPEAKER,
   /**
-   * Replies name a speaker that shows no other sign of life, so a switch or an access point answers
-   * from its cache (RFC 9161).
+   * The replies have a speaker's MAC address, but that speaker shows no other sign of life. A
+   * switch or an access point is probably answering from its cache (RFC 9161).
    */
   PROXY,
-  /** A host that is not a speaker has it. */
+  /** A host that is not a speaker has the address. */
   OTHER_HOST
 }

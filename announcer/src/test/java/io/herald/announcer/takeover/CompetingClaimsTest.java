@@ -24,18 +24,18 @@ class CompetingClaimsTest {
 
   private static void competitors(List<Row> rows) {
     rows.add(
-        row("rival took over, mine by plan, silent", ME, "s")
+        row("competitor took over, mine by plan, silent", ME, "s")
             .standby(UP)
             .competitor("s", 6)
             .gives(yields("node s answers with epoch 6")));
     rows.add(
-        row("rival took over, answering", ME, "s")
+        row("competitor took over, answering", ME, "s")
             .standby(UP)
             .own(5)
             .competitor("s", 6)
             .gives(yields("node s answers with epoch 6")));
     rows.add(
-        row("rival of unknown node took over", ME, "s")
+        row("competitor of unknown node took over", ME, "s")
             .own(5)
             .competitor("s", 6)
             .gives(yields("node s answers with epoch 6")));
@@ -51,7 +51,7 @@ class CompetingClaimsTest {
             .peer("a", UP)
             .own(6)
             .competitor("a", 6)
-            .gives(new Decision.Provisional(6, "holding until the plan confirms")));
+            .gives(new Decision.Provisional(6, "keeping the takeover until the plan confirms it")));
     rows.add(
         row("two answer with the plan's epoch, the higher name stands", ME, "o")
             .owner(UP)
@@ -92,14 +92,14 @@ class CompetingClaimsTest {
             .owner(UP)
             .own(6)
             .ownInDoubt()
-            .gives(new Decision.Provisional(6, "holding until the plan confirms")));
+            .gives(new Decision.Provisional(6, "keeping the takeover until the plan confirms it")));
     rows.add(
         row("theirs in doubt", "o", ME, "s")
             .owner(NODE_DOWN)
             .own(6)
             .competitor("s", 9)
             .competitorInDoubt()
-            .gives(new Decision.Provisional(6, "holding until the plan confirms")));
+            .gives(new Decision.Provisional(6, "keeping the takeover until the plan confirms it")));
     rows.add(
         row("both in doubt, the higher epoch stands", "o", ME, "s")
             .owner(NODE_DOWN)
@@ -114,7 +114,7 @@ class CompetingClaimsTest {
             .own(5)
             .competitor("s", 9)
             .competitorInDoubt()
-            .gives(new Decision.Provisional(10, "planned, above the epoch 9 seen")));
+            .gives(new Decision.Provisional(10, "planned, superseding the earlier epoch 9")));
     rows.add(
         row("theirs in doubt, the owner is dead, silent", "o", ME, "s")
             .owner(NODE_DOWN)

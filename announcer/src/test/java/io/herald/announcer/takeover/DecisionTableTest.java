@@ -18,9 +18,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The tables of combinations in {@code DESIGN.md}, computed from {@link Takeover#decide}. */
+/**
+ * The tables of combinations in {@code takeover-table.md}, computed from {@link Takeover#decide}.
+ */
 class DecisionTableTest {
-  private static final Path PAGE = Path.of("DESIGN.md");
+  private static final Path PAGE = Path.of("takeover-table.md");
 
   /** Marks a value that does not affect the adjacent rows. */
   private static final String ANY = "·";
@@ -65,7 +67,7 @@ class DecisionTableTest {
           new Dimension(
               "the LAN says",
               Stream.of(WireProbe.values())
-                  .map(said -> is(label(said), row -> row.probe(said)))
+                  .map(probe -> is(probeLabel(probe), row -> row.probe(probe)))
                   .toList()));
 
   /**
@@ -90,13 +92,21 @@ class DecisionTableTest {
     return new Value(label, means);
   }
 
-  private static String label(Enum<?> said) {
-    return said.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  private static String probeLabel(WireProbe probe) {
+    return switch (probe) {
+      case NOT_ASKED -> "not probed";
+      case ASKED -> "probing";
+      default -> label(probe);
+    };
+  }
+
+  private static String label(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
   @ParameterizedTest
   @MethodSource("tables")
-  void designDocument_matchesTheComputedDecisions(List<Dimension> dimensions) throws IOException {
+  void referencePage_matchesTheComputedDecisions(List<Dimension> dimensions) throws IOException {
     String table = table(dimensions);
     String header = table.substring(0, table.indexOf('\n'));
     String onPage =
@@ -107,7 +117,7 @@ class DecisionTableTest {
             .collect(Collectors.joining("\n"));
 
     assertThat(onPage.equals(table))
-        .as("announcer/DESIGN.md is stale; its table must be%n%n%s%n%n", table)
+        .as("announcer/takeover-table.md is stale; its table must be%n%n%s%n%n", table)
         .isTrue();
   }
 

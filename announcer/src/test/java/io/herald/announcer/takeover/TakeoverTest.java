@@ -62,24 +62,26 @@ class TakeoverTest {
     rows.add(
         row("mine, handed over ahead of the plan", ME, "s")
             .own(7)
-            .gives(new Decision.Provisional(7, "planned, ahead of the plan's epoch")));
+            .gives(
+                new Decision.Provisional(
+                    7, "planned, with an epoch that the plan does not have yet")));
     rows.add(
-        row("mine, the rival above died, silent", ME, "s")
+        row("mine, the competitor above died, silent", ME, "s")
             .standby(NODE_DOWN)
             .competitor("s", 6)
-            .gives(new Decision.Probe("planned, above the epoch 6 seen")));
+            .gives(new Decision.Probe("planned, superseding the earlier epoch 6")));
     rows.add(
-        row("mine, the rival above died, LAN asked", ME, "s")
+        row("mine, the competitor above died, LAN asked", ME, "s")
             .standby(NODE_DOWN)
             .competitor("s", 6)
             .probe(NOBODY)
-            .gives(new Decision.Provisional(7, "planned, above the epoch 6 seen")));
+            .gives(new Decision.Provisional(7, "planned, superseding the earlier epoch 6")));
     rows.add(
-        row("mine, the rival above died, answering", ME, "s")
+        row("mine, the competitor above died, answering", ME, "s")
             .standby(NODE_DOWN)
             .own(5)
             .seen(6)
-            .gives(new Decision.Provisional(7, "planned, above the epoch 6 seen")));
+            .gives(new Decision.Provisional(7, "planned, superseding the earlier epoch 6")));
     Decision announce = new Decision.Announce(1, "planned, new to the LAN");
     rows.add(first(NOT_ASKED).gives(new Decision.Probe("planned, new to the LAN")));
     rows.add(first(ASKED).gives(new Decision.Hold("the LAN is asked: planned, new to the LAN")));
@@ -140,12 +142,16 @@ class TakeoverTest {
 
   /** The carrier is back, or the process has resumed after a pause or has just started. */
   private static void resuming(List<Row> rows) {
-    Decision announce = new Decision.Announce(5, "planned, after a silence");
-    rows.add(back(NOT_ASKED).gives(new Decision.Probe("planned, after a silence")));
-    rows.add(back(ASKED).gives(new Decision.Hold("the LAN is asked: planned, after a silence")));
+    Decision announce = new Decision.Announce(5, "planned, resuming after an interruption");
+    rows.add(back(NOT_ASKED).gives(new Decision.Probe("planned, resuming after an interruption")));
+    rows.add(
+        back(ASKED)
+            .gives(new Decision.Hold("the LAN is asked: planned, resuming after an interruption")));
     rows.add(
         back(SPEAKER)
-            .gives(new Decision.Hold("a speaker answers on the LAN: planned, after a silence")));
+            .gives(
+                new Decision.Hold(
+                    "a speaker answers on the LAN: planned, resuming after an interruption")));
     rows.add(back(NOBODY).gives(announce));
     rows.add(back(PROXY).gives(announce));
     rows.add(back(OTHER_HOST).gives(announce));
@@ -153,14 +159,14 @@ class TakeoverTest {
         back(OTHER_HOST)
             .plan(1, ME, "s")
             .seen(1)
-            .gives(new Decision.Announce(1, "planned, after a silence")));
+            .gives(new Decision.Announce(1, "planned, resuming after an interruption")));
     rows.add(back(OTHER_HOST).plan(1, ME, "s").gives(yields("another host holds it")));
     rows.add(back(SPEAKER).competitor("s", 6).gives(yields("node s answers with epoch 6")));
     rows.add(
         back(NOBODY)
             .standby(NODE_DOWN)
             .competitor("s", 6)
-            .gives(new Decision.Provisional(7, "planned, above the epoch 6 seen")));
+            .gives(new Decision.Provisional(7, "planned, superseding the earlier epoch 6")));
     rows.add(
         row("answering since, not resuming any more", ME, "s")
             .own(5)
@@ -235,7 +241,8 @@ class TakeoverTest {
   }
 
   private static void holdingAndGivingBack(List<Row> rows) {
-    Decision holding = new Decision.Provisional(6, "holding until the plan confirms");
+    Decision holding =
+        new Decision.Provisional(6, "keeping the takeover until the plan confirms it");
     rows.add(row("took over, owner dead", "o", ME).owner(NODE_DOWN).own(6).gives(holding));
     rows.add(row("took over, owner just back", "o", ME).owner(UP).own(6).gives(holding));
     rows.add(
@@ -394,7 +401,7 @@ class TakeoverTest {
             .ownerSettled()
             .unable("o")
             .own(6)
-            .gives(new Decision.Provisional(6, "holding until the plan confirms")));
+            .gives(new Decision.Provisional(6, "keeping the takeover until the plan confirms it")));
     rows.add(
         row("not handed to a standby that could not answer", ME, "s", "a")
             .standby(UP)
