@@ -45,7 +45,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -68,74 +67,56 @@ public final class Wire implements LanProbes, AutoCloseable {
   /** Nothing that the wire's threads do takes this long. */
   private static final Duration STUCK = Duration.ofSeconds(30);
 
+  // The state that the components share.
   private final WireListener listener;
   private final ConcurrentMap<IpAddress, WireEntry> entries = new ConcurrentHashMap<>();
-  private final AddressWire addresses;
-  private final Subscriptions subscriptions;
-  private final Probes probes;
   private final StallGuard guard = new StallGuard(this::silence);
   private final SpeakerMacs speakers = new SpeakerMacs();
-  private final VirtualMacFrames virtualMacs =
-      new VirtualMacFrames(entries, mac -> speakers.contains(mac, System.nanoTime()));
-  private final Announcements announcements;
-  private final GroupReports reports;
-  private final WireThread thread;
+  private final VirtualMacFrames virtualMacs = new VirtualMacFrames(entries, this::isSpeaker);
   private final WireProblems problems = new WireProblems();
   private final KernelChecks kernel = KernelChecks.ofNode();
-  private final LinkPorts ports;
-  private final LinkMonitor monitor;
+  private final ProbePorts probePorts = new ProbePorts();
+  private volatile List<Link> links = List.of();
 
-  private final StandIn standIn;
+  // The components, in the order in which the constructor creates them.
+  private final Probes probes;
+  private final Announcements announcements;
+  private final ArpNdpResponder responder;
+  private final LinkPorts ports;
+  private final SynProber synProber;
+  private final GroupReports reports;
+  private final LinkMonitor monitor;
+  private final Subscriptions subscriptions;
   private final ProbeBudget budget;
   private final NeighborChecks checks;
-  private final ProbePorts probePorts = new ProbePorts();
-  private final SynProber synProber;
-
-  private volatile List<Link> links = List.of();
+  private final StandIn standIn;
+  private final WireThread thread;
+  private final AddressWire addresses;
 
   /** Only connects the parts. None calls back before {@link #open} starts the threads. */
   private Wire(WireSettings settings, WireListener listener) {
     this.listener = listener;
 
+    // Create the components that probe for, announce and answer for this node's addresses.
     PacketCeiling ceiling = new PacketCeiling(settings.packetsPerSecond(), System.nanoTime());
     probes = new Probes(ceiling);
-    announcements =
-        new Announcements(
-            entries,
-            this::openPorts,
-            new GratuitousSender(settings.refreshInterval(), ceiling, System.nanoTime()),
-            virtualMacs::isWanted);
-    ArpNdpResponder responder =
-        new ArpNdpResponder(
-            entries,
-            this::isWatched,
-            mac -> speakers.contains(mac, System.nanoTime()),
-            new CaptureHandler(
-                entries,
-                this::openPorts,
-                speakers,
-                probes,
-                announcements,
-                this::execute,
-                this::tell),
-            System::nanoTime);
-    ports = new LinkPorts(settings.promiscuous(), guarded(responder), new FromPorts(), problems);
+    var sender = new GratuitousSender(settings.refreshInterval(), ceiling, System.nanoTime());
+    announcements = new Announcements(entries, this::openPorts, sender, virtualMacs::isWanted);
+    responder = newResponder(probes, announcements);
+
+    // Create the components that manage the network interfaces or work directly on them.
+    ports = new LinkPorts(settings.promiscuous(), this::onFrame, new FromPorts(), problems);
     synProber = new SynProber(ports::open, probePorts::next, System::nanoTime);
     reports = new GroupReports(ports.groups());
     monitor = new LinkMonitor(LinkScanner.ofNode(settings.excludedInterfaces()), this::onLinkScan);
     subscriptions = new Subscriptions(ports, monitor::execute, entries::containsKey);
+
+    // Create the components that probe other nodes, and answer for those whose speaker is down.
     budget = new ProbeBudget(ceiling.forNodeProbes());
     checks = new NeighborChecks(budget, this::send);
-    standIn =
-        new StandIn(
-            mac -> speakers.contains(mac, System.nanoTime()),
-            address ->
-                Optional.ofNullable(entries.get(address)).filter(WireEntry::announces).isPresent(),
-            TcpProbe::start,
-            budget,
-            this::execute,
-            new FromStandIn(),
-            System::nanoTime);
+    standIn = newStandIn(budget);
+
+    // Create the thread that sends announcements and probes, and the API that gives it work.
     thread = new WireThread(this::pump);
     addresses =
         new WireAddresses(
@@ -149,6 +130,24 @@ public final class Wire implements LanProbes, AutoCloseable {
             ports,
             monitor,
             thread);
+  }
+
+  private ArpNdpResponder newResponder(Probes probes, Announcements announcements) {
+    var events =
+        new CaptureHandler(
+            entries, this::openPorts, speakers, probes, announcements, this::execute, this::tell);
+    return new ArpNdpResponder(entries, this::isWatched, this::isSpeaker, events, System::nanoTime);
+  }
+
+  private StandIn newStandIn(ProbeBudget budget) {
+    return new StandIn(
+        this::isSpeaker,
+        this::isAnnounced,
+        TcpProbe::start,
+        budget,
+        this::execute,
+        new FromStandIn(),
+        System::nanoTime);
   }
 
   /**
@@ -167,29 +166,6 @@ public final class Wire implements LanProbes, AutoCloseable {
     wire.thread.start();
     wire.monitor.start();
     return wire;
-  }
-
-  private BiConsumer<FramePort, byte[]> guarded(ArpNdpResponder responder) {
-    return (port, captured) -> {
-      guard.check(System.nanoTime());
-      byte[] frame = virtualMacs.incoming(port, captured).orElse(null);
-      if (frame != null && !synProber.onFrame(port, frame)) {
-        responder.onFrame(port, frame);
-        standIn.onFrame(port, frame);
-        Optional.ofNullable(EthernetFrame.decode(frame))
-            .flatMap(decoded -> NeighborFrames.reply(port.name(), decoded))
-            .ifPresent(this::onReply);
-      }
-    };
-  }
-
-  private void onReply(NeighborReply reply) {
-    checks.onReply(reply);
-    budget.onReply(reply);
-  }
-
-  private void send(String link, EthernetFrame frame) {
-    sendRaw(link, mac -> frame.encode());
   }
 
   /** Sends a frame that is made from an interface's MAC address, if that interface is open. */
@@ -236,18 +212,6 @@ public final class Wire implements LanProbes, AutoCloseable {
   public Runnable detectStalls(Duration longestPause) {
     guard.expect(longestPause.toNanos());
     return () -> guard.beat(System.nanoTime());
-  }
-
-  private void silence(long nanos) {
-    Set<IpAddress> silenced = Set.copyOf(entries.keySet());
-    if (!silenced.isEmpty()) {
-      log.atWarn()
-          .addKeyValue("millis", nanos / 1_000_000)
-          .addKeyValue("addresses", silenced.size())
-          .log("this process was paused; withdrawing its addresses");
-      silenced.forEach(addresses::withdraw);
-      tell(l -> l.silenced(silenced));
-    }
   }
 
   /** Sends and receives the segments of the forwarding check on the open interfaces. */
@@ -308,7 +272,6 @@ public final class Wire implements LanProbes, AutoCloseable {
   /** Stops answering and closes the interfaces. Nothing is sent. */
   @Override
   public void close() {
-
     entries.clear();
     thread.close();
     probes.close();
@@ -318,29 +281,113 @@ public final class Wire implements LanProbes, AutoCloseable {
     probePorts.close();
   }
 
-  private Collection<LinkCapture> openPorts() {
-    return ports.open();
+  /**
+   * Passes a captured frame to every component that reads frames. This method runs on the capture
+   * thread of the interface that received the frame.
+   */
+  private void onFrame(FramePort port, byte[] captured) {
+    guard.check(System.nanoTime());
+    byte[] frame = virtualMacs.incoming(port, captured).orElse(null);
+    if (frame != null && !synProber.onFrame(port, frame)) {
+      responder.onFrame(port, frame);
+      standIn.onFrame(port, frame);
+      Optional.ofNullable(EthernetFrame.decode(frame))
+          .flatMap(decoded -> NeighborFrames.reply(port.name(), decoded))
+          .ifPresent(this::onReply);
+    }
   }
 
-  private boolean isWatched(IpAddress address) {
-    return subscriptions.isStandby(address) || probes.isProbing(address);
+  private void onReply(NeighborReply reply) {
+    checks.onReply(reply);
+    budget.onReply(reply);
   }
 
-  // Runs on the monitor's thread.
+  /**
+   * Lets each component send the probes, announcements and multicast listener reports that are due,
+   * and returns the time at which the next one is due. This method runs on the {@link WireThread}.
+   */
+  private long pump(long now) {
+    guard.check(System.nanoTime());
+    // Probes of nodes come first, or a long takeover would use up a configured ceiling.
+    return Stream.of(
+            standIn.pump(ports.open(), now),
+            checks.pump(now),
+            announcements.pump(now),
+            probes.pump(now),
+            reports.pump(now))
+        .min(Long::compare)
+        .orElseThrow();
+  }
 
+  /**
+   * Opens and closes interfaces to match their latest state, and retries in a second if one cannot
+   * be opened. The {@link LinkMonitor} calls this method.
+   */
   private void onLinkScan(LinkScanner.Scan scan) {
     if (!ports.reconcile(scan)) {
       monitor.retrySoon();
     }
   }
 
+  /** Withdraws every address after this process was paused for {@code nanos} nanoseconds. */
+  private void silence(long nanos) {
+    Set<IpAddress> silenced = Set.copyOf(entries.keySet());
+    if (!silenced.isEmpty()) {
+      log.atWarn()
+          .addKeyValue("millis", nanos / 1_000_000)
+          .addKeyValue("addresses", silenced.size())
+          .log("this process was paused; withdrawing its addresses");
+      silenced.forEach(addresses::withdraw);
+      tell(target -> target.silenced(silenced));
+    }
+  }
+
+  /** Calls the {@link WireListener} on the {@link WireThread}, and logs any exception from it. */
+  private void tell(Consumer<WireListener> event) {
+    thread.execute(
+        () -> {
+          try {
+            event.accept(listener);
+          } catch (RuntimeException e) {
+            log.error("the wire's listener failed", e);
+          }
+        });
+  }
+
+  /** Queues a command. Components that are created before {@link #thread} call this method. */
+  private void execute(Runnable command) {
+    thread.execute(command);
+  }
+
+  /** Returns the open interfaces, for the components that are created before {@link #ports}. */
+  private Collection<LinkCapture> openPorts() {
+    return ports.open();
+  }
+
+  private void send(String link, EthernetFrame frame) {
+    sendRaw(link, mac -> frame.encode());
+  }
+
+  private boolean isSpeaker(MacAddress mac) {
+    return speakers.contains(mac, System.nanoTime());
+  }
+
+  private boolean isAnnounced(IpAddress address) {
+    WireEntry entry = entries.get(address);
+    return entry != null && entry.announces();
+  }
+
+  private boolean isWatched(IpAddress address) {
+    return subscriptions.isStandby(address) || probes.isProbing(address);
+  }
+
   private final class FromPorts implements LinkPorts.Events {
 
     @Override
-    public void changed(List<Link> now, List<LinkCapture> ready, List<LinkCapture> gone) {
+    public void changed(List<Link> current, List<LinkCapture> ready, List<LinkCapture> gone) {
       ready.forEach(port -> port.translateWith(frame -> virtualMacs.outgoing(port, frame)));
-      boolean news = !now.equals(links);
-      links = now;
+      boolean differs = !current.equals(links);
+      links = current;
       thread.execute(
           () -> {
             gone.forEach(reports::forget);
@@ -348,8 +395,8 @@ public final class Wire implements LanProbes, AutoCloseable {
             // Frames sent without a carrier were lost, so the announcements start again.
             announcements.restartOn(Stream.concat(gone.stream(), ready.stream()).toList());
           });
-      if (news) {
-        tell(l -> l.linksChanged(now));
+      if (differs) {
+        tell(target -> target.linksChanged(current));
       }
     }
 
@@ -367,47 +414,17 @@ public final class Wire implements LanProbes, AutoCloseable {
 
     @Override
     public void nodeAnswers(String node, boolean answers) {
-      tell(l -> l.nodeAnswers(node, answers));
+      tell(target -> target.nodeAnswers(node, answers));
     }
 
     @Override
     public void announcedElsewhere(IpAddress address, MacAddress mac, String link) {
-      tell(l -> l.conflict(new Conflict(address, mac, link, true)));
+      tell(target -> target.conflict(new Conflict(address, mac, link, true)));
     }
 
     @Override
     public void selfTestFinished(String node, String link, boolean passed) {
       problems.standInHeard(node, link, passed);
     }
-  }
-
-  private void execute(Runnable command) {
-    thread.execute(command);
-  }
-
-  // Runs on the announcing thread.
-
-  private long pump(long now) {
-    guard.check(System.nanoTime());
-    // Probes of nodes come first, or a long takeover would use up a configured ceiling.
-    return Stream.of(
-            standIn.pump(ports.open(), now),
-            checks.pump(now),
-            announcements.pump(now),
-            probes.pump(now),
-            reports.pump(now))
-        .min(Long::compare)
-        .orElseThrow();
-  }
-
-  private void tell(Consumer<WireListener> news) {
-    thread.execute(
-        () -> {
-          try {
-            news.accept(listener);
-          } catch (RuntimeException e) {
-            log.error("the wire's listener failed", e);
-          }
-        });
   }
 }
