@@ -81,8 +81,4 @@ public final class ClientCache {
     Collections.reverse(latest);
     return latest;
   }
-
-  synchronized int size() {
-    return byAge.size();
-  }
 }

@@ -306,14 +306,4 @@ public final class GratuitousSender {
         ? ArpPacket.unicastRequest(mac, address, client.mac(), client.address())
         : NeighborSolicitation.unicastRequest(mac, address, client.mac(), client.address());
   }
-
-  /** The number of series whose first frame was sent. */
-  int announced() {
-    return (int) series.values().stream().filter(one -> one.step > 0).count();
-  }
-
-  /** The number of series still in their first seconds. */
-  int activeBursts() {
-    return activeBursts;
-  }
 }

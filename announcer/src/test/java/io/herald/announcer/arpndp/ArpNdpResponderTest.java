@@ -282,7 +282,9 @@ class ArpNdpResponderTest {
         .containsExactly(new ClientCache.Client(CLIENT_V4, CLIENT));
     assertThat(port.clients().clientsOf(V6, 9))
         .containsExactly(new ClientCache.Client(CLIENT_V6, CLIENT));
-    assertThat(port.clients().size()).isEqualTo(3);
+    assertThat(port.clients().clientsOf(V4, 9))
+        .containsExactly(new ClientCache.Client(CLIENT_V4, CLIENT));
+    assertThat(port.clients().clientsOf(FOREIGN, 9)).isEmpty();
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.MacAddress;
 import java.util.List;
+import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -31,7 +32,7 @@ class ClientCacheTest {
     memory.remember(ADDRESS, client(1));
     assertThat(memory.clientsOf(ADDRESS, 2)).containsExactly(client(1), client(3));
     assertThat(memory.clientsOf(OTHER, 2)).isEmpty();
-    assertThat(memory.size()).isEqualTo(3);
+    assertThat(memory.clientsOf(ADDRESS, 9)).containsExactly(client(1), client(3), client(2));
   }
 
   @Test
@@ -47,11 +48,14 @@ class ClientCacheTest {
   @Test
   void flood_keepsTheLatestThirtyTwoOfAnAddress() {
     ClientCache memory = new ClientCache(8192);
+    memory.remember(OTHER, client(1));
     for (int i = 0; i < 10_000; i++) {
       memory.remember(ADDRESS, client(i));
     }
     assertThat(memory.clientsOf(ADDRESS, 100)).hasSize(32).startsWith(client(9999));
-    assertThat(memory.size()).isEqualTo(32);
+    assertThat(memory.clientsOf(OTHER, 9))
+        .describedAs("the flood evicts no client of another address")
+        .containsExactly(client(1));
   }
 
   @Test
@@ -63,16 +67,19 @@ class ClientCacheTest {
 
   @Test
   void forgottenAddress_isGone() {
-    ClientCache memory = new ClientCache(9);
-    memory.remember(ADDRESS, client(1));
+    ClientCache memory = new ClientCache(2);
     memory.remember(OTHER, client(1));
+    memory.remember(ADDRESS, client(1));
     memory.forget(ADDRESS);
     assertThat(memory.clientsOf(ADDRESS, 9)).isEmpty();
-    assertThat(memory.size()).isEqualTo(1);
+    memory.remember(OTHER, client(2));
+    assertThat(memory.clientsOf(OTHER, 9))
+        .describedAs("the forgotten address takes up no room")
+        .containsExactly(client(2), client(1));
   }
 
   @Property(tries = 200)
-  void sizeAndLists_agree(
+  void anyRequests_asManyClientsAsFitAreKept(
       @ForAll @Size(max = 300) List<@IntRange(max = 60) Integer> askers,
       @ForAll @IntRange(max = 40) int capacity) {
     ClientCache memory = new ClientCache(capacity);
@@ -80,6 +87,6 @@ class ClientCacheTest {
       memory.remember(asker % 2 == 0 ? ADDRESS : OTHER, client(asker / 2));
     }
     int listed = memory.clientsOf(ADDRESS, 99).size() + memory.clientsOf(OTHER, 99).size();
-    assertThat(memory.size()).isEqualTo(listed).isLessThanOrEqualTo(capacity);
+    assertThat(listed).isEqualTo(Math.min(capacity, Set.copyOf(askers).size()));
   }
 }

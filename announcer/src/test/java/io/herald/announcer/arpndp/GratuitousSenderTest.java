@@ -61,6 +61,23 @@ class GratuitousSenderTest {
         .map(i -> sentAt.get((int) i));
   }
 
+  /**
+   * Asserts that the sender counts no address as moving. In that case the repeats of three new
+   * addresses are held to the soft limit, and a fourth address lifts that limit.
+   */
+  private void assertNoAddressCountsAsMoving() {
+    port.sent.clear();
+    sentAt.clear();
+    Stream.iterate(IpAddress.parse("10.0.0.0"), IpAddress::next)
+        .limit(PacketCeiling.FEW_ADDRESSES)
+        .forEach(this::announce);
+    runUntil(now / MILLI + 500);
+    assertThat(port.sent).hasSize(PacketCeiling.SOFT_LIMIT);
+    announce(IpAddress.parse("10.0.1.0"));
+    runUntil(now / MILLI);
+    assertThat(port.sent).hasSizeGreaterThan(PacketCeiling.SOFT_LIMIT + 1);
+  }
+
   @Test
   void announced_followsTheSchedule() {
     WireEntry answer = announce(V4);
@@ -130,7 +147,7 @@ class GratuitousSenderTest {
     port.sent.clear();
     assertThat(announcements.pump(now + 3_600_000 * MILLI)).isEqualTo(Long.MAX_VALUE);
     assertThat(port.sent).isEmpty();
-    assertThat(announcements.activeBursts()).isZero();
+    assertNoAddressCountsAsMoving();
   }
 
   @Test
@@ -163,7 +180,7 @@ class GratuitousSenderTest {
     announcements.sync(V4, null, List.of(port), now);
     runUntil(200_000);
     assertThat(port.sent).hasSize(before);
-    assertThat(announcements.activeBursts()).isZero();
+    assertNoAddressCountsAsMoving();
   }
 
   @Test

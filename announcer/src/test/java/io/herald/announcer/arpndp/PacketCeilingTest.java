@@ -6,8 +6,10 @@ import io.herald.announcer.neighbor.ProbeBudget;
 import io.herald.announcer.neighbor.Rates;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.LinkSelection;
+import io.herald.packets.frame.ArpPacket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,20 +41,21 @@ class PacketCeilingTest {
           });
       probes.start(address, List.of(port), plan, result, now);
     }
-    int announced = 0;
+    Set<IpAddress> announced = new HashSet<>();
     while (now < Duration.ofMinutes(10).toNanos()) {
       long next = Math.min(announcements.pump(now), probes.pump(now));
       next = Math.min(next, announcements.pump(now));
       while (sentAt.size() < port.sent.size()) {
+        if (port.sent.get(sentAt.size()).payload() instanceof ArpPacket arp
+            && arp.isGratuitous()
+            && announced.add(arp.senderProtocol())) {
+          lastAnnounced = now;
+        }
         sentAt.add(now);
-      }
-      if (announcements.announced() > announced) {
-        announced = announcements.announced();
-        lastAnnounced = now;
       }
       now = Math.max(now + 1, next);
     }
-    assertThat(announced).isEqualTo(addresses);
+    assertThat(announced).hasSize(addresses);
   }
 
   private int mostInASecond() {
