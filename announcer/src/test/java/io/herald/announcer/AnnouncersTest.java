@@ -75,7 +75,8 @@ class AnnouncersTest extends ThreeSpeakers {
         .untilAsserted(
             () ->
                 assertThat(timeline)
-                    .containsSubsequence("a announce " + VIP, "b welcomes [" + VIP + "]"));
+                    .containsSubsequence(
+                        "a announce " + VIP, "b answers new clients of [" + VIP + "]"));
     assertThat(answerers()).containsExactly("a");
     assertThat(speakers.get("a").wire().announced().get(VIP).retiring()).isTrue();
 
@@ -87,13 +88,13 @@ class AnnouncersTest extends ThreeSpeakers {
 
     plan(2, "b", "a", "c");
     awaitAnswerers("b");
-    await().until(() -> timeline.contains("b welcomes []"));
+    await().until(() -> timeline.contains("b answers new clients of []"));
   }
 
   @Test
   void ownerRetires_andDies_successorAnswersAllClients() {
     planRetiring(1, "a", "b", "c");
-    await().until(() -> timeline.contains("b welcomes [" + VIP + "]"));
+    await().until(() -> timeline.contains("b answers new clients of [" + VIP + "]"));
 
     speakers.get("b").health().record(new NodeEvidence.Heartbeat("a", HeartbeatStatus.SILENT, 0));
 

@@ -66,7 +66,7 @@ final class RecordingWire implements AddressWire {
   @Override
   public void stopAnnouncing(IpAddress address) {
     announced.computeIfPresent(address, (key, own) -> own.asQuiet());
-    timeline.add(node + " quieten " + address);
+    timeline.add(node + " stop announcing " + address);
   }
 
   @Override
@@ -92,7 +92,7 @@ final class RecordingWire implements AddressWire {
   public void answerNewClients(Map<IpAddress, LinkSelection> addresses) {
     if (!addresses.keySet().equals(newClientAddresses)) {
       newClientAddresses = Set.copyOf(addresses.keySet());
-      timeline.add(node + " welcomes " + newClientAddresses);
+      timeline.add(node + " answers new clients of " + newClientAddresses);
     }
   }
 

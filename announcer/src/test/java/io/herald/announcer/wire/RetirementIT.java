@@ -45,7 +45,7 @@ class RetirementIT {
     lan.nodeA.ask("announce " + address);
     lan.clientResolves(address, Lan.MAC_A);
     lan.nodeA.ask("retire " + address);
-    lan.nodeB().ask("welcome " + address);
+    lan.nodeB().ask("answer-new-clients " + address);
 
     // The kernel verifies an unconfirmed entry with a unicast request to the owner.
     lan.client.ip("neigh change " + address + " dev eth0 nud probe");

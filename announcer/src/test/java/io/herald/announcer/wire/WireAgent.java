@@ -74,10 +74,10 @@ public final class WireAgent implements WireListener {
       case "announce-many" -> announceMany(wire, IpRange.parse(words[1]));
       case "withdraw-many" -> withdrawMany(wire, IpRange.parse(words[1]));
       case "withdraw" -> wire.addresses().withdraw(address(words));
-      case "quieten" -> wire.addresses().stopAnnouncing(address(words));
+      case "stop-announcing" -> wire.addresses().stopAnnouncing(address(words));
       case "retire" -> retire(wire, address(words), true);
       case "unretire" -> retire(wire, address(words), false);
-      case "welcome" ->
+      case "answer-new-clients" ->
           wire.addresses()
               .answerNewClients(
                   Arrays.stream(words)

@@ -139,7 +139,7 @@ class WireIT {
   @Test
   void silenced_stillAnswers_butYieldsWithoutDefense() {
     lan.nodeA.ask("announce " + V4);
-    lan.nodeA.ask("quieten " + V4);
+    lan.nodeA.ask("stop-announcing " + V4);
     assertThat(lan.station().ask("answered " + arpRequest(V4) + " " + V4)).isEqualTo("true");
     String before = lan.nodeA.ask("stats " + V4);
     lan.nodeB().ask("announce " + V4);
