@@ -1,13 +1,15 @@
 package io.herald.announcer.arpndp;
 
 /**
- * Counters of one address since it was announced.
+ * The ARP or NDP counters of one address since this node started to answer for it.
  *
- * @param requestsReceived requests for it on the interfaces where it is announced
- * @param responsesSent replies to those requests
- * @param gratuitousSent gratuitous announcements, including defenses and refreshes
- * @param clientUpdatesSent unicast requests to clients that had asked for it
- * @param conflictsSeen frames in which another host claimed it
+ * @param requestsReceived the requests for the address on the interfaces where it is announced
+ * @param responsesSent the replies to those requests
+ * @param gratuitousSent the gratuitous announcements, including periodic ones and those that answer
+ *     a conflict
+ * @param clientUpdatesSent the unicast requests that were sent to known clients to update their
+ *     caches
+ * @param conflictsSeen the frames in which another host used the address
  */
 public record AddressStats(
     long requestsReceived,

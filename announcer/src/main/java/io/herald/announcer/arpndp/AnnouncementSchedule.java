@@ -4,35 +4,39 @@ import io.herald.model.net.IpFamily;
 import java.util.List;
 
 /**
- * Defines which frames announce an address, and when.
+ * Defines which frames a node sends when it starts to announce an address, and when it sends them.
  *
  * <p>Hosts replace a cached MAC address when they receive a gratuitous ARP request or an
- * unsolicited neighbor advertisement with the override flag. Some learn only from a gratuitous
- * reply. None of these helps a host without a cache entry, and an advertisement does not repair a
- * failed entry. A unicast request from the address does, so known clients get one until they reply.
+ * unsolicited neighbor advertisement with the override flag. Some hosts update their cache only
+ * from a gratuitous ARP reply. None of these frames helps a host that has no cache entry, and an
+ * advertisement does not repair an entry in the failed state. A unicast request from the address
+ * helps in both cases, so each known client gets one at 0, 50, 200 and 1,000 ms, until it replies.
  *
- * <p>The first frame ends the outage, and the next few make up for its loss: with repeats at 20, 50
- * and 100 ms, losing one, two or three frames costs that long, instead of the second that it costs
- * with MetalLB or keepalived. The repeats from 200 ms to 5 s are for switches that are still
- * learning or opening a port, and the replies at 1.1 and 5 s for hosts that limit how often an
- * entry may change. Afterwards a slow refresh keeps the switches from forgetting the port.
+ * <p>In a takeover, the first announcement ends the outage. It is repeated at 20, 50 and 100 ms, so
+ * the loss of one, two or three frames prolongs the outage only by that time, and not by a second
+ * as with MetalLB or keepalived. The repeats at 200 ms, 500 ms, 1 s, 2 s and 5 s are for switches
+ * that are still learning addresses or enabling a port. The gratuitous replies at 1.1 s and 5 s are
+ * for hosts that limit how often a cache entry may change. After that, {@link GratuitousSender}
+ * repeats the announcement periodically, so that the node's entry in the switches' MAC tables does
+ * not expire.
  */
 final class AnnouncementSchedule {
 
   /**
-   * One step of the schedule.
+   * The frames to send for an address at one point in the announcement schedule.
    *
-   * @param atMillis the time since the start
-   * @param gratuitous whether to send a gratuitous request or an unsolicited advertisement
-   * @param reply whether to send a gratuitous reply (IPv4 only)
-   * @param clients whether to send unicast requests to the clients that have not replied yet
+   * @param atMillis the time since the node started to announce the address
+   * @param gratuitous whether to send a gratuitous ARP request or an unsolicited neighbor
+   *     advertisement
+   * @param reply whether to send a gratuitous ARP reply (IPv4 only)
+   * @param clients whether to send unicast requests to the known clients that have not replied yet
    */
   record Step(long atMillis, boolean gratuitous, boolean reply, boolean clients) {}
 
   private static final List<Step> IPV4 =
       List.of(
-          // The first frame is a separate step, so that the first frames of all addresses go out
-          // before anything else.
+          // The first announcement is a step of its own, so that in a takeover of many addresses
+          // each is announced once before any other frame is sent.
           new Step(0, true, false, false),
           new Step(0, false, true, true),
           new Step(20, true, false, false),
@@ -50,12 +54,16 @@ final class AnnouncementSchedule {
 
   private AnnouncementSchedule() {}
 
-  /** The steps for an address of this family, in order of time. */
+  /** Returns the announcement schedule for an address of this family, ordered by time. */
   static List<Step> steps(IpFamily family) {
     return family == IpFamily.IPV4 ? IPV4 : IPV6;
   }
 
-  /** Returns the step after {@code step}, skipping overdue steps that a later one replaces. */
+  /**
+   * Returns the index of the step to send after the one at index {@code step}, or the size of the
+   * list at the end. A step that only repeats the gratuitous announcement is skipped if the next
+   * repeat is also due at {@code elapsedMillis}, so that a sender that is late does not send both.
+   */
   static int after(List<Step> steps, int step, long elapsedMillis) {
     int next = step + 1;
     while (next + 1 < steps.size()

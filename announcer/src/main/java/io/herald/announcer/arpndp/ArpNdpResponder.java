@@ -12,32 +12,57 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Answers requests for this node's addresses, and reports other hosts' claims and clients' replies.
- * Runs on the capture threads.
+ * Answers ARP requests and neighbor solicitations for the addresses of this node. It also records
+ * the clients that send them, and reports other hosts that use or probe for an address. It runs on
+ * the capture threads.
  *
- * <p>A request is answered if the address is announced on the receiving interface, and the request
- * was sent to the broadcast address, the address's group or this node. The reply is unicast and has
- * the interface's MAC address. Of two interfaces on one segment, only one answers.
+ * <p><b>A request is answered</b> if this node answers for the requested address on the receiving
+ * interface, and the frame was sent to that interface's MAC address, to the broadcast address (ARP)
+ * or to the address's solicited-node group (NDP). The reply has the interface's MAC address. It is
+ * sent by unicast, except that multicast duplicate address detection is answered to all nodes.
  *
- * <p>A host that probes for the address also gets proof that the reply is not from a switch's
- * cache: see {@link HolderEvidence}. While this node is giving up an address, it ignores speakers'
- * probes unless they are marked as a last resort. With IPv6 the marker is an additional
- * solicitation from the speaker's link-local address.
+ * <p><b>Such a request is nevertheless ignored</b> in these cases:
  *
- * <p>While this node is retiring, it answers only unicast and repeated requests.
+ * <ul>
+ *   <li>The frame comes from the receiving interface's own MAC address.
+ *   <li>Its sender IP address is one that this node answers for, is a standby for or is probing.
+ *       The frame is reported as another host's use of that address instead.
+ *   <li>Another local interface on the same segment answers for the address.
+ *   <li>It is another speaker's probe, and this node is giving the address up. The other speaker
+ *       then finds the address unused and takes it. A probe that is marked as a last resort is
+ *       answered even then. With IPv4 the mark is part of {@link ArpPacket#lastResortProbe}; with
+ *       IPv6 it is an additional solicitation from the speaker's link-local address.
+ *   <li>It is a client's broadcast or multicast request, and this node is being drained, so that
+ *       the address's next owner answers new clients. Unicast requests come from existing clients
+ *       and are answered. So is a request that the client repeats, because the next owner evidently
+ *       did not answer it ({@link DeferredClients}).
+ * </ul>
+ *
+ * <p>Before it answers a probe, the responder sends the probing host a request from the address for
+ * the address. A switch that replies from its cache never sends requests, so a probing speaker can
+ * tell that this node is alive ({@link HolderEvidence}).
  */
 public final class ArpNdpResponder {
 
-  /** Called on the capture threads, and must not block. */
+  /**
+   * Receives what the responder finds in captured ARP and NDP frames. The methods are called on the
+   * capture threads and must not block.
+   */
   public interface Events {
 
-    /** Another host claims {@code address} or probes for it. */
+    /**
+     * Called when a frame shows that the host with {@code mac} uses {@code address} or probes for
+     * it.
+     */
     void claimed(FramePort port, IpAddress address, MacAddress mac, HolderEvidence evidence);
 
-    /** {@code client} has replied to a unicast request from the announced address. */
+    /**
+     * Called when {@code client} has replied to a unicast request from the announced address, which
+     * confirms that the client's cache points to this node.
+     */
     void acknowledged(FramePort port, WireEntry entry, IpAddress client);
 
-    /** The first answer for an address was sent. */
+    /** Called after this node has sent its first reply for the address of {@code entry}. */
     void firstAnswer(FramePort port, WireEntry entry);
   }
 
@@ -51,8 +76,11 @@ public final class ArpNdpResponder {
   /**
    * Creates a responder.
    *
-   * @param watched the standby and probed addresses, whose claims and clients are also tracked
-   * @param speakers the MAC addresses of the other speakers
+   * @param entries the addresses that this node answers for
+   * @param watched tests whether this node is a standby for an address or is probing it. Requests
+   *     for such an address are not answered, but its clients are recorded and its use by other
+   *     hosts is reported
+   * @param speakers tests whether a MAC address belongs to a speaker's node
    */
   public ArpNdpResponder(
       ConcurrentMap<IpAddress, WireEntry> entries,
@@ -67,7 +95,10 @@ public final class ArpNdpResponder {
     this.nanoTime = nanoTime;
   }
 
-  /** Handles one captured frame. */
+  /**
+   * Handles a frame that was captured on {@code port}: answers it if it is a request for an address
+   * of this node, and reports it if it shows that another host uses or probes for an address.
+   */
   public void onFrame(FramePort port, byte[] bytes) {
     EthernetFrame frame = EthernetFrame.decode(bytes);
     if (frame == null || frame.source().equals(port.mac())) {
@@ -154,7 +185,8 @@ public final class ArpNdpResponder {
       IpAddress source = port.advertisementSource(address);
       EthernetFrame advertisement =
           NeighborAdvertisement.answer(port.mac(), source, solicitation, frame.source());
-      // A probing host has no address yet, so the reply is multicast unless the probe was unicast.
+      // Answer a unicast probe by unicast. Other probes are answered to all nodes, because a host
+      // in duplicate address detection has no address yet.
       answer(port, entry, probes && toUs ? advertisement.to(frame.source()) : advertisement);
     }
   }
@@ -163,7 +195,11 @@ public final class ArpNdpResponder {
     return !entry.announces() && speakers.test(host);
   }
 
-  /** Returns whether a client's broadcast request is left to the successor. */
+  /**
+   * Returns whether to ignore a client's broadcast or multicast request because this node is being
+   * drained and the address's next owner answers new clients. The request is recorded, and is not
+   * ignored if the client repeats it.
+   */
   private boolean isLeftToAnother(FramePort port, WireEntry entry, MacAddress client) {
     return entry.retiring()
         && !speakers.test(client)
@@ -200,7 +236,11 @@ public final class ArpNdpResponder {
     }
   }
 
-  /** Proves to a host that this node has the address, with a request that no switch would send. */
+  /**
+   * Sends {@code host} a unicast request from the entry's address for that same address. A switch
+   * may send replies from its cache on behalf of a dead node, but never requests, so this frame
+   * shows another speaker that this node is alive and has the address.
+   */
   static void sendProofOfLife(FramePort port, WireEntry entry, MacAddress host) {
     if (!port.yieldsTo(entry)) {
       IpAddress address = entry.address;

@@ -13,14 +13,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The clients that asked for an address on one interface, whose caches must be updated when it
- * moves. The least recent client is evicted first, so a flood of requests cannot exhaust memory.
+ * The clients that have recently sent ARP or NDP requests on one interface, for each requested
+ * address. When this node takes an address over, it updates the caches of these clients by unicast.
+ * The least recent client is evicted first, so a flood of requests cannot exhaust memory.
  *
- * <p>The capture thread writes it, and the announcing thread reads it.
+ * <p>Thread-safe. The interface's capture thread adds clients, and the thread that sends
+ * announcements reads them.
  */
 public final class ClientCache {
 
-  /** The source addresses of a client's request. */
+  /** The IP and MAC address of a host that has sent an ARP or NDP request. */
   record Client(IpAddress address, MacAddress mac) {}
 
   private record Pair(IpAddress address, Client client) {}
@@ -31,12 +33,15 @@ public final class ClientCache {
   private final Set<Pair> byAge = Collections.newSetFromMap(new LinkedHashMap<>());
   private final Map<IpAddress, LinkedHashSet<Client>> byAddress = new HashMap<>();
 
-  /** Remembers up to {@code capacity} pairs of address and client. */
+  /**
+   * Creates a cache for up to {@code capacity} pairs of requested address and client, with at most
+   * 32 clients for each address.
+   */
   public ClientCache(int capacity) {
     this.capacity = capacity;
   }
 
-  /** Records that {@code client} has just asked for {@code address}. */
+  /** Records that {@code client} has just sent an ARP or NDP request for {@code address}. */
   synchronized void remember(IpAddress address, Client client) {
     Pair pair = new Pair(address, client);
     LinkedHashSet<Client> clients =
@@ -69,7 +74,10 @@ public final class ClientCache {
     }
   }
 
-  /** At most {@code limit} clients that asked for {@code address}, the latest first. */
+  /**
+   * Returns at most {@code limit} clients that have sent a request for {@code address}, the most
+   * recent first.
+   */
   synchronized List<Client> clientsOf(IpAddress address, int limit) {
     Set<Client> clients = byAddress.getOrDefault(address, new LinkedHashSet<>());
     List<Client> latest = new ArrayList<>(Math.min(limit, clients.size()));

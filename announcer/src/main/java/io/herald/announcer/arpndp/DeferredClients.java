@@ -7,13 +7,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Tracks the new clients of a retiring owner, whose requests are left to the successor. A client
- * that asks again got no reply: the successor may run an older release, or be out of the client's
- * reach. The least recent client is evicted first.
+ * Records the broadcast and multicast requests that this node leaves unanswered while it is being
+ * drained, because the address's next owner should answer new clients. If a client repeats its
+ * request, it got no reply, and this node has to answer after all. That happens if the next owner
+ * runs an older release or the client cannot reach it. The oldest record is evicted first.
  */
 final class DeferredClients {
 
-  /** Clients ask again after a second. */
+  /**
+   * The shortest time after which a client's second request counts as a retry rather than as a
+   * duplicate of the first. Clients normally retry after a second.
+   */
   private static final long MIN_RETRY_DELAY = Duration.ofMillis(300).toNanos();
 
   private static final long MAX_RETRY_DELAY = Duration.ofSeconds(3).toNanos();
@@ -29,7 +33,10 @@ final class DeferredClients {
         }
       };
 
-  /** Records a broadcast request, and returns whether it repeats an unanswered one. */
+  /**
+   * Records a client's broadcast or multicast request, and returns whether it is a retry: the same
+   * client requested the same address on this interface between 300 ms and 3 s earlier.
+   */
   synchronized boolean asksAgain(FramePort port, IpAddress address, MacAddress client, long now) {
     Request request = new Request(port.name(), address, client);
     Long before = requestTimes.get(request);

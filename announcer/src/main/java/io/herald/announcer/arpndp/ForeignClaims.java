@@ -6,24 +6,40 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Classifies another host's use of or probe for an address: a reply to this node's probe, a
- * conflict, or a speaker that needs proof that this node is alive. Called on the capture threads.
- * {@code isProbing} tests whether this node is probing for an address.
+ * Decides what to do when an ARP or NDP frame shows that another host uses or probes for an
+ * address. If this node is probing for that address, the frame is passed to its probe. If this node
+ * answers for the address, the frame may be reported as a conflict. If the other host is a speaker,
+ * it is also sent a request that shows that this node is alive. The methods are called on the
+ * capture threads.
+ *
+ * @param entries the addresses that this node answers for
+ * @param isProbing tests whether this node is probing for an address
  */
 public record ForeignClaims(
     Map<IpAddress, WireEntry> entries, Predicate<IpAddress> isProbing, Events events) {
 
-  /** Receives the results. Must not block. */
+  /**
+   * Receives the findings about other hosts that use an address. The methods are called on the
+   * capture threads and must not block.
+   */
   public interface Events {
 
-    /** A host has, or is about to take, an address that this node is probing for. */
+    /**
+     * Called when another host uses, or is about to take, an address that this node is probing for.
+     */
     void addressInUse(FramePort port, ProbeResult.Held held);
 
-    /** A host claims one of this node's addresses. Called at most once a second per address. */
+    /**
+     * Called when another host uses an address that this node answers for, at most once a second
+     * for each address.
+     */
     void conflict(FramePort port, WireEntry entry, Conflict conflict);
   }
 
-  /** Handles a claim or probe from {@code mac}. {@code now} is a {@link System#nanoTime}. */
+  /**
+   * Handles a frame which shows that the host with {@code mac} uses or probes for {@code address}.
+   * The time {@code now} is a value of {@link System#nanoTime}.
+   */
   public void claimed(
       FramePort port,
       IpAddress address,
@@ -32,7 +48,9 @@ public record ForeignClaims(
       HolderEvidence evidence,
       long now) {
     boolean isProbe = evidence == HolderEvidence.PROBE;
-    // Two speakers that probe at the same time must not wait for each other: epochs decide.
+    // Pass the frame to this node's running probe, unless it is another speaker's probe. Two
+    // speakers that probe at the same time would otherwise both back off. Instead both go on, and
+    // the higher epoch keeps the address.
     if (!(fromSpeaker && isProbe) && isProbing.test(address)) {
       events.addressInUse(
           port, new ProbeResult.Held(address, mac, port.name(), fromSpeaker, evidence));
@@ -52,9 +70,11 @@ public record ForeignClaims(
   }
 
   /**
-   * A reply in a speaker's name may come from a switch's cache after the speaker has died. It
-   * counts only while this node is giving up the address, as a sign that the other speaker has
-   * taken it.
+   * Returns whether another host's frame for one of this node's addresses is a conflict. A frame
+   * from a host that is not a speaker always is, and so is a speaker's gratuitous request. Any
+   * other frame with a speaker's MAC address may be a reply from a switch's cache after that
+   * speaker has died. It counts only while this node is giving the address up, as a sign that the
+   * other speaker has taken it.
    */
   private static boolean isConflict(WireEntry entry, boolean fromSpeaker, HolderEvidence evidence) {
     boolean isGratuitousRequest = evidence == HolderEvidence.QUESTION;

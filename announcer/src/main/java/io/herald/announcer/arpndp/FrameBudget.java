@@ -1,6 +1,9 @@
 package io.herald.announcer.arpndp;
 
-/** A token bucket with a burst of 10 ms. */
+/**
+ * A token bucket that limits the number of frames per second. It holds the tokens of 10 ms, so at
+ * 10,000 frames per second a burst has at most 100 frames.
+ */
 final class FrameBudget {
 
   private static final double BURST_SECONDS = 0.01;
@@ -15,7 +18,10 @@ final class FrameBudget {
     this.filledAt = now;
   }
 
-  /** Whether a frame may be sent at {@code now}. */
+  /**
+   * Refills the token bucket for the time up to {@code now}, and returns whether it has a token for
+   * one more frame.
+   */
   boolean isLeft(long now) {
     remainingFrames =
         Math.min(perSecond * BURST_SECONDS, remainingFrames + (now - filledAt) * 1e-9 * perSecond);
@@ -23,7 +29,10 @@ final class FrameBudget {
     return remainingFrames >= 1;
   }
 
-  /** Takes {@code frames} from the budget; it may go below zero, but not far. */
+  /**
+   * Removes one token for each of {@code frames} sent frames. The balance may become negative, but
+   * by no more than the bucket's capacity.
+   */
   void spend(int frames) {
     remainingFrames = Math.max(-perSecond * BURST_SECONDS, remainingFrames - frames);
   }

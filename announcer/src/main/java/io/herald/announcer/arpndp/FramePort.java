@@ -2,15 +2,18 @@ package io.herald.announcer.arpndp;
 
 import io.herald.announcer.standin.Port;
 
-/** An interface to answer and announce on. */
+/**
+ * A network interface of this node on which ARP and NDP requests are answered and addresses are
+ * announced.
+ */
 public interface FramePort extends Port {
 
-  /** Returns the clients that have sent requests on this interface. */
+  /** Returns the cache of the clients that have sent ARP or NDP requests on this interface. */
   ClientCache clients();
 
   /**
-   * Returns whether another local interface on the same segment answers instead, so that the
-   * address has only one MAC address there.
+   * Returns whether another local interface on the same segment answers for this address instead of
+   * this interface, so that the address has only one MAC address on the segment.
    */
   boolean yieldsTo(WireEntry answer);
 }

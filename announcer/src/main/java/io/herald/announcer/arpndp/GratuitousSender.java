@@ -22,14 +22,16 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the announcements of {@link AnnouncementSchedule}, one series for each address and
- * interface, and then refreshes the address periodically.
+ * Sends the gratuitous announcements of this node's addresses. For each address and interface it
+ * sends the series of frames that {@link AnnouncementSchedule} defines, and afterwards repeats the
+ * announcement periodically, which is called a refresh.
  *
- * <p>It handles thousands of addresses at once. First frames are sent before anything else, as fast
- * as the kernel accepts them. Repeats are rate-limited, and skipped if the next one is already due.
- * The more addresses are moving, the fewer clients get a unicast request for each.
+ * <p>The sender handles thousands of addresses at once. The first frame of every address is sent
+ * before any repeat, and as fast as the kernel accepts it unless a packet rate limit is configured.
+ * Repeats are rate-limited, and a repeat is skipped if the following one is already due. The more
+ * addresses are being announced at once, the fewer clients of each get a unicast request.
  *
- * <p>Not thread-safe; the caller supplies the time.
+ * <p>Not thread-safe. The caller supplies the time, as a value of {@link System#nanoTime}.
  */
 public final class GratuitousSender {
 
@@ -37,15 +39,21 @@ public final class GratuitousSender {
   private static final int MAX_CLIENTS = 32;
   private static final int MAX_TOTAL_CLIENTS = 2048;
 
-  /** The minimum time between two defenses of an address (RFC 5227, 2.4). */
+  /**
+   * The minimum time between two announcements that defend an address against a conflicting host
+   * (RFC 5227, 2.4).
+   */
   private static final long DEFENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** This limit does not apply to first announcements. */
+  /**
+   * The limit for the frames per second of all addresses together. The first announcement of an
+   * address is never delayed by this limit.
+   */
   private static final int REPEATS_PER_SECOND = 10_000;
 
   private record Key(IpAddress address, FramePort port) {}
 
-  /** One address's announcements on one interface. */
+  /** The progress of one address through the {@link AnnouncementSchedule} on one interface. */
   private static final class Series {
     final WireEntry entry;
     final FramePort port;
@@ -80,14 +88,24 @@ public final class GratuitousSender {
   private final PacketCeiling ceiling;
   private int activeBursts;
 
-  /** {@code refresh} is the mean refresh interval, or zero to disable refreshes. */
+  /**
+   * Creates a sender.
+   *
+   * @param refresh the mean interval at which an address is announced again after its first series
+   *     of announcements, or zero for never
+   */
   public GratuitousSender(Duration refresh, PacketCeiling ceiling, long now) {
     this.ceiling = ceiling;
     refreshNanos = refresh.toNanos();
     budget = new FrameBudget(REPEATS_PER_SECOND, now);
   }
 
-  /** Starts and ends an address's series to match {@code entry}, which is null if withdrawn. */
+  /**
+   * Starts the announcements of {@code address} on each of these interfaces that should announce it
+   * and does not yet, and cancels them on those that should not.
+   *
+   * @param entry the address's current state, or null if this node no longer answers for it
+   */
   public void sync(
       IpAddress address,
       @Nullable WireEntry entry,
@@ -115,13 +133,19 @@ public final class GratuitousSender {
     }
   }
 
-  /** Starts the series of an address again on each of these interfaces where it is announced. */
+  /**
+   * Starts the announcement schedule of an address from the beginning, on each of these interfaces
+   * that should announce it.
+   */
   public void restart(WireEntry entry, Collection<? extends FramePort> ports, long now) {
     ports.forEach(port -> cancel(new Key(entry.address, port)));
     sync(entry.address, entry, ports, now);
   }
 
-  /** Ends every series on an interface that is gone. */
+  /**
+   * Cancels the announcements of all addresses on an interface that was closed or has to start
+   * over.
+   */
   public void forget(FramePort port) {
     for (Key key : List.copyOf(series.keySet())) {
       if (key.port == port) {
@@ -148,7 +172,11 @@ public final class GratuitousSender {
     }
   }
 
-  /** Answers a conflict with one announcement, at most once per interval (RFC 5227, 2.4 c). */
+  /**
+   * Defends an address against a conflicting host with one gratuitous announcement, at most once in
+   * 10 s for each interface (RFC 5227, 2.4 c). Nothing is sent if this node does not announce the
+   * address on {@code port}.
+   */
   public void defend(WireEntry entry, FramePort port, long now) {
     Key key = new Key(entry.address, port);
     Long last = defences.get(key);
@@ -158,7 +186,10 @@ public final class GratuitousSender {
     }
   }
 
-  /** Records that {@code client} has replied, so it knows the new owner. */
+  /**
+   * Records that {@code client} has replied to a unicast request from the address. Its cache
+   * therefore points to this node, and it gets no further requests.
+   */
   public void acknowledged(WireEntry entry, FramePort port, IpAddress client) {
     Series running = series.get(new Key(entry.address, port));
     if (running != null && running.unconfirmed != null) {
@@ -166,7 +197,10 @@ public final class GratuitousSender {
     }
   }
 
-  /** Sends what is due. Returns when to call again, or {@link Long#MAX_VALUE} if idle. */
+  /**
+   * Sends the announcements that are due. Returns the time at which to call this method again, or
+   * {@link Long#MAX_VALUE} if none is scheduled.
+   */
   public long pump(long now) {
     while (!firstAnnouncements.isEmpty()) {
       if (!firstAnnouncements.element().cancelled && ceiling.firstAt(now, 1) > now) {
@@ -219,9 +253,10 @@ public final class GratuitousSender {
   }
 
   /**
-   * Sends an announcement for the switches, and an ordinary request that finds a silent host with
-   * the same address. A probe is not suitable: with IPv6 its reply goes to all hosts, and RFC 5227,
-   * 2.1 forbids periodic probes.
+   * Sends the periodic refresh of an address, and returns the number of frames to count for it. A
+   * gratuitous announcement keeps the switches' MAC tables current, and an ordinary request for the
+   * address makes any other host that uses it reply. A probe would not be suitable for that: with
+   * IPv6 its reply goes to all hosts, and RFC 5227, 2.1 forbids periodic probes.
    */
   private static int refresh(Series series) {
     conflictCheck(series.entry.address, series.port)
@@ -229,7 +264,11 @@ public final class GratuitousSender {
     return 1 + sendGratuitous(series.entry, series.port);
   }
 
-  /** Builds a request for the address, unless the interface has no source address for it. */
+  /**
+   * Builds an ordinary request for {@code address} from the interface's own address, which any
+   * conflicting host answers. The result is empty if the interface has no IPv4 address or, for
+   * IPv6, no link-local address.
+   */
   private static Optional<EthernetFrame> conflictCheck(IpAddress address, FramePort port) {
     return port.link().subnets().stream()
         .map(Cidr::address)
@@ -279,7 +318,11 @@ public final class GratuitousSender {
     return 1;
   }
 
-  /** Sends unicast requests to at most {@code room} clients. The others wait for the next step. */
+  /**
+   * Sends a unicast request from the announced address to at most {@code room} known clients that
+   * have not replied yet, which updates their caches. Returns the number of requests. The remaining
+   * clients wait for a later step of the schedule.
+   */
   private int askClients(Series series, int room) {
     List<ClientCache.Client> unconfirmed = series.unconfirmed;
     if (unconfirmed == null) {

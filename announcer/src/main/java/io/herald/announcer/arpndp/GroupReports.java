@@ -11,12 +11,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Repeats the MLD report of an interface's multicast groups after it has come up. The kernel
- * reports only once, when the carrier appears, and the switch may not forward yet. A snooping
- * switch would then deliver no neighbor solicitation until its next query, which takes 10 s on a
- * Linux bridge. {@code GroupMembership} joins the groups.
+ * Repeats the MLD report of an interface's multicast groups six times in the 5 s after the
+ * interface has come up. The kernel sends its report only when the carrier appears, when the switch
+ * may not be forwarding yet. A switch with MLD snooping would then deliver no neighbor
+ * solicitations until its next query, which takes 10 s on a Linux bridge. The groups themselves are
+ * joined by {@code GroupMembership}.
  *
- * <p>Not thread-safe; the caller supplies the time.
+ * <p>Not thread-safe. The caller supplies the time, as a value of {@link System#nanoTime}.
  */
 public final class GroupReports {
 
@@ -39,12 +40,15 @@ public final class GroupReports {
   private final Map<FramePort, Repeats> running = new HashMap<>();
   private final Collection<IpAddress> groups;
 
-  /** {@code groups} is a live view, which other threads may change. */
+  /**
+   * Creates a sender of MLD reports for {@code groups}, a live view of the joined multicast groups
+   * that other threads may change.
+   */
   public GroupReports(Collection<IpAddress> groups) {
     this.groups = groups;
   }
 
-  /** Starts the repeats for an interface that has come up. */
+  /** Schedules the repeated MLD reports for an interface that has just come up. */
   public void start(FramePort port, long now) {
     running.put(port, new Repeats(now));
   }
@@ -53,7 +57,10 @@ public final class GroupReports {
     running.remove(port);
   }
 
-  /** Sends what is due. Returns when to call again, or {@link Long#MAX_VALUE} if idle. */
+  /**
+   * Sends the MLD reports that are due. Returns the time at which to call this method again, or
+   * {@link Long#MAX_VALUE} if none is scheduled.
+   */
   public long pump(long now) {
     long next = Long.MAX_VALUE;
     Iterator<Map.Entry<FramePort, Repeats>> entries = running.entrySet().iterator();

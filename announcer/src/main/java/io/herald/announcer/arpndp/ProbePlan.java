@@ -5,14 +5,16 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * How thoroughly to probe for another user of an address before claiming it.
+ * The number and timing of the ARP or NDP probes with which a node tests whether another host uses
+ * an address, before it announces that address.
  *
  * @param probes the number of probes, at least 1
- * @param interval the time between probes
- * @param lastWait how long to listen after the last one
- * @param unicastTo hosts that probably have the address and are also probed by unicast, because a
- *     switch may answer a broadcast itself (RFC 9161)
- * @param lastResort whether a node that is giving up the address should answer too
+ * @param interval the time between two probes
+ * @param lastWait how long to wait for a reply after the last probe
+ * @param unicastTo the hosts that probably have the address. They are also probed by unicast,
+ *     because a switch may answer a broadcast itself instead of forwarding it (RFC 9161)
+ * @param lastResort whether the probes are marked so that even a speaker that is giving the address
+ *     up answers them; such a speaker ignores unmarked probes from other speakers
  */
 public record ProbePlan(
     int probes,
@@ -21,21 +23,33 @@ public record ProbePlan(
     Set<MacAddress> unicastTo,
     boolean lastResort) {
 
-  /** Takes 150 ms. It is used for a new address, and after this process has started. */
+  /**
+   * Two probes in 150 ms. An owner uses them before it first announces an address, because either
+   * the address is new or the speaker has just started.
+   */
   public static final ProbePlan FIRST_CLAIM =
       new ProbePlan(2, Duration.ofMillis(100), Duration.ofMillis(50));
 
-  /** Takes 20 ms, since a takeover is urgent. Replies normally arrive within 15 ms. */
+  /**
+   * One probe with a wait of 20 ms, which a standby uses before a takeover. The wait is short
+   * because it prolongs the outage, and replies normally arrive within 15 ms.
+   */
   public static final ProbePlan TAKEOVER = new ProbePlan(1, Duration.ZERO, Duration.ofMillis(20));
 
   /**
-   * Takes 300 ms, for a takeover from an owner that was alive a moment ago. A standby may probe
-   * twice a second for minutes, and one late or lost reply must not cut every connection.
+   * Three probes in 300 ms, which a standby uses if the owner sends no heartbeats but was alive a
+   * moment ago, for example because it answered an earlier probe. The standby may probe twice a
+   * second for minutes, and a single late or lost reply must not cause a takeover that breaks every
+   * connection.
    */
   public static final ProbePlan RECHECK =
       new ProbePlan(3, Duration.ofMillis(100), Duration.ofMillis(100));
 
-  /** Takes 400 ms, so that a node that can carry the traffic better takes over first. */
+  /**
+   * Three probes in 400 ms, for a standby that lacks something that another candidate has, such as
+   * a default route. The long duration lets the better candidate take over first. The probes are
+   * marked so that even an owner that is giving the address up answers them, and keeps the address.
+   */
   public static final ProbePlan LAST_RESORT =
       new ProbePlan(3, Duration.ofMillis(150), Duration.ofMillis(100), Set.of(), true);
 

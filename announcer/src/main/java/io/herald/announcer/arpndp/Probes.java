@@ -21,28 +21,44 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for other users of an address before it is claimed, with ARP probes (RFC 5227, 2.1) or
- * duplicate address detection (RFC 4862, 5.4).
+ * Tests whether another host uses an address before this node announces it, with ARP probes (RFC
+ * 5227, 2.1) or duplicate address detection (RFC 4862, 5.4).
  *
- * <p>Any {@link HolderEvidence} of a foreign host ends a probe. A reply in a speaker's name may
- * come from a switch's cache (RFC 9161), so that speaker is also probed by unicast. A recently
- * found speaker is probed by unicast first, so that waiting for thousands of addresses does not
- * flood the LAN.
+ * <p>Probing ends at once if a host that is not a speaker uses or probes for the address, or if a
+ * speaker sends a gratuitous request for it. A mere reply with a speaker's MAC address may come
+ * from a switch's cache (RFC 9161), so that speaker is then probed by unicast, and the reply
+ * becomes the result only if nothing more conclusive arrives.
  *
- * <p>Only {@link #isProbing} is thread-safe. The caller supplies the time.
+ * <p>A speaker that had the address within the last 2 s is probed by unicast before any broadcast,
+ * so that a standby that keeps probing thousands of addresses does not flood the LAN. If this
+ * process wakes up late from the wait for replies, it waits once more, because it may not have read
+ * a reply yet.
+ *
+ * <p>Only {@link #isProbing} is thread-safe. The caller supplies the time, as a value of {@link
+ * System#nanoTime}.
  */
 public final class Probes {
 
-  /** A speaker that was found within this time is probed by unicast first. */
+  /**
+   * The time for which the speaker that answered a probe for an address is remembered. A new probe
+   * for that address goes to that speaker by unicast first, which usually saves the broadcast.
+   */
   private static final long RECENT_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** The maximum wait for a reply while replies for other addresses keep arriving. */
+  /**
+   * The longest time for which the probe for one address keeps waiting because speakers are still
+   * answering the probes for other addresses.
+   */
   private static final long REPLY_TIMEOUT_NANOS = Duration.ofMillis(300).toNanos();
 
-  /** A wait that ends later than this shows that the process was paused or short of CPU time. */
+  /**
+   * The longest delay with which the wait for replies may end and still be trusted. A longer delay
+   * shows that the process was paused or short of CPU time and may not have read a reply, so the
+   * wait is repeated.
+   */
   private static final long MAX_LATENESS_NANOS = Duration.ofMillis(2).toNanos();
 
-  /** A probe without a result yet. */
+  /** The state of the probing for one address until its result is known. */
   private static final class Running {
     final IpAddress address;
     final List<? extends FramePort> ports;
@@ -53,10 +69,16 @@ public final class Probes {
     int sent;
     long due;
 
-    /** Whether the last wait has been repeated. Once is the limit, so a busy node still decides. */
+    /**
+     * True if the final wait for replies was repeated because it ended late. It is repeated only
+     * once, so that a node that is always late still gets a result.
+     */
     boolean waitedAgain;
 
-    /** The speaker that an answer named, if there was no better evidence yet. */
+    /**
+     * A reply that had a speaker's MAC address but may come from a switch's cache, or null if there
+     * was none. It becomes the result unless a more conclusive frame arrives.
+     */
     ProbeResult.@Nullable Held answered;
 
     Running(
@@ -85,7 +107,9 @@ public final class Probes {
   private final Map<IpAddress, List<Running>> running = new ConcurrentHashMap<>();
   private final PacketCeiling ceiling;
 
-  /** The speakers that were found last, the oldest first. */
+  /**
+   * For each address, the speaker that its most recent probe found to be using it, oldest first.
+   */
   private final Map<IpAddress, Found> recentSpeakers = new LinkedHashMap<>();
 
   private @Nullable Long speakerHeardAt;
@@ -94,12 +118,15 @@ public final class Probes {
     this.ceiling = ceiling;
   }
 
-  /** Returns whether a probe for {@code address} is running. */
+  /** Returns whether this node is currently probing for {@code address}. */
   public boolean isProbing(IpAddress address) {
     return running.containsKey(address);
   }
 
-  /** Starts a probe on these interfaces. */
+  /**
+   * Starts to probe for {@code address} on these interfaces. The probes are sent by {@link #pump},
+   * and {@code result} is completed when another host is found or the plan's last wait ends.
+   */
   public void start(
       IpAddress address,
       List<? extends FramePort> ports,
@@ -133,7 +160,10 @@ public final class Probes {
     }
   }
 
-  /** Probes a speaker by unicast, unless that was already done. */
+  /**
+   * Sends the probe by unicast to a speaker that seems to have the address, and waits for its reply
+   * before the next step. Each speaker gets at most one such frame for each running probe.
+   */
   private void probeByUnicast(Running probe, ProbeResult.Held speaker, long now) {
     for (FramePort port : probe.ports) {
       if (port.name().equals(speaker.link()) && probe.unicastTo.add(speaker.mac())) {
@@ -144,7 +174,11 @@ public final class Probes {
     }
   }
 
-  /** Handles another host's claim or probe. */
+  /**
+   * Handles a frame which shows that another host uses or probes for an address that this node is
+   * probing for. The probing ends with {@code held} as its result, unless the frame is only a reply
+   * with a speaker's MAC address, in which case that speaker is probed by unicast.
+   */
   public void claimed(FramePort port, ProbeResult.Held held, long now) {
     if (held.speaker()) {
       speakerHeardAt = now;
@@ -162,7 +196,10 @@ public final class Probes {
     }
   }
 
-  /** Sends due frames and ends finished probes. Returns when to call again, if ever. */
+  /**
+   * Sends the probes that are due, and completes the results of those whose wait has ended. Returns
+   * the time at which to call this method again, or {@link Long#MAX_VALUE} if no probe is running.
+   */
   public long pump(long now) {
     long next = Long.MAX_VALUE;
     List<Ended> finished = new ArrayList<>();
@@ -178,17 +215,23 @@ public final class Probes {
     return next;
   }
 
-  /** Sends the next frame, or returns the result if there is none to send. */
+  /**
+   * Performs the next step of a probe that is due: sends its next frame or extends its wait.
+   * Returns the result if the probe has finished, and an empty value otherwise.
+   */
   private Optional<ProbeResult> advance(Running probe, long now) {
     long wait = probe.plan.lastWait().toNanos();
     if (probe.isWaiting(now) && speakerHeardAt != null && now - speakerHeardAt < wait) {
-      // A speaker with thousands of addresses answers for them one after the other.
+      // Keep waiting while replies from speakers are still arriving for other addresses. A speaker
+      // with thousands of addresses answers one probe after the other, so it may not have reached
+      // this one yet.
       probe.due = speakerHeardAt + wait;
       return Optional.empty();
     }
     if (probe.sent == probe.plan.probes()) {
       if (now - probe.due > MAX_LATENESS_NANOS && !probe.waitedAgain) {
-        // A reply that came in time may still be in the capture's buffer.
+        // Wait once more, because this thread woke up late. The capture thread may have been
+        // delayed too, so a reply that arrived in time may still be in the kernel's buffer.
         probe.waitedAgain = true;
         probe.due = now + wait;
         return Optional.empty();
@@ -221,7 +264,11 @@ public final class Probes {
     return taken;
   }
 
-  /** Builds the probe frames. {@link ArpNdpResponder} describes the last-resort variant. */
+  /**
+   * Builds the frames of one probe on an interface. That is a single frame, except for an IPv6
+   * probe of last resort, which even a speaker that is giving the address up must answer. Such a
+   * probe is marked by an additional solicitation from the interface's link-local address.
+   */
   private static List<EthernetFrame> frames(Running probe, FramePort port) {
     IpAddress address = probe.address;
     MacAddress mac = port.mac();
@@ -256,13 +303,14 @@ public final class Probes {
     ended.probe.result.complete(ended.result);
   }
 
-  /** Ends every probe without a result. */
+  /** Ends all running probes with the result {@link ProbeResult.NotProbed}. */
   public void close() {
     running.values().stream()
         .flatMap(Collection::stream)
         .map(
             probe ->
-                new Ended(probe, new ProbeResult.NotProbed(probe.address, "the wire was closed")))
+                new Ended(
+                    probe, new ProbeResult.NotProbed(probe.address, "the packet I/O was closed")))
         .toList()
         .forEach(this::end);
   }

@@ -7,18 +7,29 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The MAC addresses that the speakers report or recently reported. A new actor system receives the
- * reports one by one, and must not mistake speakers for foreign hosts meanwhile. Old entries
- * expire, since a machine may stop being a node.
+ * The MAC addresses of the speakers' nodes, by which their frames are distinguished from those of
+ * other hosts. An address stays in the set for a minute after the speakers have stopped reporting
+ * it. After the actor system restarts, the speakers' reports arrive one by one, and a speaker whose
+ * report is still missing must not be mistaken for a conflicting host. Addresses do expire, because
+ * a machine may be removed from the cluster.
  *
  * <p>Thread-safe. Times are those of {@link System#nanoTime}.
  */
 public final class SpeakerMacs {
 
-  /** By then a speaker has joined a cluster and knows all reports. */
+  /**
+   * The time for which a MAC address still counts as a speaker's after no speaker reports it any
+   * more. A restarted actor system needs less than that to join the cluster and receive the reports
+   * of all speakers.
+   */
   static final Duration RETENTION = Duration.ofMinutes(1);
 
-  /** An immutable snapshot. {@code former} has the time when each address was last reported. */
+  /**
+   * An immutable snapshot of the speakers' MAC addresses.
+   *
+   * @param reported the addresses that speakers currently report
+   * @param former the addresses that are no longer reported, each with the time when that began
+   */
   private record Known(Set<MacAddress> reported, Map<MacAddress, Long> former) {}
 
   private volatile Known known = new Known(Set.of(), Map.of());

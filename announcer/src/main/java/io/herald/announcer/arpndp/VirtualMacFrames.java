@@ -17,12 +17,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates between real and virtual MAC addresses where frames enter and leave the wire. Clients
- * are told the virtual address. Speakers must tell each other apart, so they see only real ones.
- * Thread-safe.
+ * Rewrites ARP and NDP frames for the addresses that have a virtual MAC address, which moves from
+ * node to node with the IP address. Outgoing frames to clients get the virtual MAC address in place
+ * of the interface's own, and incoming frames get real addresses in place of virtual ones. The rest
+ * of the speaker therefore works only with real MAC addresses, which it needs to tell speakers
+ * apart. Thread-safe.
  */
 public final class VirtualMacFrames {
-  /** A frame's statement that an address is at a MAC address. */
+  /**
+   * The pair of IP address and MAC address that an ARP or NDP frame advertises to its receivers.
+   * The MAC address is null if an NDP message has no link-layer address option.
+   */
   private record Binding(IpAddress address, @Nullable MacAddress mac) {}
 
   private final Map<IpAddress, WireEntry> entries;
@@ -34,7 +39,10 @@ public final class VirtualMacFrames {
     this.speakers = speakers;
   }
 
-  /** Takes the next state, and returns the announced addresses whose MAC address has changed. */
+  /**
+   * Sets which addresses use a virtual MAC address, and on which interfaces. Returns those of this
+   * node's addresses whose MAC address changes as a result, which have to be announced again.
+   */
   public List<IpAddress> update(VirtualMacUse next) {
     VirtualMacUse before = use;
     use = next;
@@ -68,7 +76,9 @@ public final class VirtualMacFrames {
     MacAddress virtual = VirtualMacUse.macOf(binding.address());
     boolean unicast = !frame.destination().isMulticast();
     if (!binding.mac().equals(port.mac())) {
-      // A stand-in never sends from the virtual address, or switches would learn it here.
+      // This frame is a stand-in's reply on behalf of another node. If that node uses the virtual
+      // MAC address, put it into the payload only. As the Ethernet source, it would make switches
+      // send the address's traffic to this node.
       return unicast && current.isUsedBy(binding.address(), binding.mac())
           ? bind(frame, virtual).encode()
           : bytes;
@@ -77,12 +87,19 @@ public final class VirtualMacFrames {
     if (entry == null || !current.isUsed(entry.address, port.name(), entry.announced().links())) {
       return bytes;
     }
-    // Some switches drop ARP whose two source addresses differ, which only replies must survive.
+    // Put the virtual MAC address into the payload. Use it as the Ethernet source too in unicast
+    // frames, because some switches drop ARP packets whose two source addresses differ, and replies
+    // to clients must get through. Broadcasts, and the frames for an address that this node is
+    // giving up, keep the real source.
     return bind(frame, virtual).from(unicast && entry.announces() ? virtual : port.mac()).encode();
   }
 
   /**
-   * Returns the frame with real addresses, or nothing if it does not tell which speaker is meant.
+   * Returns a captured frame with real MAC addresses in place of virtual ones. A broadcast or
+   * multicast frame that advertises a virtual MAC address gets its Ethernet source instead, and a
+   * frame to one of this node's virtual MAC addresses is readdressed to {@code port}. The result is
+   * empty for a unicast frame that advertises a virtual MAC address, because such a frame does not
+   * show which node sent it.
    */
   public Optional<byte[]> incoming(Port port, byte[] bytes) {
     EthernetFrame frame = EthernetFrame.decode(bytes);

@@ -11,16 +11,30 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The state of an address that this node answers for, shared with the capture threads. */
+/**
+ * The state and the counters of one address that this node answers ARP or NDP for. The capture
+ * threads and the thread that sends announcements share this object.
+ */
 public final class WireEntry {
 
-  /** The minimum time between two reactions to other hosts' claims. */
+  /**
+   * The minimum time between two conflict reports for the address, and also between two of the
+   * requests that show a conflicting speaker that this node is alive.
+   */
   private static final long CONFLICT_INTERVAL_NANOS = 1_000_000_000;
 
-  /** Two speakers claim an address for at most the 5 s of its announcements when it moves. */
+  /**
+   * The time for which a conflict with another speaker is tolerated before it counts as lasting,
+   * and is logged as a warning. Two speakers overlap whenever an address moves, but only for the 5
+   * s in which the new owner announces it.
+   */
   private static final long OVERLAP_NANOS = 10_000_000_000L;
 
-  /** A rival that is silent for two default refresh intervals has given the address up. */
+  /**
+   * The time without a frame from a conflicting speaker after which that conflict counts as over. A
+   * speaker that still had the address would have announced it again within two refresh intervals
+   * of the default length.
+   */
   private static final long COMPETITOR_SILENCE_NANOS = 150_000_000_000L;
 
   public final IpAddress address;
@@ -38,10 +52,16 @@ public final class WireEntry {
   private volatile AnnouncedAddress announced;
   private volatile LinkSelection links;
 
-  /** Whether replies to unicast requests are expected from clients. */
+  /**
+   * True while this node waits for clients to reply to the unicast requests that update their
+   * caches. At other times, replies to this address are ignored.
+   */
   volatile boolean asking;
 
-  /** Whether the address was withdrawn, which cancels its remaining announcements. */
+  /**
+   * True once this node has stopped answering for the address. Announcements that are still
+   * scheduled are then not sent.
+   */
   private volatile boolean withdrawn;
 
   public WireEntry(AnnouncedAddress announced) {
@@ -50,7 +70,7 @@ public final class WireEntry {
     this.links = announced.links();
   }
 
-  /** Creates an entry with a placeholder claim, for the warm-up and for tests. */
+  /** Creates an entry with a placeholder owner and epoch, for the JVM warm-up and for tests. */
   public WireEntry(IpAddress address, LinkSelection links) {
     this(
         new AnnouncedAddress(
@@ -72,12 +92,18 @@ public final class WireEntry {
     return !announced.announcementsStopped();
   }
 
-  /** Returns whether gratuitous announcements are sent for it. */
+  /**
+   * Returns whether this node sends gratuitous announcements for the address. It sends none while
+   * it is giving the address up or is being drained.
+   */
   boolean sendsGratuitous() {
     return announces() && !announced.retiring();
   }
 
-  /** Whether another node answers new clients. */
+  /**
+   * Returns whether this node is being drained, so that it keeps the address's existing clients
+   * while the next owner answers new ones.
+   */
   boolean retiring() {
     return announced.retiring();
   }
@@ -94,14 +120,19 @@ public final class WireEntry {
     return links.includes(port.name());
   }
 
-  /** Returns whether a conflict may be reported now, which is at most once a second. */
+  /**
+   * Returns whether a conflict for this address may be reported at {@code now}. After it has
+   * returned true, this method returns false for a second.
+   */
   boolean reportsConflictAt(long now) {
     return isDue(nextReport, now);
   }
 
   /**
-   * Records another speaker's claim, and returns whether such claims have outlasted a move. Those
-   * at the address's arrival do not count, because it may soon leave again.
+   * Records that another speaker used this address at {@code now}, and returns whether it has been
+   * doing so for at least 10 s, which is longer than any move of an address takes. Frames in the
+   * first 10 s after this node took the address are not recorded. Otherwise the overlaps of two
+   * moves in quick succession would look like one long conflict.
    */
   synchronized boolean recordCompetitorAt(long now) {
     if (now - announcedAt < OVERLAP_NANOS) {
@@ -114,7 +145,11 @@ public final class WireEntry {
     return now - competitorSince >= OVERLAP_NANOS;
   }
 
-  /** Returns whether a proof of life may be sent to a rival speaker now. */
+  /**
+   * Returns whether a conflicting speaker may be sent a request at {@code now} that shows that this
+   * node is alive and has the address. After it has returned true, this method returns false for a
+   * second.
+   */
   boolean provesLifeAt(long now) {
     return isDue(nextProofOfLife, now);
   }

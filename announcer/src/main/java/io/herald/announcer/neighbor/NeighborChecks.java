@@ -13,17 +13,28 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 
 /**
- * Runs one-time checks of whether a host answers on any of the given paths. {@link #start} and
- * {@link #pump} must be called on one thread; replies may arrive on any.
+ * Checks on request whether another host, such as a node that may be dead, still answers ARP or
+ * NDP. A check sends up to three probes on each path, which is a pair of a local interface and an
+ * interface of that host, and succeeds at the first reply on any path.
+ *
+ * <p>{@link #start} and {@link #pump} must be called on the same thread. Replies may arrive on any
+ * thread.
  */
 public final class NeighborChecks {
 
   private static final int MAX_PROBES = 3;
 
-  /** More ARP paths than this would not fit into the budget. */
+  /**
+   * The largest number of interface pairs that one check probes by ARP. Probes for more would not
+   * fit into the five ARP packets a second that {@link ProbeBudget} allows. NDP probes have no such
+   * limit.
+   */
   private static final int MAX_ARP_PATHS = 3;
 
-  /** Unanswered probes that were sent this long before a check count as its own. */
+  /**
+   * The time before the start of a check in which unanswered probes to the same host, such as those
+   * of a stand-in, count towards the check's three probes. That saves ARP packets.
+   */
   private static final long LOOK_BACK = Duration.ofMillis(300).toNanos();
 
   private record Check(
@@ -35,13 +46,20 @@ public final class NeighborChecks {
   private final BiConsumer<String, EthernetFrame> send;
   private final List<Check> running = new CopyOnWriteArrayList<>();
 
-  /** {@code send} sends a frame on the interface with the given name. */
+  /**
+   * Creates an instance with no running checks. The function {@code send} sends a frame on the
+   * interface with the given name.
+   */
   public NeighborChecks(ProbeBudget budget, BiConsumer<String, EthernetFrame> send) {
     this.budget = budget;
     this.send = send;
   }
 
-  /** Starts a check, which completes {@code result} at the first answer or after the timeout. */
+  /**
+   * Starts to check whether a host answers ARP or NDP on any of these paths. The future {@code
+   * result} is completed at the first reply, or else after the timeout. Without any path, the host
+   * counts as silent at once.
+   */
   public void start(
       List<NeighborPath> paths, Duration timeout, CompletableFuture<Result> result, long now) {
     List<NeighborPath> used =
@@ -62,7 +80,10 @@ public final class NeighborChecks {
     }
   }
 
-  /** Sends the probes that are due. Returns when to call again, or {@link Long#MAX_VALUE}. */
+  /**
+   * Sends the probes that are due, and ends the checks that have timed out. Returns the time at
+   * which to call this method again, or {@link Long#MAX_VALUE} if no check is running.
+   */
   public long pump(long now) {
     running.stream().filter(check -> now - check.end() >= 0).forEach(check -> end(check, now));
     running.removeIf(check -> check.result().isDone());
@@ -70,7 +91,8 @@ public final class NeighborChecks {
     long next = Long.MAX_VALUE;
     for (Check check : running) {
       next = Math.min(next, check.end());
-      // The last probe needs time for its reply.
+      // Send no more probes shortly before the check times out, because their replies might arrive
+      // too late.
       if (check.end() - now >= ProbeBudget.REPLY_TIMEOUT / 2) {
         for (NeighborPath path : check.paths()) {
           long sent =
@@ -83,7 +105,8 @@ public final class NeighborChecks {
         }
       }
     }
-    // Every path gets its first probe before any gets a second.
+    // Sort by attempt, so that under the rate limit every path gets its first probe before any gets
+    // a second.
     wanted.sort(Comparator.comparingInt(Wanted::attempt));
     for (Wanted probe : wanted) {
       next = Math.min(next, sendIfDue(probe, now));
@@ -113,7 +136,7 @@ public final class NeighborChecks {
     check.result().complete(probed ? Result.SILENT : Result.NOT_PROBED);
   }
 
-  /** Ends every check without a result. */
+  /** Ends all running checks with the result {@code NOT_PROBED}. */
   public void close() {
     running.forEach(check -> check.result().complete(Result.NOT_PROBED));
   }

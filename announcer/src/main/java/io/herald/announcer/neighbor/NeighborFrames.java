@@ -11,13 +11,19 @@ import io.herald.packets.frame.NeighborSolicitation;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes the probes of other hosts, and decodes their replies. */
+/**
+ * Builds the ARP and NDP requests that test whether another host is up, and extracts the replies
+ * from captured frames.
+ */
 public final class NeighborFrames {
 
   private NeighborFrames() {}
 
   /**
-   * Returns a probe. Consecutive attempts also try the MAC addresses of a bond's members in turn.
+   * Builds the ARP request or neighbor solicitation that probes the host at the other end of {@code
+   * path}. The frame is sent by unicast if the host's MAC address is known. Consecutive values of
+   * {@code attempt} use the host's IP addresses in turn, and likewise the MAC addresses of a bond's
+   * members.
    */
   public static EthernetFrame request(NeighborPath path, int attempt) {
     IpAddress source = path.source();
@@ -35,7 +41,10 @@ public final class NeighborFrames {
         : NeighborSolicitation.unicastRequest(own, source, mac, target);
   }
 
-  /** Returns the reply in a frame, if it has one. */
+  /**
+   * Returns the content of a frame that was received on the interface {@code link}, if it is an ARP
+   * reply or a neighbor advertisement.
+   */
   public static Optional<NeighborReply> reply(String link, EthernetFrame frame) {
     if (frame.payload() instanceof ArpPacket arp && arp.operation() == ArpPacket.Operation.REPLY) {
       return Optional.of(

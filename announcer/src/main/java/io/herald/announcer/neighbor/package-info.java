@@ -1,4 +1,9 @@
-/** Sends the ARP and NDP probes of other hosts, within one rate limit. It does no I/O. */
+/**
+ * Tests with ARP and NDP requests whether other hosts, such as nodes that may be dead, are still
+ * up. {@code NeighborChecks} runs single checks, {@code NeighborFrames} builds the requests, and
+ * {@code ProbeBudget} keeps all such probes, including those of stand-ins, within one rate limit.
+ * The package does no I/O itself.
+ */
 @NullMarked
 package io.herald.announcer.neighbor;
 

@@ -18,22 +18,52 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** The probes on one path to a node. They are sent on one thread, and replies arrive on another. */
+/**
+ * The state of the repeated ARP or NDP probes from one local interface to one interface of a node
+ * whose speaker is down. Such a pair of interfaces is called a path.
+ *
+ * <p>A probe is a unicast request from this node's own address for an address that only the probed
+ * node reports, and only a reply from that node's MAC address counts. After three missed replies in
+ * a row, the path is silent. A busy machine may read replies late, so after a miss the node is also
+ * probed by TCP, and the misses are discarded if it accepts or refuses the connection.
+ *
+ * <p>Probes are sent on one thread, and replies arrive on another.
+ */
 final class NeighborProbe {
 
-  /** The path is silent after this many misses in a row, unless the node answers by TCP. */
+  /**
+   * The number of consecutive unanswered ARP or NDP probes after which the probed interface counts
+   * as silent, unless the node responds to a TCP connection attempt.
+   */
   static final int MAX_MISSED = 3;
 
-  /** If a check runs later, a reply may still be unread, so a miss does not count. */
+  /**
+   * The longest delay with which a probe's timeout may be handled and still count as a missed
+   * reply. After a longer delay this process is evidently short of CPU time and may not have read
+   * the reply yet, so it waits again.
+   */
   private static final long MAX_LATENESS = Duration.ofMillis(5).toNanos();
 
-  /** After this long without a reply, a check may be late by a whole reply timeout. */
+  /**
+   * The time without a reply for which the strict {@link #MAX_LATENESS} applies. After that, a
+   * probe's timeout counts as a missed reply even if it is handled up to 55 ms late, so that a busy
+   * speaker still detects a dead node.
+   */
   private static final long BUSY_GRACE = Duration.ofSeconds(1).toNanos();
 
-  /** After that grace and this many repeated waits, a miss counts however late it is checked. */
+  /**
+   * The number of times that the wait for one reply is repeated because its timeout was handled
+   * late, once the node has not replied for {@link #BUSY_GRACE}. After that, the reply counts as
+   * missed however late the timeout is handled.
+   */
   private static final int MAX_REPEATED_WAITS = 2;
 
-  /** TCP does not show which machine answers, so it only bridges replies that are read late. */
+  /**
+   * The longest time for which responses to TCP connection attempts keep a node counted as up
+   * although no ARP or NDP reply arrives. TCP does not show the MAC address of the responder, which
+   * may be another machine with the same IP address, so it only covers the time in which replies
+   * are read late.
+   */
   private static final long MAX_TCP_ONLY = Duration.ofSeconds(6).toNanos();
 
   final Port port;
@@ -50,7 +80,10 @@ final class NeighborProbe {
   private int repeatedWaits;
   private long unansweredSince;
 
-  /** When the reply is due if one is awaited, and else the earliest time for the next probe. */
+  /**
+   * While a probe is outstanding, the time at which it times out. Otherwise, the earliest time for
+   * the next probe.
+   */
   private long dueAt;
 
   NeighborProbe(Port port, NeighborPath path, long now) {
@@ -69,7 +102,10 @@ final class NeighborProbe {
     return waiting;
   }
 
-  /** Whether the next probe follows a miss, and so does not wait for this speaker's turn. */
+  /**
+   * Returns whether the last probe went unanswered and fewer than three have been missed. The next
+   * probe is then sent at once, instead of in this speaker's next time slot ({@link ProbeTurn}).
+   */
   boolean isRetrying() {
     return missedReplies > 0 && missedReplies < MAX_MISSED && !answered;
   }
@@ -78,7 +114,7 @@ final class NeighborProbe {
     dueAt = time;
   }
 
-  /** Starts to wait for a reply. */
+  /** Starts the timeout for a reply from the probed node, without sending a probe. */
   void await(long now) {
     if (answered) {
       unansweredSince = now;
@@ -96,9 +132,13 @@ final class NeighborProbe {
   }
 
   /**
-   * Evaluates the last probe after its timeout.
+   * Handles the end of the wait for a reply. If the node has replied, or has responded by TCP, the
+   * count of missed replies is reset. Otherwise a miss is counted, or the wait is repeated if this
+   * call comes so late that the reply may merely be unread.
    *
-   * @param tcp starts a fallback probe to {@code tcpPort}
+   * @param tcp starts a TCP connection attempt, as a second way to reach the node after a missing
+   *     reply
+   * @param tcpPort the port that the node's speaker listened on
    */
   void timeOut(Function<InetSocketAddress, PendingProbe> tcp, int tcpPort, long now) {
     long unanswered = now - unansweredSince;
@@ -108,7 +148,9 @@ final class NeighborProbe {
       close();
       return;
     }
-    // One of several addresses may have floated to another host, which would answer.
+    // Also try to reach the node by TCP, but only if the path has a single target address. One of
+    // several may be a floating address that has moved to another host, which would respond in
+    // place of the dead node.
     if (everAnswered && path.targets().size() == 1 && tcpProbes.size() < MAX_MISSED) {
       tcpProbes.add(tcp.apply(address(tcpPort)));
     }
@@ -145,13 +187,16 @@ final class NeighborProbe {
     }
   }
 
-  /** Abandons the TCP probes. */
+  /** Cancels the pending TCP connection attempts to the probed node. */
   void close() {
     tcpProbes.forEach(PendingProbe::close);
     tcpProbes.clear();
   }
 
-  /** Handles a reply, and returns whether it answers a probe on this path. */
+  /**
+   * Handles a captured ARP or NDP reply, and returns whether it answers the outstanding probe of
+   * this object.
+   */
   boolean onReply(NeighborReply reply) {
     if (answered || !path.isAnsweredBy(reply)) {
       return false;
@@ -170,12 +215,15 @@ final class NeighborProbe {
     return missedReplies >= MAX_MISSED && !answered;
   }
 
-  /** Whether the last probe was answered. */
+  /** Returns whether the node has replied to the most recent probe. */
   boolean hasAnswered() {
     return everAnswered && answered;
   }
 
-  /** The MAC address to give to clients, which is always one that the node has reported. */
+  /**
+   * Returns the MAC address with which to answer clients on behalf of the probed node. It comes
+   * from the node's latest reply, and is always one that the node's speaker has reported.
+   */
   MacAddress mac() {
     return mac;
   }

@@ -7,22 +7,30 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Decides when a speaker whose pod is terminating may stop: once it hears another speaker that
- * stays and stands in (answers ARP and NDP) for it. If all speakers terminate at once, the first by
- * name withdraws its notice of leaving and stands in for the others. It leaves when one is back.
+ * Decides when a speaker whose pod is terminating may stop. The speaker hands no addresses over. It
+ * stops once it receives heartbeats from another speaker that is not terminating, and that
+ * therefore answers ARP and NDP for this node as a stand-in.
  *
- * <p>The decision uses only what the speakers say about themselves, not when they said it. So no
- * speaker relies on one that is terminating too.
+ * <p>If all speakers terminate at once, the one with the lowest node name stops marking its
+ * heartbeats as leaving, and stands in for all other nodes until one of their speakers is back. The
+ * decision uses only the status that each speaker currently reports, and not the order in which
+ * they began to terminate, so no speaker relies on one that is terminating too.
  *
- * @param since when the step began, as {@link System#nanoTime}
+ * @param since the {@link System#nanoTime} at which {@code step} began
  */
 public record PodShutdownState(Step step, long since) {
 
-  /** The steps of a terminating speaker. */
+  /** The steps that a speaker goes through while its pod is terminating. */
   public enum Step {
-    /** It announces that it is leaving, and waits for a stand-in. */
+    /**
+     * The speaker marks its heartbeats as leaving, and waits for another speaker that can stand in
+     * for it.
+     */
     LEAVING,
-    /** It stands in for the others until one of them is back. */
+    /**
+     * All speakers are terminating, so this one keeps running and answers ARP and NDP for the other
+     * nodes until one of their speakers is back.
+     */
     STANDING_IN,
 
     READY_TO_STOP;
@@ -33,13 +41,24 @@ public record PodShutdownState(Step step, long since) {
     }
   }
 
-  /** By then other terminating speakers have announced it, even on a busy machine. */
+  /**
+   * The time for which a terminating speaker waits before it decides anything. Within that time,
+   * other speakers that are terminating too have marked their heartbeats as leaving, even on a busy
+   * machine.
+   */
   static final Duration NOTICE_PERIOD = Duration.ofSeconds(1);
 
-  /** Time for a restarted speaker to learn which speakers are down. */
+  /**
+   * The time for which a restarted speaker must have been up before a terminating speaker relies on
+   * it as a stand-in. It needs that time to receive from the other speakers which speakers are
+   * down.
+   */
   static final Duration STARTUP_DELAY = NodeState.STARTUP_GRACE;
 
-  /** The next state of the speaker on {@code node}; this one if nothing changes. */
+  /**
+   * Returns the next shutdown state of the terminating speaker on {@code node}, or this object if
+   * nothing changes. The map {@code others} has the state of every other node, by name.
+   */
   public PodShutdownState next(String node, Map<String, NodeState> others, long now) {
     boolean hasStandIn = others.values().stream().anyMatch(other -> canStandIn(other, now));
     boolean noOtherSpeaker =
@@ -54,7 +73,8 @@ public record PodShutdownState(Step step, long since) {
         }
         yield isFirstToLeave(node, others) ? new PodShutdownState(Step.STANDING_IN, now) : this;
       }
-      // It stays even if it hears nobody: its own link may be down, and only it has the plan.
+      // Keep standing in until another speaker can, even if no other node responds any more. This
+      // node's own link may be what has failed, and this speaker holds the only copy of the plan.
       case STANDING_IN -> hasStandIn ? new PodShutdownState(Step.LEAVING, now) : this;
       case READY_TO_STOP -> this;
     };

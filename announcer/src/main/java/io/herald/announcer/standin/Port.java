@@ -7,33 +7,39 @@ import io.herald.model.net.MacAddress;
 /** A network interface of this node that can send frames. */
 public interface Port {
 
-  /** The interface's current state. */
+  /** Returns the current state of the network interface. */
   Link link();
 
   /**
-   * Sends one frame. Frames sent without a carrier are lost silently.
+   * Sends one Ethernet frame on this interface. If the interface has no carrier, the frame is lost
+   * without an error.
    *
-   * @return whether the kernel accepted it
+   * @return whether the kernel accepted the frame
    */
   boolean send(byte[] frame);
 
-  /** The interface's name. */
   default String name() {
     return link().name();
   }
 
-  /** The source MAC address of our frames. */
+  /** Returns the interface's MAC address, which is the source of the frames that it sends. */
   default MacAddress mac() {
     return link().mac();
   }
 
-  /** Whether the address can be announced here now. */
+  /**
+   * Returns whether {@code address} can currently be announced on this interface, which requires a
+   * carrier and support for the address's IP family.
+   */
   default boolean isReadyFor(IpAddress address) {
     Link link = link();
     return link.carrier() && link.supportsFamily(address.family());
   }
 
-  /** The source of neighbor advertisements: the link-local address, else {@code fallback}. */
+  /**
+   * Returns the IPv6 source address for neighbor advertisements: the interface's link-local
+   * address, or {@code fallback} if it has none.
+   */
   default IpAddress advertisementSource(IpAddress fallback) {
     for (var subnet : link().subnets()) {
       if (subnet.address().isLinkLocal()) {

@@ -9,31 +9,46 @@ import java.util.Set;
 import java.util.SortedSet;
 
 /**
- * When this speaker probes a node whose speaker is down. The node's port sends a reply to every
- * probe, so the speakers take turns, and their number does not change the rate. Those that would
- * take over share six probes a second, and all others two.
+ * The time slots in which this speaker probes a node whose speaker is down. The node replies to
+ * every probe, and its switch port may be limited to 15 ARP packets a second. The speakers
+ * therefore take turns, so that the total rate does not grow with their number.
  *
- * @param standby whether this speaker is in the first group
- * @param rank its place in its group
- * @param count the size of its group
- * @param slot the time between two probes of the group
+ * <p>There are two groups of speakers. The standbys that would take the node's addresses over share
+ * six probes a second, so that two of them detect the node's death within half a second. All other
+ * speakers share two probes a second.
+ *
+ * @param standby whether this speaker is in the group of standbys
+ * @param rank this speaker's position in its group, counted from 0
+ * @param count the number of slots in one cycle, which is the size of the group but at least 2
+ * @param slot the time between two consecutive probes of the group
  */
 public record ProbeTurn(boolean standby, int rank, int count, Duration slot) {
 
-  /** The first group is filled up to this size, so that one failure leaves a stand-in. */
+  /**
+   * The minimum number of speakers that probe a node at the high rate. If the node's addresses have
+   * fewer first standbys, other speakers are added, so that one of them can fail and another still
+   * probes often and stands in.
+   */
   static final int MIN_STANDBYS = 2;
 
   private static final Duration STANDBY_SLOT = Duration.ofMillis(170);
   private static final Duration OTHER_SLOT = Duration.ofMillis(500);
 
-  /** A speaker that is heard again needs most of its port's packets for its announcements. */
+  /**
+   * The factor by which a node is probed less often while its speaker sends heartbeats, as it does
+   * when it leaves or returns. A returning speaker needs most of the ARP packets that its switch
+   * port allows for its announcements.
+   */
   private static final int SLOWER_WHILE_HEARD = 4;
 
   /**
-   * The speakers that probe often, in order.
+   * Returns the speakers that probe a node at the high rate while its speaker is down, in the order
+   * of their turns. They are the first running standby of each of the node's addresses. If those
+   * are fewer than two, second standbys and then any speakers are added.
    *
-   * @param speakers all running speakers
-   * @param candidates the candidates of each of the node's addresses
+   * @param speakers the node names of all running speakers
+   * @param candidates for each of the node's addresses, the node names of its owner and standbys in
+   *     order
    */
   public static List<String> standbys(
       SortedSet<String> speakers, Collection<List<String>> candidates) {
@@ -51,9 +66,12 @@ public record ProbeTurn(boolean standby, int rank, int count, Duration slot) {
   }
 
   /**
-   * The turn of {@code self}, which is one of the {@code speakers}.
+   * Returns the time slots in which the speaker {@code self} probes a node whose speaker is down.
    *
-   * @param heard whether the hello of the node's speaker is heard, as it leaves or returns
+   * @param speakers the node names of all running speakers, including {@code self}
+   * @param standbys the speakers that probe at the high rate, from {@link #standbys}
+   * @param heard whether heartbeats from the probed node's speaker are arriving, as they do while
+   *     it leaves or returns; the node is then probed less often
    */
   public static ProbeTurn of(
       String self, SortedSet<String> speakers, List<String> standbys, boolean heard) {
@@ -68,8 +86,12 @@ public record ProbeTurn(boolean standby, int rank, int count, Duration slot) {
   }
 
   /**
-   * The first turn at or after {@code earliest} for one of several paths, which take turns too. All
-   * times are nanoseconds since the speaker went down.
+   * Returns the time of this speaker's first slot, at or after {@code earliest}, for probing the
+   * node on one pair of interfaces. If there are several such pairs, they use the speaker's slots
+   * in turn. Both times are in nanoseconds since this speaker began to probe the node.
+   *
+   * @param path the index of the pair of interfaces
+   * @param paths the number of pairs that share the slots
    */
   long next(int path, int paths, long earliest) {
     long round = slot.toNanos() * count;

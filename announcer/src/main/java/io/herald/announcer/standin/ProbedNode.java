@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A node whose speaker is down, and what its probes show. Capture threads only read it. */
+/**
+ * A node whose speaker is down, with the state of this speaker's ARP and NDP probes of it. The
+ * thread that sends the probes changes this object, and the capture threads only read it.
+ */
 final class ProbedNode {
 
   final long since;
@@ -21,7 +24,10 @@ final class ProbedNode {
   volatile boolean reportedUp;
   boolean answeredRecent;
 
-  /** Our interfaces when the probes were made; empty if they have to be made again. */
+  /**
+   * The state of the local interfaces from which {@link #probes} was computed, or empty if that
+   * list has to be computed again.
+   */
   private Optional<List<Link>> ownLinks = Optional.empty();
 
   ProbedNode(StandInTarget target, long now) {
@@ -34,7 +40,11 @@ final class ProbedNode {
     ownLinks = Optional.empty();
   }
 
-  /** Follows changes of the interfaces on both sides, and keeps the probes that are unaffected. */
+  /**
+   * Recomputes {@link #probes} if the local interfaces {@code ports} or the probed node's
+   * interfaces have changed. There is one {@link NeighborProbe} for each pair of interfaces that
+   * can be probed, and those of unchanged pairs keep their state.
+   */
   void follow(Collection<? extends Port> ports, long now) {
     List<Link> links = ports.stream().map(Port::link).toList();
     if (ownLinks.equals(Optional.of(links))
@@ -66,12 +76,16 @@ final class ProbedNode {
             .anyMatch(links -> links.includes(link.name()));
   }
 
-  /** Whether the MAC address is one of this node's. */
+  /** Returns whether {@code mac} belongs to an interface of the probed node. */
   boolean has(MacAddress mac) {
     return target.identity().links().stream().flatMap(Link::macs).anyMatch(mac::equals);
   }
 
-  /** The MAC address for {@code address} on the segment of {@code port}, while the node is up. */
+  /**
+   * Returns the probed node's MAC address with which to answer a request for {@code address} that
+   * arrived on {@code port}. The result is empty unless the node is considered up on that segment
+   * and serves the address there.
+   */
   Optional<MacAddress> mac(Port port, IpAddress address) {
     List<NeighborProbe> usable =
         probes.stream()
@@ -88,9 +102,10 @@ final class ProbedNode {
   }
 
   /**
-   * Whether the node is gone from a segment that matters: one where it has answered before, or that
-   * has the subnet of one of its addresses. Any other path may lead into a private bridge or a
-   * tunnel, so its silence means nothing unless all paths are silent.
+   * Returns whether the probed node counts as dead. That is the case if it is silent on all probed
+   * interfaces, on one where it has replied before, or on those in the subnet of an address that it
+   * owns. Silence on any other interface means nothing, because that interface may be a node-local
+   * bridge or a tunnel that this node cannot reach.
    */
   boolean isGone() {
     return probes.stream().allMatch(NeighborProbe::isSilent)
@@ -109,8 +124,10 @@ final class ProbedNode {
   }
 
   /**
-   * Whether a client that asks for {@code address} on {@code port} may depend on an interface of
-   * the node that this speaker cannot probe, and so cannot answer for.
+   * Returns whether this speaker is unable to stand in for a client that has requested {@code
+   * address} on {@code port}. That is the case if no probe reaches the node through {@code port},
+   * and the node serves the address on an interface that no probe reaches. The client may be on
+   * that interface's segment, so the address has to be taken over instead.
    */
   boolean cannotBeAnsweredFor(Port port, IpAddress address) {
     return !silent

@@ -9,12 +9,16 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The latest broadcast and multicast frames. Requests go unanswered until a speaker is known to be
- * down, and clients retry only after a second, so its substitute answers these first. Thread-safe.
+ * Buffers the broadcast and multicast frames of the last 2 s. When a speaker goes down, ARP and NDP
+ * requests for its addresses are unanswered until the other speakers detect that, and clients retry
+ * only after a second. A new stand-in therefore answers the buffered requests at once. Thread-safe.
  */
 final class RecentRequests {
 
-  /** Longer than the 1.5 s after which a stalled speaker counts as down. */
+  /**
+   * The age at which a buffered request is discarded. It exceeds the 1.5 s that it takes to detect
+   * a hung speaker, so the requests that such a speaker left unanswered are still available.
+   */
   private static final long MAX_AGE = Duration.ofSeconds(2).toNanos();
 
   private static final int MAX_FRAMES = 128;
@@ -28,7 +32,10 @@ final class RecentRequests {
     this.nanoTime = nanoTime;
   }
 
-  /** Called for every captured frame, so it does not decode. */
+  /**
+   * Buffers a captured frame if it is a broadcast or multicast frame. The frame is not decoded
+   * here, because this method is called for every ARP and NDP frame.
+   */
   void add(Port port, byte[] frame) {
     boolean multicast = frame.length > 0 && (frame[0] & 1) != 0;
     if (multicast) {
@@ -41,7 +48,10 @@ final class RecentRequests {
     }
   }
 
-  /** Visits the valid frames that have not expired, oldest first. */
+  /**
+   * Calls {@code action} for each buffered frame that is valid ARP or NDP and at most 2 s old,
+   * oldest first, with the interface that received it.
+   */
   void forEach(BiConsumer<Port, EthernetFrame> action) {
     long now = nanoTime.getAsLong();
     List<Request> recent;

@@ -18,22 +18,38 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Answers ARP and NDP on behalf of ("stands in for") nodes whose speaker is down: {@link
- * StandInProber} checks that they are up, and {@link StandInResponder} answers for their addresses.
- * {@link #update} and {@link #pump} must be called on one thread; the rest is thread-safe.
+ * Answers ARP and NDP on behalf of ("stands in for") nodes whose speaker is down. {@link
+ * StandInProber} checks that these nodes are still up, and {@link StandInResponder} answers the
+ * requests for their addresses.
+ *
+ * <p>{@link #update} and {@link #pump} must be called on the same thread. The other methods are
+ * thread-safe.
  */
 public final class StandIn {
 
-  /** What the stand-in observes. */
+  /**
+   * Receives the events that occur while this speaker stands in for other nodes. The methods must
+   * not block.
+   */
   public interface Events {
 
-    /** A node's kernel has started or stopped answering. If it has stopped, the stand-in ends. */
+    /**
+     * Called when the kernel of {@code node}, whose speaker is down, has started or stopped
+     * answering probes. If it has stopped, this speaker no longer answers for the node's addresses.
+     */
     void nodeAnswers(String node, boolean answers);
 
-    /** Another speaker announces an address that this one stands in for. */
+    /**
+     * Called when the speaker with {@code mac} announces an address that this speaker answers for
+     * on behalf of a different node, which means that the address was taken over.
+     */
     void announcedElsewhere(IpAddress address, MacAddress mac, String link);
 
-    /** Whether another speaker's reply on behalf of {@code node} arrived on {@code link}. */
+    /**
+     * Called with the result of a {@code StandInSelfTest}. The test has passed if another
+     * stand-in's ARP reply on behalf of {@code node} arrived on the interface {@code link}, which
+     * shows that the network delivers such replies.
+     */
     void selfTestFinished(String node, String link, boolean passed);
   }
 
@@ -41,10 +57,13 @@ public final class StandIn {
   private final StandInResponder responder;
 
   /**
-   * Starts with no node to stand in for.
+   * Creates a stand-in that does not answer for any node yet.
    *
-   * @param speakers whether a MAC address belongs to a speaker
-   * @param thread the thread that calls {@link #pump}
+   * @param speakers tests whether a MAC address belongs to a speaker's node
+   * @param announcedHere tests whether this node announces an address itself
+   * @param tcp starts a TCP connection attempt, as a second way to reach a node after a missing
+   *     reply
+   * @param thread runs tasks on the thread that calls {@link #pump}
    */
   public StandIn(
       Predicate<MacAddress> speakers,
@@ -64,22 +83,36 @@ public final class StandIn {
     prober.giveUp(node);
   }
 
-  /** Replaces the set of nodes whose speaker is down. */
+  /**
+   * Replaces the set of nodes that this speaker probes and answers for because their speaker is
+   * down.
+   */
   public void update(Collection<StandInTarget> targets, long now) {
     responder.update(prober.update(targets, now));
   }
 
-  /** Replaces the addresses of retiring owners whose new clients are directed to this node. */
+  /**
+   * Replaces the set of addresses whose owner is being drained and for which this node is the next
+   * owner. Requests for them on the selected interfaces are answered with this node's own MAC
+   * address.
+   */
   public void answerNewClients(Map<IpAddress, LinkSelection> addresses) {
     responder.answerNewClients(addresses);
   }
 
-  /** Sends the probes that are due. Returns when to call again, or {@link Long#MAX_VALUE}. */
+  /**
+   * Sends the probes that are due to the nodes whose speaker is down. Returns the time at which to
+   * call this method again, or {@link Long#MAX_VALUE} if there is no such node.
+   */
   public long pump(Collection<? extends Port> ports, long now) {
     return prober.pump(ports, now);
   }
 
-  /** Handles one captured frame. */
+  /**
+   * Handles a frame that was captured on {@code port}. The frame may be a request to answer on
+   * behalf of another node, a reply to one of this speaker's probes, or the announcement of a
+   * speaker that has taken an address over.
+   */
   public void onFrame(Port port, byte[] bytes) {
     responder.recent.add(port, bytes);
     if (prober.isIdle() && !responder.answersNewClients()) {

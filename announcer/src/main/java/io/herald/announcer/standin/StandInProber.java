@@ -20,18 +20,30 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Checks by ARP or NDP that the nodes whose speaker is down are still up. {@link ProbeTurn} limits
- * the probes that a node gets, and {@link ProbeBudget} those that this speaker sends.
+ * Checks with ARP or NDP probes that the nodes whose speaker is down are still up, and ends the
+ * stand-in for a node that has stopped replying. {@link ProbeTurn} limits the probes that one node
+ * receives from all speakers, and {@link ProbeBudget} limits those that this speaker sends to all
+ * nodes.
  */
 final class StandInProber {
 
-  /** After a longer pause of our own, we may have missed a reboot. */
+  /**
+   * The longest pause of this process after which it continues to stand in for a node. During a
+   * longer pause the node may have rebooted undetected, and a node that has just booted answers
+   * probes but forwards no traffic.
+   */
   private static final long MAX_PAUSE = Duration.ofSeconds(5).toNanos();
 
-  /** The time between probes on a path that has never answered. */
+  /**
+   * The time between probes of a node's interface that has missed three in a row, while the node
+   * still replies on another interface.
+   */
   private static final long SILENT_INTERVAL = Duration.ofSeconds(10).toNanos();
 
-  /** A node to which there is no path counts as silent after this time. */
+  /**
+   * The time after which a node counts as dead if this speaker has no interface from which to probe
+   * it.
+   */
   private static final long PATH_TIMEOUT = Duration.ofMillis(100).toNanos();
 
   private record Due(NeighborProbe probe, long at) {}
@@ -57,13 +69,17 @@ final class StandInProber {
     this.answerRecent = answerRecent;
   }
 
-  /** Replaces the probed nodes, and returns them in the given order. */
+  /**
+   * Replaces the set of nodes to probe, and returns their states in the order of {@code all}. A
+   * node that was already being probed keeps its state.
+   */
   List<ProbedNode> update(Collection<StandInTarget> all, long now) {
     Map<String, ProbedNode> next = new HashMap<>();
     for (StandInTarget target : all) {
       ProbedNode node = nodes.getOrDefault(target.node(), new ProbedNode(target, now));
       if (!node.target.turn().equals(target.turn())) {
-        // Turns of the new schedule that are already past are skipped.
+        // This speaker's time slots for probing the node have changed. Schedule the next probes
+        // from the current time, so that new slots that lie in the past cause no extra probes.
         node.probes.stream()
             .filter(probe -> !probe.isWaiting() && probe.due() - now < 0)
             .forEach(probe -> probe.pauseUntil(now));
@@ -107,7 +123,9 @@ final class StandInProber {
     if (probe.isWaiting() || probe.isRetrying()) {
       return probe.due();
     }
-    // VLANs share a switch port, so all ARP paths share the turns.
+    // Let all ARP probes of the node share this speaker's time slots. Several of the node's
+    // interfaces may be VLANs on one switch port, whose ARP rate limit applies to all of them
+    // together.
     List<NeighborProbe> sharing =
         probe.path.isArp()
             ? node.probes.stream().filter(other -> other.path.isArp()).toList()
@@ -116,12 +134,16 @@ final class StandInProber {
         + node.target.turn().next(sharing.indexOf(probe), sharing.size(), probe.due() - node.since);
   }
 
-  /** Returns when the probe needs attention again. */
+  /**
+   * Sends a probe if the rate limit allows it. Returns the time at which the wait for the reply
+   * ends or, if the probe was held back, the time at which it may be sent.
+   */
   private long send(NeighborProbe probe, long now) {
     int unanswered = budget.unanswered(probe.path, now).size();
     long allowedAt = budget.nextAt(probe.path, !probe.isRetrying() && unanswered == 0, now);
     if (allowedAt - now > 0 && unanswered > 1) {
-      // The budget was used up on this very path, so those probes count instead of a new one.
+      // Wait for a reply without sending. The rate limit is used up, but at least two recent probes
+      // of the same interface are still unanswered, so they count in place of a new one.
       probe.await(now);
     } else if (allowedAt - now > 0) {
       return allowedAt;
@@ -150,7 +172,11 @@ final class StandInProber {
     }
   }
 
-  /** Requests one of the node's addresses on a segment where another stand-in must reply. */
+  /**
+   * Advances the {@link StandInSelfTest} for a node: sends an ARP request for one of the node's
+   * addresses when one is due, and reports whether another stand-in's reply has arrived. The test
+   * runs only on a segment where another stand-in is known to be.
+   */
   private void selfTest(ProbedNode node, long now) {
     Optional<NeighborProbe> where =
         node.probes.stream()
@@ -182,7 +208,10 @@ final class StandInProber {
         now, passed -> events.selfTestFinished(node.target.node(), port.name(), passed));
   }
 
-  /** Stops answering for a node, so that its addresses are taken over. */
+  /**
+   * Stops probing a node and answering for it, and reports that it does not answer, so that
+   * standbys take its addresses over.
+   */
   void giveUp(ProbedNode node) {
     if (!node.silent) {
       node.silent = true;
@@ -198,12 +227,16 @@ final class StandInProber {
     }
   }
 
-  /** Handles a reply, on a capture thread. */
+  /**
+   * Passes a captured ARP or NDP reply to the probes that it may answer. This method runs on a
+   * capture thread.
+   */
   void onReply(NeighborReply reply) {
     for (ProbedNode node : nodes.values()) {
       for (NeighborProbe probe : node.probes) {
         if (probe.onReply(reply) && !node.reportedUp) {
-          // Report the first reply at once, because a takeover may be waiting for it.
+          // Report at once that the node is up when its first reply arrives, because the decision
+          // whether to take over its addresses may be waiting for that.
           thread.execute(() -> reportUp(node));
         }
       }

@@ -21,16 +21,23 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Answers ARP and NDP requests on behalf of other nodes. Thread-safe.
+ * Answers ARP and NDP requests on behalf of nodes whose speaker is down. It also answers new
+ * clients for the addresses that this node will get from an owner that is being drained.
+ * Thread-safe.
  *
- * <p>A reply has the owner's MAC address in its payload but this node's as the frame's source, or
- * switches would send the owner's traffic here. Speakers' probes get no reply: a restarted speaker
- * must not find its own address in use.
+ * <p>A reply on behalf of another node has that node's MAC address in its payload, but this node's
+ * as the Ethernet source. Otherwise switches would send the other node's traffic to this node's
+ * port. Probes from speakers get no reply, so that a restarted speaker finds its addresses unused
+ * and announces them again with the same epoch.
  */
 final class StandInResponder {
   private static final IpAddress UNSPECIFIED_IPV4 = IpAddress.first(IpFamily.IPV4);
 
-  /** These replies are sent at once and count towards the switch's limit. Other clients retry. */
+  /**
+   * The largest number of buffered requests that are answered when this speaker begins to stand in
+   * for a node. These replies are sent in a burst and count towards the switch's ARP rate limit.
+   * The remaining clients are answered when they retry.
+   */
   private static final int MAX_RECENT_REPLIES = 4;
 
   final RecentRequests recent;
@@ -42,7 +49,13 @@ final class StandInResponder {
   private volatile Map<IpAddress, ProbedNode> successors = Map.of();
   private volatile Map<IpAddress, LinkSelection> forNewClients = Map.of();
 
-  /** {@code giveUp} is called for a node that has clients whom this speaker cannot answer. */
+  /**
+   * Creates a responder that does not answer for any node yet.
+   *
+   * @param announcedHere tests whether this node announces an address itself
+   * @param giveUp ends the stand-in for a node. It is called if a client requests one of the node's
+   *     addresses on a segment where this speaker cannot probe the node
+   */
   StandInResponder(
       Predicate<MacAddress> speakers,
       Predicate<IpAddress> announcedHere,
@@ -69,9 +82,15 @@ final class StandInResponder {
     return Map.copyOf(all);
   }
 
-  /** The node to answer with. A client that asks this node alone is not new, and stays here. */
+  /**
+   * Returns the node with whose MAC address this speaker answers a request for {@code address}.
+   * That is the address's owner if the owner's speaker is down. If the owner is being drained and
+   * the next owner's speaker is down, it is the next owner, but only for broadcast and multicast
+   * requests: a unicast request comes from an existing client, which should stay where it is.
+   */
   private Optional<ProbedNode> answerer(IpAddress address, EthernetFrame request) {
-    // After a takeover, a second answer would name the dead node.
+    // Do not answer for the owner if this node has taken the address over, because that reply would
+    // direct the client back to the old owner.
     return owner(address)
         .filter(node -> !announcedHere.test(address))
         .or(
@@ -92,7 +111,11 @@ final class StandInResponder {
     return !forNewClients.isEmpty();
   }
 
-  /** Reports it if a speaker other than the owner announces the address to the whole segment. */
+  /**
+   * Handles a frame which states that {@code address} is at {@code mac}. The frame is reported as a
+   * takeover if this speaker stands in for the address's owner, the frame is a broadcast or
+   * multicast, and {@code mac} belongs to a speaker other than the owner.
+   */
   void onClaim(Port port, EthernetFrame frame, IpAddress address, MacAddress mac) {
     ProbedNode owner = frame.destination().isMulticast() ? owners.get(address) : null;
     if (owner != null && speakers.test(mac) && !owner.has(mac)) {
@@ -100,7 +123,10 @@ final class StandInResponder {
     }
   }
 
-  /** Answers the requests that went unanswered since the node's speaker was lost. */
+  /**
+   * Answers the last four buffered requests for a node's addresses. Those requests probably went
+   * unanswered, because they arrived before the node's speaker was known to be down.
+   */
   void answerRecent(ProbedNode node) {
     List<Runnable> replies = new ArrayList<>();
     recent.forEach(
@@ -116,7 +142,10 @@ final class StandInResponder {
     replies.stream().skip(Math.max(0, replies.size() - MAX_RECENT_REPLIES)).forEach(Runnable::run);
   }
 
-  /** Answers the frame if it is a request for an address that this node stands in for. */
+  /**
+   * Answers the frame if it is a request for an address that this speaker stands in for, or for one
+   * whose new clients this node takes from an owner that is being drained.
+   */
   void answer(Port port, EthernetFrame frame) {
     reply(port, frame, address -> resolve(port, address, frame)).ifPresent(port::send);
   }
@@ -153,7 +182,12 @@ final class StandInResponder {
     return frame.destination().equals(port.mac()) || frame.destination().equals(group);
   }
 
-  /** Distinguishes a speaker's probes from its kernel's requests by their source address. */
+  /**
+   * Returns whether a request is a speaker's probe or announcement, which a stand-in must not
+   * answer. Such a request comes from the MAC address of a speaker's node, and its source address
+   * is unspecified, link-local or the requested address itself. A request with any other source
+   * comes from that node's kernel, which acts as an ordinary client.
+   */
   private boolean isSpeakerProbe(MacAddress sender, IpAddress source, IpAddress target) {
     return speakers.test(sender)
         && (source.equals(UNSPECIFIED_IPV4)

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Tests whether the network delivers replies on behalf of another node ({@link StandIn}): this node
- * sends a client's ARP request and expects another stand-in's reply. Some switches drop ARP frames
- * whose Ethernet source differs from the sender in the payload.
+ * Tests whether the network delivers the replies that stand-ins send on behalf of another node.
+ * Some switches drop ARP frames whose Ethernet source differs from the sender address in the
+ * payload, as it does in such a reply. While two speakers stand in for a node, each sends up to
+ * three ordinary ARP requests for one of the node's addresses, and the test passes if the other's
+ * reply arrives.
  */
 final class StandInSelfTest {
   private static final long INTERVAL = Duration.ofSeconds(2).toNanos();
@@ -17,12 +19,18 @@ final class StandInSelfTest {
   private volatile boolean passed;
   private boolean reported;
 
-  /** The first request waits one interval, so that the other stand-ins have started. */
+  /**
+   * Starts a test whose first ARP request is due after 2 s, so that the other stand-ins have begun
+   * to answer by then.
+   */
   StandInSelfTest(long now) {
     requestedAt = now;
   }
 
-  /** Returns whether a request is due, and counts it as sent. */
+  /**
+   * Returns whether the test's next ARP request is due. If so, the request is counted, and the
+   * caller must send it.
+   */
   boolean startRequest(long now) {
     if (passed || requests == MAX_REQUESTS || now - requestedAt < INTERVAL) {
       return false;
@@ -32,12 +40,16 @@ final class StandInSelfTest {
     return true;
   }
 
-  /** Another stand-in's reply arrived. */
+  /** Records that another stand-in's reply has arrived, which passes the test. */
   void onReply() {
     passed = true;
   }
 
-  /** Reports whether the test passed, the first time that it is found finished. */
+  /**
+   * Calls {@code result} with true if the test has passed, or with false if the third request has
+   * been unanswered for 2 s. Does nothing while the test is running, or if the result was reported
+   * before.
+   */
   void reportOnce(long now, Consumer<Boolean> result) {
     if (!reported && (passed || (requests == MAX_REQUESTS && now - requestedAt >= INTERVAL))) {
       reported = true;

@@ -9,15 +9,20 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A node whose speaker is down, and for which this speaker answers ARP and NDP.
+ * A node whose speaker is down, with everything that this speaker needs to probe the node and to
+ * answer ARP and NDP for it.
  *
- * @param identity as its speaker last reported it
- * @param addresses the addresses that it announces, each with its interfaces
- * @param newClients the addresses of retiring owners whose new clients it gets, as their successor
- * @param otherStandIns the interfaces of other speakers that are known to stand in for it too;
- *     empty if this speaker is not to run the self-test
- * @param port the TCP port that its speaker listened on
- * @param presumedUp whether to answer for it even before this speaker's first probe
+ * @param node the node's name
+ * @param identity the node's interfaces and IP addresses, as its speaker last reported them
+ * @param addresses the addresses that the node owns, each with the interfaces that it is announced
+ *     on
+ * @param newClients the addresses whose owner is being drained and for which the node is the next
+ *     owner, so that new clients are directed to it
+ * @param otherStandIns the interfaces of other speakers that also stand in for the node, whose
+ *     replies {@code StandInSelfTest} expects; empty if this speaker should not run that test
+ * @param port the TCP port that the node's speaker listened on
+ * @param turn the time slots in which this speaker probes the node
+ * @param presumedUp whether to answer for the node even before it has replied to a probe
  */
 public record StandInTarget(
     String node,
@@ -35,12 +40,18 @@ public record StandInTarget(
     otherStandIns = List.copyOf(otherStandIns);
   }
 
-  /** Every address that is answered for in the node's name. */
+  /**
+   * Returns all addresses for which this speaker answers with the node's MAC address: those that
+   * the node owns, and those for which it takes new clients from an owner that is being drained.
+   */
   public Stream<IpAddress> allAddresses() {
     return Stream.concat(addresses.keySet().stream(), newClients.keySet().stream());
   }
 
-  /** Whether the node answers for {@code address} on {@code link}. */
+  /**
+   * Returns whether the node serves {@code address} on its interface {@code link}. The interface
+   * must be selected for the address, have a carrier and support the address's IP family.
+   */
   boolean announces(IpAddress address, Link link) {
     LinkSelection selection = addresses.getOrDefault(address, newClients.get(address));
     return selection != null

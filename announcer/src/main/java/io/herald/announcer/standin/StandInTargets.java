@@ -25,7 +25,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Chooses the nodes and addresses for which {@link StandIn} answers. Not thread-safe. */
+/**
+ * Computes from the plan and the states of the other nodes for which nodes and addresses this
+ * speaker answers ARP and NDP as a stand-in. An address is left out once another node is known to
+ * have taken it over. Not thread-safe.
+ */
 public final class StandInTargets {
 
   private final String self;
@@ -34,7 +38,12 @@ public final class StandInTargets {
   private final Consumer<List<StandInTarget>> wire;
   private Optional<List<StandInTarget>> current = Optional.empty();
 
-  /** {@code wire} answers for the given nodes from then on, and for no others. */
+  /**
+   * Creates an instance for the speaker on the node named {@code self}.
+   *
+   * @param nodes supplies the current state of every other node, by name
+   * @param wire called with the complete list of nodes to stand in for, whenever that list changes
+   */
   public StandInTargets(
       String self,
       Supplier<Map<String, NodeState>> nodes,
@@ -46,7 +55,12 @@ public final class StandInTargets {
     this.wire = wire;
   }
 
-  /** One claim for each node whose speaker is down, to inform a speaker that has just started. */
+  /**
+   * Returns one claim, a message that a node announces an address, on behalf of each node whose
+   * speaker is down. The claim is for the node's lowest address. From such a claim, a speaker that
+   * has just started can tell that the node still works, so it does not take the node's addresses
+   * over.
+   */
   public List<Claim> claims(Plan plan) {
     Map<String, NodeState> states = nodes.get();
     long now = nanoTime.getAsLong();
@@ -65,9 +79,13 @@ public final class StandInTargets {
   }
 
   /**
-   * Updates the wire. Call it after every change.
+   * Recomputes the nodes and addresses to stand in for, and passes them to the packet I/O if they
+   * have changed. Call this method after every change of the plan, of the speakers' reports or of a
+   * node's state.
    *
-   * @param isWithItsOwner whether no other node is known to answer for an address
+   * @param reports the latest report of each speaker, by node name
+   * @param isWithItsOwner tests that no node other than the planned owner is known to answer for an
+   *     address
    */
   public void update(
       Plan plan, Map<String, SpeakerReport> reports, Predicate<Assignment> isWithItsOwner) {
@@ -92,7 +110,8 @@ public final class StandInTargets {
       Predicate<Assignment> isWithItsOwner) {
     Map<IpAddress, LinkSelection> addresses = new HashMap<>();
     Set<List<String>> candidates = new HashSet<>();
-    // Once the speaker is back, the other stand-ins stop at slightly different times.
+    // Rely on other stand-ins only while the node's speaker is down. After it is back, they stop at
+    // slightly different times, and a StandInSelfTest that expects their replies would fail.
     boolean othersStandIn = states.get(node).isSpeakerDown();
     Predicate<IpAddress> isNew = newSinceReturn(node, states.get(node));
     for (Assignment planned : plan.assignments().values()) {
@@ -101,7 +120,9 @@ public final class StandInTargets {
           planned.owner().ifPresent(owner -> addresses.put(planned.address(), owner.links()));
           candidates.add(planned.candidates().stream().map(Candidate::node).toList());
         } else {
-          // Another speaker considers the node dead and has taken the address over.
+          // Leave the address out, because another speaker has taken it over. That speaker
+          // considers the node dead and sends no stand-in replies, so a StandInSelfTest must not
+          // expect any.
           othersStandIn = false;
         }
       }
@@ -116,7 +137,8 @@ public final class StandInTargets {
     ProbeTurn turn =
         ProbeTurn.of(
             self, running, standbys, !heartbeat.isMissed() && heartbeat != HeartbeatStatus.UNKNOWN);
-    // Every stand-in replies to a self-test, so only two speakers run one.
+    // Let only the first two standbys test whether the network delivers stand-in replies. Every
+    // stand-in answers each request of that test, so more testers would multiply the ARP packets.
     boolean tests = othersStandIn && turn.standby() && turn.rank() < ProbeTurn.MIN_STANDBYS;
     long now = nanoTime.getAsLong();
     List<Link> others =
@@ -139,7 +161,9 @@ public final class StandInTargets {
   }
 
   /**
-   * A speaker that is back must first probe a new address itself, because another host may hold it.
+   * Returns a test for the addresses that the plan has given to {@code node} since its speaker came
+   * back. Stand-ins, which keep answering for 10 s after that return, leave these addresses out.
+   * The returned speaker must probe for a new address first, because another host may be using it.
    */
   private Predicate<IpAddress> newSinceReturn(String node, NodeState state) {
     Optional<StandInTarget> before =
@@ -154,8 +178,9 @@ public final class StandInTargets {
   }
 
   /**
-   * The addresses whose new clients {@code node} gets as the successor of a retiring owner. If the
-   * owner's speaker or the successor's node is down, all clients go to the owner instead.
+   * Returns the addresses whose owner is being drained and for which {@code node} is the next
+   * owner, so that stand-ins direct new clients to {@code node}. An address is left out if {@code
+   * node} is dead or the owner's speaker is down, in which case all clients go to the owner.
    */
   private Map<IpAddress, LinkSelection> newClients(
       String node, Map<String, NodeState> states, Plan plan, Predicate<Assignment> isWithItsOwner) {

@@ -14,9 +14,13 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Announces addresses, and holds the state of the addresses that this node answers for. It belongs
- * to the process, so it keeps answering while the actor system restarts. Thread-safe; no call
- * blocks.
+ * The operations with which a speaker makes its node answer ARP and NDP for addresses and announce
+ * them. Thread-safe; no call blocks.
+ *
+ * <p>This object is the only record of which addresses the node answers for, and with which epoch.
+ * Takeover decisions, metrics, {@code /state} and restarted actors all read that from {@link
+ * #announced}. The object belongs to the process, so the node keeps answering while the actor
+ * system restarts.
  */
 public interface AddressWire {
 
@@ -24,55 +28,73 @@ public interface AddressWire {
   Map<IpAddress, AnnouncedAddress> announced();
 
   /**
-   * Answers for an address and announces it. If it is announced already, this changes the claim and
-   * the interfaces; interfaces that stay do not announce it again.
+   * Starts to answer ARP or NDP requests for an address, and sends its gratuitous announcements. If
+   * this node already answers for the address, {@code next} replaces its stored state, such as its
+   * epoch and interfaces, and the announcements are not repeated on interfaces that already
+   * announce it.
    */
   void announce(AnnouncedAddress next);
 
-  /** Repeats the announcements of an address from the beginning. */
+  /**
+   * Sends the whole series of gratuitous announcements for an address again, if this node announces
+   * it.
+   */
   default void reannounce(IpAddress address) {}
 
   /**
-   * Keeps answering clients for an address, but stops announcing and defending it, and ignores
-   * other speakers' probes so that they can take it. This is for the old owner in a planned move,
-   * and for a node that cannot carry the traffic.
+   * Starts to give an address up. This node keeps answering clients' requests for it, but sends no
+   * more gratuitous announcements, even in a conflict. It also ignores the probes of other
+   * speakers, so that they find the address unused and can take it. This method is called on the
+   * old owner in a hand-over, and on a node that cannot carry the address's traffic.
    */
   void stopAnnouncing(IpAddress address);
 
-  /** Stops answering for {@code address} and drops its counters. Nothing is sent. */
+  /** Stops answering for {@code address} and discards its counters. No frame is sent. */
   void withdraw(IpAddress address);
 
   /**
-   * Prepares to take over exactly these addresses. It joins their multicast groups so that switches
-   * deliver solicitations at once, and records their clients so that it can update their caches.
+   * Replaces the set of addresses for which this node is a standby. For these addresses the node
+   * joins the IPv6 solicited-node groups in advance, so that switches deliver solicitations from
+   * the first moment of a takeover. It also records which clients send requests, so that it can
+   * update their neighbor caches in a takeover.
    */
   default void standBy(Collection<IpAddress> addresses) {}
 
   /**
-   * Sets the pools' ranges. The kernel captures only frames that concern them, unless an address
-   * outside the pools is announced, joined or probed.
+   * Sets the address ranges of the pools, to which the kernel's capture filter is narrowed. While
+   * this node announces, probes, stands in or is a standby for an address outside these ranges, all
+   * ARP and NDP frames are captured instead.
    */
   default void updatePools(Collection<IpRange> ranges) {}
 
-  /** Sets the speakers' MAC addresses, which distinguish speakers from foreign hosts. */
+  /**
+   * Sets the MAC addresses of the speakers' nodes, by which frames from speakers are distinguished
+   * from those of other hosts.
+   */
   default void updateSpeakers(Set<MacAddress> macs) {}
 
-  /** Whether this node may stand in for others. */
+  /**
+   * Returns whether this speaker may answer ARP and NDP for nodes whose speaker is down. The
+   * setting {@code herald.announcing.stand-in} turns that on or off.
+   */
   default boolean canStandIn() {
     return false;
   }
 
   /**
-   * Stands in for exactly these nodes, as long as their kernels answer. {@link
-   * WireListener#nodeAnswers} reports whether they do.
+   * Replaces the set of nodes whose speaker is down and for which this speaker answers ARP and NDP.
+   * This speaker answers for such a node only as long as the node's kernel replies to probes;
+   * {@link WireListener#nodeAnswers} reports when those replies start and stop.
    */
   default void standIn(Collection<StandInTarget> targets) {}
 
   /**
-   * Answers new clients for exactly these addresses, whose owners are retiring. This claims nothing
-   * and announces nothing.
+   * Replaces the set of addresses whose owner is being drained and for which this node is the next
+   * owner. This node answers ARP and NDP requests for them with its own MAC address, so that new
+   * clients come here while existing clients stay with the owner. It does not announce these
+   * addresses or take ownership of them.
    *
-   * @param addresses each with the interfaces to answer on
+   * @param addresses for each address, the interfaces on which to answer
    */
   default void answerNewClients(Map<IpAddress, LinkSelection> addresses) {}
 

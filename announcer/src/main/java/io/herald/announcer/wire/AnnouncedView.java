@@ -14,7 +14,10 @@ import java.util.Spliterators;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A live view of the announced addresses. It is read too often to be copied. */
+/**
+ * A live, read-only view that presents each {@link WireEntry} as its {@link AnnouncedAddress}. The
+ * addresses that this node answers for are read too often to copy the map each time.
+ */
 final class AnnouncedView extends AbstractMap<IpAddress, AnnouncedAddress> {
 
   private final Map<IpAddress, WireEntry> entries;
@@ -56,7 +59,10 @@ final class AnnouncedView extends AbstractMap<IpAddress, AnnouncedAddress> {
         return entries.values().stream().map(part).iterator();
       }
 
-      /** The default reports a size, so a stream would fail if the map changes meanwhile. */
+      /**
+       * Returns a spliterator of unknown size. The default spliterator reports an exact size, so a
+       * stream would fail if another thread changed the map while it runs.
+       */
       @Override
       public Spliterator<T> spliterator() {
         return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.CONCURRENT);

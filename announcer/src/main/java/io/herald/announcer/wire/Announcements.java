@@ -11,8 +11,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Keeps the gratuitous announcements in step with the addresses and the open interfaces. Only
- * {@link #onReclaim} may be called outside the wire's thread.
+ * Starts and stops the gratuitous announcements of a {@link GratuitousSender} when this node's
+ * addresses or open interfaces change. All methods except {@link #onReclaim} must be called on the
+ * {@code SenderThread}.
  */
 final class Announcements {
   private final Map<IpAddress, WireEntry> entries;
@@ -33,14 +34,18 @@ final class Announcements {
   }
 
   /**
-   * Sets how this node reclaims its virtual MAC addresses: it sends frames from them, so that
-   * switches learn its port.
+   * Sets the action that runs before this node announces an address that has a virtual MAC address.
+   * The action is to send frames from the node's virtual MAC addresses, so that switches forward
+   * them to this node's port.
    */
   void onReclaim(Runnable action) {
     reclaim = action;
   }
 
-  /** Starts, changes or ends the announcements of an address, as its entry demands. */
+  /**
+   * Starts the gratuitous announcements of an address on the interfaces where this node should
+   * announce it, and stops them on all others. If the address was withdrawn, they stop everywhere.
+   */
   void sync(IpAddress address) {
     reclaimVirtualMac(address);
     sender.sync(address, entries.get(address), ports.get(), System.nanoTime());
@@ -54,7 +59,10 @@ final class Announcements {
     }
   }
 
-  /** Forgets what was sent on these interfaces, and starts again on those that are open. */
+  /**
+   * Cancels the announcements of all addresses on these interfaces, and starts them from the
+   * beginning on each of the interfaces that is still open.
+   */
   void restartOn(List<LinkCapture> changed) {
     changed.forEach(sender::forget);
     entries.keySet().forEach(this::sync);

@@ -21,7 +21,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reacts to what the capture threads see: other hosts' claims, and clients that were answered. */
+/**
+ * Handles the events that the capture threads find in ARP and NDP frames: another host uses or
+ * probes for an address, a client confirms that it has updated its cache, or the first request for
+ * an address was answered. The resulting work is queued for the {@code SenderThread}.
+ */
 final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Events {
   private static final Logger log = LoggerFactory.getLogger(CaptureHandler.class);
 
@@ -33,7 +37,12 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
   private final Consumer<Consumer<WireListener>> news;
   private final ForeignClaims foreignClaims;
 
-  /** {@code thread} owns the probes and the announcements; {@code news} calls the listener. */
+  /**
+   * Creates a handler.
+   *
+   * @param thread the only thread that may change {@code probes} and {@code announcements}
+   * @param news delivers an event to the {@link WireListener}
+   */
   CaptureHandler(
       Map<IpAddress, WireEntry> entries,
       Supplier<Collection<LinkCapture>> ports,
@@ -54,7 +63,9 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
   @Override
   public void claimed(FramePort port, IpAddress address, MacAddress mac, HolderEvidence evidence) {
     if (port.link().macs().anyMatch(mac::equals)) {
-      // This is a stand-in's reply in our name, not a frame from another local interface.
+      // Ignore a frame that names the MAC address of the receiving interface. It is a stand-in's
+      // reply on behalf of this node, and not a frame from another local interface that has the
+      // same MAC address.
       return;
     }
     for (LinkCapture own : ports.get()) {
@@ -80,7 +91,12 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
     news.accept(listener -> listener.conflict(conflict));
   }
 
-  /** Two local interfaces share a segment, so the one with the lower index answers for both. */
+  /**
+   * Handles a frame that one local interface has received from another, which shows that both are
+   * on the same segment. If the receiver has the higher interface index, it stops answering and the
+   * sender announces its addresses again, so that each address has only one MAC address on the
+   * segment.
+   */
   private void oneSegment(FramePort receiver, LinkCapture sender) {
     if (receiver instanceof LinkCapture port
         && port.link().index() > sender.link().index()

@@ -16,12 +16,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds kernel settings that interfere with announcing. They are read on request, because the
- * kernel does not report changes.
+ * Finds kernel settings ({@code arp_ignore} and {@code rp_filter}) that keep traffic from reaching
+ * the announced addresses. The settings are read on every call, because the kernel does not report
+ * changes to them.
  */
 final class KernelChecks {
 
-  /** Where kube-proxy puts the address of every Service in IPVS mode. */
+  /** The dummy interface to which kube-proxy in IPVS mode assigns the address of every Service. */
   private static final String IPVS = "kube-ipvs0";
 
   private static final int STRICT = 1;
@@ -31,7 +32,10 @@ final class KernelChecks {
   private final Path routeTable;
   private final KernelRoutes.Lookup routes;
 
-  /** The paths are those of {@link #ofNode}, except in tests. */
+  /**
+   * Creates checks that read these paths in place of {@code /sys/class/net}, {@code
+   * /proc/sys/net/ipv4/conf} and {@code /proc/net/route}, so that tests can supply their own files.
+   */
   KernelChecks(Path devices, Path settings, Path routeTable, KernelRoutes.Lookup routes) {
     this.routeTable = routeTable;
     this.devices = devices;
@@ -47,7 +51,11 @@ final class KernelChecks {
         KernelRoutes.Lookup.KERNEL);
   }
 
-  /** Returns the current problems with these interfaces and announced addresses. */
+  /**
+   * Returns the problems that the current kernel settings cause on these interfaces. The map {@code
+   * announced} has each address that this node answers for, with the interfaces on which it does
+   * so.
+   */
   List<WireProblem> problems(List<Link> links, Map<IpAddress, LinkSelection> announced) {
     List<WireProblem> problems = new ArrayList<>();
     if (Files.exists(devices.resolve(IPVS))) {
@@ -84,7 +92,10 @@ final class KernelChecks {
     return problems;
   }
 
-  /** Whether the main routing table has a route through the interface, or cannot be read. */
+  /**
+   * Returns whether the main IPv4 routing table has a route through the interface. Also returns
+   * true if the table cannot be read, so that no false problem is reported.
+   */
   private boolean hasRoute(Link link) {
     try (Stream<String> lines = Files.lines(routeTable)) {
       return lines.anyMatch(line -> line.startsWith(link.name() + "\t"));
@@ -93,7 +104,12 @@ final class KernelChecks {
     }
   }
 
-  /** On an interface without an address, the loose mode is as strict as the strict one. */
+  /**
+   * Returns the problem that the reverse path filter drops all packets on an interface that has
+   * neither an IPv4 address nor a route. The fix does not suggest the loose mode ({@code
+   * rp_filter=2}), because on an interface without an address it drops the same packets as the
+   * strict mode.
+   */
   private static WireProblem dropsWithoutAddress(Link link) {
     return new WireProblem(
         WireProblem.Kind.PACKETS_DROPPED,
@@ -104,7 +120,11 @@ final class KernelChecks {
             .formatted(link.name(), rpFilter("all"), rpFilter(link.name())));
   }
 
-  /** sysctl takes a dot in an interface's name for a separator, unless slashes are used. */
+  /**
+   * Returns the sysctl name of an interface's {@code rp_filter} setting. If the interface's name
+   * has a dot, as in {@code eth0.100}, the parts are joined with slashes, because sysctl would
+   * otherwise read that dot as a separator.
+   */
   private static String rpFilter(String link) {
     return String.join(link.contains(".") ? "/" : ".", "net", "ipv4", "conf", link, "rp_filter");
   }
@@ -127,7 +147,10 @@ final class KernelChecks {
         "set the kernel's %s to 2".formatted(rpFilter(link.name())));
   }
 
-  /** The interface that the default route leads through. */
+  /**
+   * Returns the interface among {@code links} that the default route of this IP family leads
+   * through, if there is one.
+   */
   Optional<Link> defaultLink(List<Link> links, IpFamily family) {
     try {
       return routes
@@ -144,12 +167,17 @@ final class KernelChecks {
     }
   }
 
-  /** Returns the effective value: the higher of the interface's own and that of {@code all}. */
+  /**
+   * Returns the effective value of an interface's IPv4 sysctl, such as {@code rp_filter}: the
+   * higher of the interface's own value and that of {@code all}. The result is empty if the setting
+   * cannot be read.
+   */
   private Optional<Integer> setting(Link link, String name) {
     try {
       return Optional.of(Math.max(read("all", name), read(link.name(), name)));
     } catch (IOException | NumberFormatException e) {
-      // The file is hidden from the container, or the interface has just been removed.
+      // Treat the setting as unknown: its file is hidden from the container, or the interface has
+      // just been removed.
       return Optional.empty();
     }
   }

@@ -24,34 +24,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Captures and sends on one interface. The capture thread runs until {@link #close} or until the
- * interface disappears; any thread may send.
+ * Captures and sends frames on one network interface with libpcap. Each instance has a capture
+ * thread, which runs until {@link #close} is called or the interface disappears. Any thread may
+ * send.
  *
- * <p>The capture thread itself installs filters and closes the handle, between two runs of
- * libpcap's loop: neither may happen while the loop runs.
+ * <p>The capture thread itself replaces the filter and closes the libpcap handle, between two runs
+ * of libpcap's capture loop, because libpcap allows neither while that loop runs.
  */
 final class LinkCapture implements FramePort, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(LinkCapture.class);
 
-  /** Enough for a solicitation with every option a host sends, and a VLAN tag. */
+  /**
+   * The number of bytes that are captured of each frame. They hold a neighbor solicitation with a
+   * VLAN tag and all the options that hosts send.
+   */
   private static final int SNAPLEN = 128;
 
-  /** Holds some 10,000 frames, which is a request for every address that Herald supports. */
+  /**
+   * The size of the kernel's capture buffer for one interface. It holds about 10,000 frames, which
+   * is one request for each address in the largest configuration that Herald supports.
+   */
   static final int BUFFER_BYTES = 2 << 20;
 
   private static final int MAX_CLIENTS = 8192;
 
-  /** This delays no frame. Only libpcap before 1.10 needs it, to notice a request to stop. */
+  /**
+   * The read timeout of libpcap. It delays no frame, because the capture uses immediate mode. Only
+   * libpcap before 1.10 needs the timeout, to detect that its capture loop was told to stop.
+   */
   private static final int TIMEOUT_MILLIS = 500;
 
   private static final long STACK_BYTES = 512 << 10;
   private static final long JOIN_MILLIS = 2000;
 
   /**
-   * Frames that waited longer in the kernel's buffer, as after a pause of the whole process, are
-   * dropped. The client has asked again by now (RFC 4861, RETRANS_TIMER) and knows the node that
-   * took over; a late reply would point it to this node again.
+   * The longest time that a frame may have waited in the kernel's buffer, for example during a
+   * pause of this process, and still be handled. After a second the client has repeated its request
+   * (RFC 4861, RETRANS_TIMER), and a node that took over may have answered it. A late reply would
+   * direct the client back to this node.
    */
   private static final long STALE_MILLIS = 1000;
 
@@ -149,7 +160,8 @@ final class LinkCapture implements FramePort, AutoCloseable {
     try {
       onFrame.accept(this, frame);
     } catch (RuntimeException e) {
-      // Otherwise the library would log it for every frame.
+      // Log the failure at debug level only. If the exception reached pcap4j, that library would
+      // log it for every frame.
       log.debug("{}: a frame could not be handled", name(), e);
     }
   }
@@ -161,7 +173,8 @@ final class LinkCapture implements FramePort, AutoCloseable {
       try {
         handle.setFilter(filter.expression(), BpfCompileMode.OPTIMIZE);
       } catch (PcapNativeException e) {
-        // A broad filter only costs time.
+        // Fall back to the filter that passes all ARP and NDP frames. It costs more CPU time, but
+        // misses no frame.
         log.atWarn()
             .addKeyValue("link", name())
             .addKeyValue("reason", e.getMessage())
@@ -171,7 +184,10 @@ final class LinkCapture implements FramePort, AutoCloseable {
     }
   }
 
-  /** Has the capture thread replace the kernel's filter soon. */
+  /**
+   * Replaces the kernel's capture filter asynchronously: the capture thread is interrupted and
+   * installs the new filter itself.
+   */
   void filter(CaptureFilter filter) {
     newFilter = filter;
     breakLoop();
@@ -190,12 +206,19 @@ final class LinkCapture implements FramePort, AutoCloseable {
     return link;
   }
 
-  /** Passes every frame through this function before it is sent. */
+  /**
+   * Sets a function that rewrites every frame before it is sent. {@link Wire} uses it to insert
+   * virtual MAC addresses.
+   */
   void translateWith(UnaryOperator<byte[]> translation) {
     outgoing = translation;
   }
 
-  /** Uses the kernel's time of arrival, because a busy speaker reads frames much later. */
+  /**
+   * Returns whether a captured frame arrived on this interface after {@code nanos}, a value of
+   * {@link System#nanoTime}. The comparison uses the kernel's timestamp of the frame, because a
+   * busy speaker may read a frame long after it arrived.
+   */
   boolean hasReceivedSince(long nanos) {
     return lastFrameAt.orElse(nanos) - nanos > 0;
   }
@@ -221,14 +244,21 @@ final class LinkCapture implements FramePort, AutoCloseable {
     }
   }
 
-  /** Lets an older interface on the same segment answer instead. Returns true on a change. */
+  /**
+   * Records that {@code other}, a local interface with a lower index, is on the same segment and
+   * answers ARP and NDP instead of this one. Returns whether that was not recorded before.
+   */
   boolean deferTo(LinkCapture other) {
     boolean changed = primary != other;
     primary = other;
     return changed;
   }
 
-  /** Forgets the segment of {@code port}, which may have been plugged in elsewhere. */
+  /**
+   * Undoes {@link #deferTo} if {@code port} is this interface or the one that it defers to. This
+   * method is called after {@code port} has come up or changed, because it may be connected to a
+   * different segment.
+   */
   void forgetSegmentOf(LinkCapture port) {
     if (port == this || primary == port) {
       primary = null;
@@ -252,7 +282,7 @@ final class LinkCapture implements FramePort, AutoCloseable {
     return new LinkStats(received.sum(), dropped, sendFailures.sum());
   }
 
-  /** Ends the capture and waits for its thread. */
+  /** Stops capturing, and waits up to 2 s for the capture thread to end. */
   @Override
   public void close() {
     closing = true;

@@ -26,26 +26,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link LinkCapture} open for each usable interface that {@code LinkMonitor} finds, and
- * manages its multicast groups and capture filter.
+ * Keeps a {@link LinkCapture}, called a port here, open for each usable network interface that
+ * {@code LinkMonitor} finds. The class also keeps the multicast groups and the capture filter of
+ * all ports up to date.
  *
- * <p>Only {@link #openPorts} and {@link #groups} may be called outside the monitor's thread.
+ * <p>Only {@link #open} and {@link #groups} may be called outside the thread of {@code
+ * LinkMonitor}.
  */
 final class LinkPorts implements AutoCloseable {
 
-  /** Changes of the open interfaces. Called on the monitor's thread. */
+  /** Receives the changes of the open network interfaces. */
   interface Events {
 
     /**
-     * The set of interfaces or their state changed.
+     * Called on the thread of {@code LinkMonitor} after the open interfaces or their state may have
+     * changed.
      *
-     * @param ready those that have to announce again: opened, carrier back, a bond's failover, new
-     *     hardware or link-local address
-     * @param removed those that were closed
+     * @param links the state of all open interfaces
+     * @param ready the interfaces that have to announce their addresses again, because they were
+     *     just opened, regained their carrier, got a new MAC or link-local address, or use a bond
+     *     that failed over
+     * @param removed the interfaces that were closed
      */
     void changed(List<Link> links, List<LinkCapture> ready, List<LinkCapture> removed);
 
-    /** An interface stopped capturing without being closed. Called on its capture thread. */
+    /**
+     * Called on an interface's capture thread when its capture has ended without being closed, for
+     * example because the interface was deleted.
+     */
     void died(LinkCapture port);
   }
 
@@ -75,17 +83,22 @@ final class LinkPorts implements AutoCloseable {
     this.problems = problems;
   }
 
-  /** Returns the open interfaces. */
+  /** Returns the network interfaces on which frames are currently captured. */
   Collection<LinkCapture> open() {
     return openPorts.values();
   }
 
-  /** Returns a live view of the joined groups. */
+  /**
+   * Returns a live view of the IPv6 solicited-node groups that are joined on every open interface.
+   */
   Collection<IpAddress> groups() {
     return Collections.unmodifiableSet(groups.keySet());
   }
 
-  /** Opens and closes interfaces to match the scan. Returns whether all usable ones are open. */
+  /**
+   * Opens a capture on each usable interface of {@code scan}, and closes the captures on all other
+   * interfaces. Returns false if a usable interface could not be opened.
+   */
   boolean reconcile(LinkScanner.Scan scan) {
     Map<String, LinkCapture> next = new TreeMap<>();
     List<LinkCapture> ready = new ArrayList<>();
@@ -93,7 +106,8 @@ final class LinkPorts implements AutoCloseable {
     for (Link link : scan.links()) {
       LinkCapture port = openPorts.get(link.name());
       if (port != null && port.link().index() == link.index()) {
-        // After a bond's failover, switches still send its frames to the former member.
+        // Announce again if the active member of a bond has changed, because until then switches
+        // keep sending the bond's traffic to the former member.
         boolean failedOver =
             !Objects.equals(activeMembers.get(link.name()), scan.activeMembers().get(link.name()));
         if (update(port, link) || failedOver) {
@@ -117,7 +131,10 @@ final class LinkPorts implements AutoCloseable {
     return complete;
   }
 
-  /** Applies an interface's new state. Returns whether it has to announce again. */
+  /**
+   * Stores an interface's new state. Returns whether the interface has to announce its addresses
+   * again, because it has regained its carrier or has a new MAC or link-local address.
+   */
   private boolean update(LinkCapture port, Link link) {
     Link old = port.link();
     port.update(link);
@@ -164,7 +181,10 @@ final class LinkPorts implements AutoCloseable {
     log.atInfo().addKeyValue("link", port.name()).log("interface closed");
   }
 
-  /** Closes an interface that stopped capturing; the next scan opens it again. */
+  /**
+   * Closes an interface whose capture has ended unexpectedly. The next scan opens the interface
+   * again if it is still usable.
+   */
   void closeFailed(LinkCapture port) {
     if (openPorts.get(port.name()) == port) {
       Map<String, LinkCapture> next = new TreeMap<>(openPorts);
@@ -176,7 +196,11 @@ final class LinkPorts implements AutoCloseable {
     }
   }
 
-  /** Sets the preferred filter, which is used while it covers every captured address. */
+  /**
+   * Sets the capture filter that is derived from the pools. The interfaces use it as long as it
+   * covers every address that was passed to {@link #listenFor}, and otherwise capture all ARP and
+   * NDP frames.
+   */
   void prefer(CaptureFilter newFilter) {
     preferredFilter = newFilter;
     uncoveredAddresses.clear();
@@ -194,7 +218,11 @@ final class LinkPorts implements AutoCloseable {
     }
   }
 
-  /** Captures frames about {@code address} until a matching call of {@link #ignore}. */
+  /**
+   * Makes all interfaces receive the ARP or NDP frames for {@code address}, by widening the capture
+   * filter if necessary and, for IPv6, joining the solicited-node group. Calls are counted, and
+   * each is undone by one call of {@link #ignore}.
+   */
   void listenFor(IpAddress address) {
     if (captureCounts.merge(address, 1, Integer::sum) > 1) {
       return;
@@ -204,7 +232,8 @@ final class LinkPorts implements AutoCloseable {
       applyFilter();
     }
     if (!address.isIpv4()) {
-      // Addresses may share a group, because it contains only their last 24 bits.
+      // Count the addresses that need the solicited-node group, and join it for the first.
+      // Addresses share a group if their last 24 bits are equal.
       IpAddress group = NeighborDiscovery.solicitedNodeGroup(address);
       if (groups.merge(group, 1, Integer::sum) == 1) {
         openPorts.values().forEach(port -> join(port, group));
@@ -212,7 +241,10 @@ final class LinkPorts implements AutoCloseable {
     }
   }
 
-  /** Undoes one {@link #listenFor}. */
+  /**
+   * Undoes one call of {@link #listenFor}. After the last one, the capture filter and the multicast
+   * groups no longer have to include {@code address}.
+   */
   void ignore(IpAddress address) {
     if (!captureCounts.containsKey(address) || decrement(captureCounts, address)) {
       return;
@@ -229,7 +261,10 @@ final class LinkPorts implements AutoCloseable {
     }
   }
 
-  /** Returns whether the count is still positive. */
+  /**
+   * Decrements the reference count of {@code key}, and removes it at zero. Returns whether the
+   * count is still positive.
+   */
   private static boolean decrement(Map<IpAddress, Integer> counts, IpAddress key) {
     return counts.computeIfPresent(key, (k, count) -> count > 1 ? count - 1 : null) != null;
   }
@@ -247,8 +282,9 @@ final class LinkPorts implements AutoCloseable {
   }
 
   /**
-   * Joins every group again and drops the old memberships, which the kernel may have discarded
-   * silently with the interface's IPv6 state.
+   * Joins every multicast group on an interface again with new sockets, and then closes the old
+   * ones. The kernel may have discarded the old memberships silently, for example when IPv6 was
+   * disabled on the interface.
    */
   private void renewGroups(LinkCapture port) {
     GroupMembership old = memberships.put(port, new GroupMembership(port.link().index()));

@@ -1,10 +1,10 @@
 package io.herald.announcer.wire;
 
 /**
- * Counters of one interface since it was opened.
+ * The frame counters of one network interface since its capture was opened.
  *
- * @param received frames that passed the filter
- * @param dropped frames lost because the buffer was full
- * @param sendFailures frames that the kernel refused to send
+ * @param received the frames that passed the capture filter
+ * @param dropped the frames that were lost because the kernel's capture buffer was full
+ * @param sendFailures the frames that the kernel refused to send
  */
 public record LinkStats(long received, long dropped, long sendFailures) {}

@@ -5,7 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.pcap4j.core.Pcaps;
 
-/** Checks what the process needs to open any interface. */
+/**
+ * Checks that the process has what it needs to capture on any interface: the capability CAP_NET_RAW
+ * and libpcap.
+ */
 final class Preconditions {
 
   private static final Path STATUS = Path.of("/proc/self/status");
@@ -32,12 +35,16 @@ final class Preconditions {
               WireProblem.Kind.MISSING_LIBRARY,
               "libpcap",
               "libpcap cannot be loaded (" + e.getMessage() + ")",
-              "install libpcap0.8 (libpcap), and let jna.tmpdir name a writable folder"),
+              "install libpcap0.8 (libpcap), and set the Java system property jna.tmpdir to a"
+                  + " writable directory"),
           e);
     }
   }
 
-  /** Whether the effective capabilities in a process status file contain CAP_NET_RAW. */
+  /**
+   * Returns whether the effective capabilities in {@code status}, a file like {@code
+   * /proc/self/status}, include CAP_NET_RAW.
+   */
   static boolean hasNetRaw(Path status) {
     try {
       return Files.readAllLines(status).stream()
@@ -45,7 +52,7 @@ final class Preconditions {
           .map(line -> Long.parseUnsignedLong(line.substring(line.indexOf(':') + 1).strip(), 16))
           .allMatch(effective -> (effective >>> CAP_NET_RAW & 1) == 1);
     } catch (IOException e) {
-      return true; // Opening an interface will reveal a missing capability.
+      return true; // Assume so. If the capability is missing, opening an interface fails later.
     }
   }
 }

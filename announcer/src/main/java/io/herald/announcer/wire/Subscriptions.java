@@ -7,7 +7,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Has the interfaces receive the requests for the addresses that matter to this node. Thread-safe.
+ * Tracks the addresses whose ARP and NDP frames this node has to receive: those that it announces,
+ * probes, stands in for or is a standby for. Each change is passed to {@link LinkPorts}, which
+ * adjusts the capture filter and the multicast groups. Thread-safe.
  */
 final class Subscriptions {
   private final LinkPorts ports;
@@ -15,17 +17,26 @@ final class Subscriptions {
   private final Predicate<IpAddress> isAnnounced;
   private final Set<IpAddress> standbys = ConcurrentHashMap.newKeySet();
 
-  /** Used only on the monitor's thread. */
+  /**
+   * The addresses that this speaker answers for on behalf of other nodes. Only the thread of {@code
+   * LinkMonitor} uses this field.
+   */
   private Set<IpAddress> standIns = Set.of();
 
-  /** {@code monitor} is the thread that owns the interfaces. */
+  /**
+   * Creates an empty set of subscriptions. The executor {@code monitor} runs tasks on the thread of
+   * {@code LinkMonitor}, the only one that may change {@code ports}.
+   */
   Subscriptions(LinkPorts ports, Executor monitor, Predicate<IpAddress> isAnnounced) {
     this.ports = ports;
     this.monitor = monitor;
     this.isAnnounced = isAnnounced;
   }
 
-  /** Each call needs its own call of {@link #remove}. */
+  /**
+   * Starts, asynchronously, to receive the ARP or NDP frames for {@code address}. Calls are
+   * counted, and each is undone by one call of {@link #remove}.
+   */
   void add(IpAddress address) {
     monitor.execute(() -> ports.listenFor(address));
   }

@@ -11,7 +11,11 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
-/** The {@link MacWire} of a {@link Wire}. Thread-safe. */
+/**
+ * Gives the code that manages virtual MAC addresses access to the packet I/O ({@link Wire}). That
+ * code reads which addresses this node announces, sets which of them use a virtual MAC address, and
+ * sends raw frames. Thread-safe.
+ */
 record VirtualMacPort(
     Map<IpAddress, WireEntry> entries,
     VirtualMacFrames frames,

@@ -29,9 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers and announces dummy addresses on the loopback interface, so that the JVM has loaded and
- * compiled the code before the first real frame. A cold process needs up to 95 ms for its first
- * reply. Nothing leaves the machine, and the kernel ignores ARP on the loopback interface.
+ * Answers, announces and probes dummy addresses on the loopback interface at startup, so that the
+ * JVM has loaded and compiled that code before the first real frame. Without this warm-up, the
+ * first reply takes up to 95 ms. No frame leaves the machine, and the kernel ignores ARP on the
+ * loopback interface.
  */
 final class WarmUp {
 
@@ -41,7 +42,8 @@ final class WarmUp {
   private static final long ANSWER_NANOS = 2_000_000;
   private static final int BUFFER_BYTES = 1 << 20;
 
-  // Documentation addresses (RFC 5737, RFC 3849) and locally administered MAC addresses.
+  // The warm-up uses documentation addresses (RFC 5737, RFC 3849) and locally administered MAC
+  // addresses.
   private static final IpAddress V4 = IpAddress.parse("192.0.2.1");
   private static final IpAddress V6 = IpAddress.parse("2001:db8::1");
   private static final MacAddress OURS = MacAddress.parse("02:00:5e:00:53:01");
@@ -64,7 +66,10 @@ final class WarmUp {
 
   private WarmUp() {}
 
-  /** Runs for about a second at most. A failure is harmless. */
+  /**
+   * Runs the warm-up, which takes at most about a second. If the loopback interface cannot be
+   * opened, the warm-up is skipped, which only makes the first real reply slower.
+   */
   static void run() {
     long start = System.nanoTime();
     ConcurrentMap<IpAddress, WireEntry> answers = new ConcurrentHashMap<>();
@@ -91,7 +96,11 @@ final class WarmUp {
         v6.responsesSent);
   }
 
-  /** Asks for both addresses in turn, each time after the last answer or a short wait. */
+  /**
+   * Warms up the responder by sending it ARP requests for {@code v4} and neighbor solicitations for
+   * {@code v6} in turn. Each request is sent when the previous one has been answered, or after 2
+   * ms.
+   */
   private static void ask(LinkCapture port, WireEntry v4, WireEntry v6, long start) {
     byte[] arp = ArpPacket.unicastRequest(CLIENT, IpAddress.parse("192.0.2.2"), OURS, V4).encode();
     EthernetFrame solicitation =
@@ -111,7 +120,10 @@ final class WarmUp {
     }
   }
 
-  /** Runs whole series in virtual time. */
+  /**
+   * Warms up {@link GratuitousSender} by announcing both addresses repeatedly. The clock is
+   * simulated, so there is no wait between the frames.
+   */
   private static void announce(FramePort port, WireEntry v4, WireEntry v6, long start) {
     GratuitousSender announcements =
         new GratuitousSender(Duration.ofMinutes(1), new PacketCeiling(0, start), start);
@@ -127,7 +139,10 @@ final class WarmUp {
     }
   }
 
-  /** Simulates takeovers from a dead speaker and from one that a proxy answers for. */
+  /**
+   * Warms up {@link Probes} with the two usual outcomes of the probe before a takeover: no host
+   * replies, or a switch replies from its cache on behalf of the dead owner.
+   */
   private static void probe(FramePort port, long start) {
     Probes probes = new Probes(new PacketCeiling(0, System.nanoTime()));
     ProbePlan plan = ProbePlan.TAKEOVER.withUnicastTo(Set.of(CLIENT));

@@ -53,21 +53,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's interfaces ("the wire"), and the parts that send and capture frames on them.
+ * The speaker's packet I/O: it opens the node's network interfaces, and connects the components
+ * that send and capture frames on them.
  *
- * <p>The wire answers ARP and Neighbor Discovery for each announced address, sends gratuitous
- * announcements and refreshes, and defends the address against other hosts. It tracks interface
- * changes itself. All methods are thread-safe, and none waits for the network. No new request is
- * answered after {@link AddressWire#withdraw} has returned.
+ * <ul>
+ *   <li>{@link ArpNdpResponder} answers ARP and NDP requests for the addresses of this node.
+ *   <li>{@link Announcements} announces these addresses, and defends them against other hosts.
+ *   <li>{@link Probes} tests whether another host uses an address before this node takes it.
+ *   <li>{@link StandIn} answers for nodes whose speaker is down.
+ *   <li>{@link NeighborChecks} tests whether another node still answers ARP or NDP.
+ *   <li>{@link SynProber} sends the SYNs of the forwarding check.
+ *   <li>{@link LinkMonitor} and {@link LinkPorts} open and close interfaces as they come and go.
+ * </ul>
+ *
+ * <p>Work enters in four places: {@link #addresses} receives the speaker's commands, {@link
+ * #onFrame} the captured frames, {@link #pump} the timer, and {@link #onLinkScan} the interface
+ * changes. Events leave through the {@link WireListener}.
+ *
+ * <p>All public methods are thread-safe, and none waits for the network. No new request for an
+ * address is answered after {@link AddressWire#withdraw} has returned.
  */
 public final class Wire implements LanProbes, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Wire.class);
 
-  /** Nothing that the wire's threads do takes this long. */
+  /**
+   * The time after which a thread of the packet I/O counts as stuck if it is still busy with the
+   * same task. No normal task takes this long.
+   */
   private static final Duration STUCK = Duration.ofSeconds(30);
 
-  // The state that the components share.
+  // These fields hold the state and the helpers that do not depend on the settings.
   private final WireListener listener;
   private final ConcurrentMap<IpAddress, WireEntry> entries = new ConcurrentHashMap<>();
   private final StallGuard guard = new StallGuard(this::silence);
@@ -78,7 +94,7 @@ public final class Wire implements LanProbes, AutoCloseable {
   private final ProbePorts probePorts = new ProbePorts();
   private volatile List<Link> links = List.of();
 
-  // The components, in the order in which the constructor creates them.
+  // These fields hold the components, in the order in which the constructor creates them.
   private final Probes probes;
   private final Announcements announcements;
   private final ArpNdpResponder responder;
@@ -93,7 +109,10 @@ public final class Wire implements LanProbes, AutoCloseable {
   private final WireThread thread;
   private final AddressWire addresses;
 
-  /** Only connects the parts. None calls back before {@link #open} starts the threads. */
+  /**
+   * Creates and connects the components. None of them calls back into this object before {@link
+   * #open} starts the threads, so a callback may use a field that is assigned further down.
+   */
   private Wire(WireSettings settings, WireListener listener) {
     this.listener = listener;
 
@@ -151,8 +170,9 @@ public final class Wire implements LanProbes, AutoCloseable {
   }
 
   /**
-   * Opens the node's usable interfaces. Takes some 100 ms, as it warms up the JVM. A node without
-   * usable interfaces is reported in {@link #problems}.
+   * Opens the node's usable interfaces and starts to capture on them. The call takes about 100 ms,
+   * because it first warms up the JVM. A node without usable interfaces causes no exception, and is
+   * reported by {@link #problems}.
    *
    * @throws WireException if CAP_NET_RAW or libpcap is missing
    */
@@ -168,26 +188,34 @@ public final class Wire implements LanProbes, AutoCloseable {
     return wire;
   }
 
-  /** Sends a frame that is made from an interface's MAC address, if that interface is open. */
+  /**
+   * Sends a frame on the interface named {@code link}, or does nothing if that interface is not
+   * open. The function {@code frame} builds the frame's bytes from the interface's MAC address.
+   */
   public void sendRaw(String link, Function<MacAddress, byte[]> frame) {
     ports.open().stream()
         .filter(port -> port.name().equals(link))
         .forEach(port -> port.send(frame.apply(port.mac())));
   }
 
-  /** Returns the part that announces addresses and stands in for other speakers. */
+  /** Returns the operations for announcing addresses and for standing in for other speakers. */
   public AddressWire addresses() {
     return addresses;
   }
 
-  /** Returns the part that the rules for virtual MAC addresses use. */
+  /**
+   * Returns the operations that the code for virtual MAC addresses needs: reading which addresses
+   * are announced, choosing the MAC address in ARP and NDP replies, and sending raw frames.
+   */
   public MacWire virtualMacs() {
     return new VirtualMacPort(
         entries, virtualMacs, guard, addresses, (link, frame) -> sendRaw(link, mac -> frame));
   }
 
   /**
-   * Sets what runs when switches must learn this node's virtual MAC addresses. It must not block.
+   * Sets the action that runs before this node announces an address that has a virtual MAC address.
+   * The action is to send frames from the node's virtual MAC addresses, so that switches forward
+   * them to this node's port. It must not block.
    */
   public void onReclaim(Runnable action) {
     announcements.onReclaim(action);
@@ -205,16 +233,17 @@ public final class Wire implements LanProbes, AutoCloseable {
   }
 
   /**
-   * Returns a task that the hello's thread must run at least once in {@code longestPause}. If it is
-   * overdue, every address is withdrawn before any other frame is sent, and {@link
-   * WireListener#silenced} is called.
+   * Enables the detection of long pauses of this process, and returns a task that the heartbeat
+   * thread must run at least once every {@code longestPause}. If the task is overdue, other nodes
+   * may have taken over. Every address is then withdrawn before another reply or announcement is
+   * sent, and {@link WireListener#silenced} is called.
    */
   public Runnable detectStalls(Duration longestPause) {
     guard.expect(longestPause.toNanos());
     return () -> guard.beat(System.nanoTime());
   }
 
-  /** Sends and receives the segments of the forwarding check on the open interfaces. */
+  /** Returns the component that sends and receives the TCP segments of the forwarding check. */
   public ProbeWire probeWire() {
     return synProber;
   }
@@ -247,7 +276,10 @@ public final class Wire implements LanProbes, AutoCloseable {
     return found;
   }
 
-  /** Returns which of the wire's threads have ended or are stuck, or an empty string. */
+  /**
+   * Returns a description of each problem of the {@link WireThread} and the {@link LinkMonitor}:
+   * the thread has ended, is stuck or keeps failing. The string is empty if both are healthy.
+   */
   public String stuck() {
     return Stream.of(thread.loop(), monitor.loop())
         .map(loop -> loop.problem(STUCK))
@@ -255,21 +287,24 @@ public final class Wire implements LanProbes, AutoCloseable {
         .collect(Collectors.joining("; "));
   }
 
-  /** The counters of every announced address. */
+  /** Returns the counters of every address that this node answers for. */
   public Map<IpAddress, AddressStats> stats() {
     Map<IpAddress, AddressStats> stats = new TreeMap<>();
     entries.forEach((address, entry) -> stats.put(address, entry.stats()));
     return stats;
   }
 
-  /** The counters of every open interface, by name. */
+  /** Returns the frame counters of every open interface, by interface name. */
   public Map<String, LinkStats> linkStats() {
     Map<String, LinkStats> stats = new TreeMap<>();
     ports.open().forEach(port -> stats.put(port.name(), port.stats()));
     return stats;
   }
 
-  /** Stops answering and closes the interfaces. Nothing is sent. */
+  /**
+   * Stops answering for all addresses, stops the threads and closes the interfaces. No frame is
+   * sent.
+   */
   @Override
   public void close() {
     entries.clear();
@@ -308,7 +343,8 @@ public final class Wire implements LanProbes, AutoCloseable {
    */
   private long pump(long now) {
     guard.check(System.nanoTime());
-    // Probes of nodes come first, or a long takeover would use up a configured ceiling.
+    // Send the probes of other nodes first. If a packet rate limit is configured, the announcements
+    // of a large takeover would otherwise use it up.
     return Stream.of(
             standIn.pump(ports.open(), now),
             checks.pump(now),
@@ -329,7 +365,10 @@ public final class Wire implements LanProbes, AutoCloseable {
     }
   }
 
-  /** Withdraws every address after this process was paused for {@code nanos} nanoseconds. */
+  /**
+   * Withdraws every address after this process was paused for {@code nanos} nanoseconds, because
+   * other nodes may have taken the addresses over.
+   */
   private void silence(long nanos) {
     Set<IpAddress> silenced = Set.copyOf(entries.keySet());
     if (!silenced.isEmpty()) {
@@ -349,17 +388,23 @@ public final class Wire implements LanProbes, AutoCloseable {
           try {
             event.accept(listener);
           } catch (RuntimeException e) {
-            log.error("the wire's listener failed", e);
+            log.error("an event of the packet I/O could not be handled", e);
           }
         });
   }
 
-  /** Queues a command. Components that are created before {@link #thread} call this method. */
+  /**
+   * Queues a command for the {@link WireThread}. The constructor passes this method to the
+   * components that it creates before that thread.
+   */
   private void execute(Runnable command) {
     thread.execute(command);
   }
 
-  /** Returns the open interfaces, for the components that are created before {@link #ports}. */
+  /**
+   * Returns the open interfaces. The constructor passes this method to the components that it
+   * creates before {@link LinkPorts}.
+   */
   private Collection<LinkCapture> openPorts() {
     return ports.open();
   }
@@ -372,6 +417,7 @@ public final class Wire implements LanProbes, AutoCloseable {
     return speakers.contains(mac, System.nanoTime());
   }
 
+  /** Returns whether this node answers for {@code address} and is not giving it up. */
   private boolean isAnnounced(IpAddress address) {
     WireEntry entry = entries.get(address);
     return entry != null && entry.announces();
@@ -392,7 +438,9 @@ public final class Wire implements LanProbes, AutoCloseable {
           () -> {
             gone.forEach(reports::forget);
             ready.forEach(port -> reports.start(port, System.nanoTime()));
-            // Frames sent without a carrier were lost, so the announcements start again.
+            // Restart the announcements on the interfaces that came up or changed, because frames
+            // that were sent without a carrier are lost. On closed interfaces this only cancels
+            // them.
             announcements.restartOn(Stream.concat(gone.stream(), ready.stream()).toList());
           });
       if (differs) {

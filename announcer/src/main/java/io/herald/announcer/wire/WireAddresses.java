@@ -25,8 +25,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.stream.Collectors;
 
 /**
- * The {@link AddressWire} of a {@link Wire}: it records each change, and hands the work to the
- * wire's threads.
+ * Implements {@link AddressWire} for a {@link Wire}. A method updates the shared state, such as the
+ * map of announced addresses, before it returns. It leaves the sending of frames to the {@link
+ * WireThread}, and changes of capture filters and multicast groups to the {@link LinkMonitor}.
  */
 record WireAddresses(
     ConcurrentMap<IpAddress, WireEntry> entries,
@@ -93,21 +94,29 @@ record WireAddresses(
     subscriptions.updateStandbys(Set.copyOf(addresses));
   }
 
-  /** The result is completed on the wire's thread. */
+  /**
+   * {@inheritDoc}
+   *
+   * <p>The returned stage is completed on the {@link WireThread}, so actions that depend on it must
+   * not block.
+   */
   @Override
   public CompletionStage<ProbeResult> probe(
       IpAddress address, LinkSelection selection, ProbePlan plan) {
     CompletableFuture<ProbeResult> result = new CompletableFuture<>();
     if (thread.loop().isClosed()) {
-      result.complete(new ProbeResult.NotProbed(address, "the wire is closed"));
+      result.complete(new ProbeResult.NotProbed(address, "the packet I/O is closed"));
       return result.minimalCompletionStage();
     }
     Runnable start = () -> startProbe(address, selection, plan, result);
     if (subscriptions.isStandby(address)) {
-      // A takeover does not wait for the monitor, which may be busy closing an interface.
+      // Start at once, because a standby already receives the frames for the address. A takeover
+      // must not wait for the LinkMonitor's thread, which may be busy closing an interface.
       thread.execute(start);
     } else {
-      // Other hosts' probes are sent only to the multicast group, so it is joined first.
+      // Start only after the LinkMonitor's thread has subscribed to the address. Another host that
+      // probes for the same IPv6 address sends only to its solicited-node group, so that group must
+      // be joined first.
       subscriptions.add(address);
       monitor.execute(() -> thread.execute(start));
       result.whenComplete((found, failure) -> subscriptions.remove(address));

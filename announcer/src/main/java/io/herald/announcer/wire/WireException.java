@@ -1,6 +1,9 @@
 package io.herald.announcer.wire;
 
-/** The packet capture ({@link Wire}) cannot be opened at all. */
+/**
+ * Thrown if the packet I/O ({@link Wire}) cannot start at all, because CAP_NET_RAW or libpcap is
+ * missing.
+ */
 public final class WireException extends RuntimeException {
 
   private static final long serialVersionUID = 1;

@@ -7,31 +7,45 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** Receives the events of the {@link Wire}. It is called on its threads and must not block. */
+/**
+ * Receives the events of the packet I/O ({@link Wire}). The methods are called on the thread that
+ * also sends announcements and probes, so they must not block.
+ */
 public interface WireListener {
 
   /** A listener that ignores everything. */
   WireListener NONE = new WireListener() {};
 
-  /** The usable interfaces or their state changed. */
+  /**
+   * Called when the set of usable network interfaces or the state of one has changed. The list has
+   * all usable interfaces.
+   */
   default void linksChanged(List<Link> links) {}
 
-  /** Another host claims an address that this node answers for. */
+  /**
+   * Called when an ARP or NDP frame shows that another host uses an address that this node answers
+   * for.
+   */
   default void conflict(Conflict conflict) {}
 
   /**
-   * The wire has withdrawn these addresses, because this process was paused for so long that other
-   * nodes may have taken them over.
+   * Called after this node has stopped answering for these addresses, because the process was
+   * paused for so long that other nodes may have taken them over.
    */
   default void silenced(Set<IpAddress> addresses) {}
 
-  /** The kernel of a node whose speaker is down has started or stopped answering probes. */
+  /**
+   * Called when the kernel of {@code node}, whose speaker is down, has started or stopped answering
+   * this speaker's ARP or NDP probes.
+   */
   default void nodeAnswers(String node, boolean answers) {}
 
   /**
-   * The first answer for an address since it was announced has been sent.
+   * Called after this node has sent its first ARP or NDP reply for an address since it announced
+   * that address.
    *
-   * @param sinceAnnounced the time from {@link AddressWire#announce} to the answer
+   * @param link the name of the interface that sent the reply
+   * @param sinceAnnounced the time from {@link AddressWire#announce} to the reply
    */
   default void firstAnswer(IpAddress address, String link, Duration sinceAnnounced) {}
 }

@@ -10,25 +10,37 @@ package io.herald.announcer.wire;
 public record WireProblem(Kind kind, String subject, String message, String fix) {
 
   public enum Kind {
-    /** The process may not open packet sockets: nothing can be announced. */
+    /** The process lacks CAP_NET_RAW, so it cannot open packet sockets or announce any address. */
     MISSING_CAPABILITY,
-    /** The packet capture library is missing or broken: nothing can be announced. */
+    /** The library libpcap is missing or broken, so no address can be announced. */
     MISSING_LIBRARY,
     /** The node has no usable interface. */
     NO_USABLE_INTERFACE,
-    /** The state of an interface, or of all, cannot be read. This is retried every second. */
+    /**
+     * The state of one interface, or of all, cannot be read from {@code /sys/class/net}. Reading is
+     * retried every second.
+     */
     STATE_UNREADABLE,
-    /** An interface cannot be opened. This is retried every second. */
+    /** The capture on an interface cannot be opened. Opening is retried every second. */
     INTERFACE_FAILED,
-    /** Interface changes are noticed by a poll every second instead of at once. */
+    /**
+     * The rtnetlink socket cannot be opened, so interface changes are detected by polling every
+     * second instead of at once.
+     */
     NO_LINK_EVENTS,
     /** A solicited-node group cannot be joined, so IPv6 solicitations may not arrive. */
     GROUP_NOT_JOINED,
-    /** The node's own kernel answers for every Service address. */
+    /**
+     * The node's own kernel answers ARP for every Service address, because kube-proxy runs in IPVS
+     * mode without {@code strictARP}.
+     */
     KERNEL_ANSWERS,
-    /** The kernel drops what clients behind a router send to an announced address. */
+    /**
+     * The kernel's reverse path filter ({@code rp_filter}) drops packets that clients send to an
+     * announced address.
+     */
     PACKETS_DROPPED,
-    /** The network drops the replies that stand-ins send in another node's name. */
+    /** The network drops the ARP replies that stand-ins send on behalf of another node. */
     STAND_IN_DROPPED
   }
 

@@ -13,12 +13,18 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The current problems of the {@link Wire}, worded for the operator. Each new one is logged. */
+/**
+ * Holds the current problems of the packet I/O ({@link Wire}), each with a message and a fix for
+ * the operator. A problem is logged when it appears or its text changes.
+ */
 final class WireProblems {
 
   private static final Logger log = LoggerFactory.getLogger(WireProblems.class);
 
-  /** The problems whose subject is a usable interface. */
+  /**
+   * The kinds of problems that concern one usable interface, and are cleared when that interface
+   * disappears or becomes unusable.
+   */
   private static final Set<WireProblem.Kind> OF_INTERFACE =
       Set.of(
           WireProblem.Kind.INTERFACE_FAILED,
@@ -29,7 +35,10 @@ final class WireProblems {
 
   private final Map<Key, WireProblem> current = new LinkedHashMap<>();
 
-  /** The reason for each group that cannot be joined, by interface. */
+  /**
+   * For each interface name, the multicast groups that could not be joined there, with the error
+   * messages.
+   */
   private final Map<String, SortedMap<IpAddress, String>> refusedGroups = new HashMap<>();
 
   synchronized List<WireProblem> current() {
@@ -49,7 +58,10 @@ final class WireProblems {
     remove(WireProblem.Kind.INTERFACE_FAILED, name);
   }
 
-  /** Clears the problems of all other interfaces, which are gone or no longer usable. */
+  /**
+   * Clears the problems of every interface that is not in {@code names}, the names of the
+   * interfaces that are still usable.
+   */
   synchronized void retainInterfaces(Set<String> names) {
     refusedGroups.keySet().retainAll(names);
     current
@@ -75,7 +87,10 @@ final class WireProblems {
             "bring one up, or correct herald.network.excluded-interfaces"));
   }
 
-  /** Replaces the set of unreadable interfaces. */
+  /**
+   * Replaces the problems about interfaces whose state cannot be read. The map {@code reasons} has
+   * the error message for each such interface.
+   */
   void unreadable(SortedMap<String, String> reasons) {
     current().stream()
         .filter(problem -> problem.kind() == WireProblem.Kind.STATE_UNREADABLE)
@@ -93,10 +108,11 @@ final class WireProblems {
                         + " cannot be read: "
                         + reason
                         + "; assuming it is unchanged",
-                    // The JDK reports EMFILE only as text.
+                    // Recognize the error EMFILE by its text, because the JDK has no exception type
+                    // for it.
                     reason.contains("Too many open files")
                         ? "raise the limit of open files"
-                        : "look at /sys/class/net")));
+                        : "check that the container can read /sys/class/net")));
   }
 
   synchronized void groupRefused(String name, IpAddress group, String reason) {
@@ -111,12 +127,19 @@ final class WireProblems {
     }
   }
 
-  /** No address needs the group any more. */
+  /**
+   * Clears the failures to join a multicast group on all interfaces, because no address needs that
+   * group any more.
+   */
   synchronized void groupLeft(IpAddress group) {
     refusedGroups.keySet().forEach(name -> groupJoined(name, group));
   }
 
-  /** One group stands for all that an interface refuses. */
+  /**
+   * Updates the problem about the multicast groups that could not be joined on the interface {@code
+   * name}. There is one such problem for each interface, and it names only the lowest of these
+   * groups.
+   */
   private void reportGroups(String name) {
     SortedMap<IpAddress, String> refused = refusedGroups.getOrDefault(name, new TreeMap<>());
     if (refused.isEmpty()) {
@@ -128,8 +151,13 @@ final class WireProblems {
         new WireProblem(
             WireProblem.Kind.GROUP_NOT_JOINED,
             name,
-            "group " + group + " cannot be joined on " + name + ": " + refused.get(group),
-            "enable IPv6 there, or raise net.core.optmem_max"));
+            "IPv6 multicast group "
+                + group
+                + " cannot be joined on "
+                + name
+                + ": "
+                + refused.get(group),
+            "enable IPv6 on that interface, or raise the sysctl net.core.optmem_max"));
   }
 
   void noLinkEvents() {
@@ -141,7 +169,11 @@ final class WireProblems {
             "allow AF_NETLINK sockets in the seccomp profile"));
   }
 
-  /** Records whether another speaker's stand-in reply for {@code node} arrived on an interface. */
+  /**
+   * Records the result of a test of whether another stand-in's ARP reply on behalf of {@code node}
+   * arrives on the interface {@code name}. If it did not arrive, the network drops such replies,
+   * which is reported as a problem.
+   */
   void standInHeard(String node, String name, boolean heard) {
     if (heard) {
       remove(WireProblem.Kind.STAND_IN_DROPPED, name);

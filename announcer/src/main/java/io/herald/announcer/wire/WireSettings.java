@@ -5,15 +5,16 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The settings of the {@link Wire}.
+ * The settings of the packet I/O ({@link Wire}).
  *
- * @param excludedInterfaces an interface is ignored if one of these is found in its name
+ * @param excludedInterfaces an interface is ignored if one of these patterns is found in its name
  * @param promiscuous whether interfaces are put into promiscuous mode
- * @param refreshInterval the mean time between refreshes of an announced address, or zero for none.
- *     Refreshes keep switches from forgetting the port, and find silent hosts with the address
- * @param packetsPerSecond the limit for unsolicited packets, including probes: at least {@value
- *     #MIN_PACKETS_PER_SECOND}, or 0 for no limit
- * @param standIn whether to answer for nodes whose speakers are down
+ * @param refreshInterval the mean interval at which the announcement of an address is repeated, or
+ *     zero for never. The repeats keep the node's entry in the switches' MAC tables from expiring,
+ *     and detect other hosts that use the address without announcing it
+ * @param packetsPerSecond the limit for unsolicited ARP and NDP packets, including probes: at least
+ *     {@value #MIN_PACKETS_PER_SECOND}, or 0 for no limit
+ * @param standIn whether to answer ARP and NDP for nodes whose speaker is down
  */
 public record WireSettings(
     List<Pattern> excludedInterfaces,
@@ -22,6 +23,9 @@ public record WireSettings(
     int packetsPerSecond,
     boolean standIn) {
 
-  /** A lower limit would slow down a takeover of three addresses. */
+  /**
+   * The lowest limit for unsolicited ARP and NDP packets per second that may be configured. A lower
+   * one would delay the probes and first announcements even in a takeover of only three addresses.
+   */
   public static final int MIN_PACKETS_PER_SECOND = 10;
 }

@@ -54,8 +54,9 @@ class ForeignClaimsTest {
 
   @ParameterizedTest
   @CsvSource({
-    // The inputs are quiet, speaker and evidence; the results are conflict and whether proof of
-    // life is sent.
+    // The inputs are whether this node is giving the address up, whether the other host is a
+    // speaker, and the evidence. The results are whether a conflict is reported, and whether the
+    // host is sent a request that shows that this node is alive.
     "false, false, ANSWER,   true,  false",
     "false, false, QUESTION, true,  false",
     "false, false, PROBE,    false, false",
@@ -98,8 +99,8 @@ class ForeignClaimsTest {
     "the address leaves,               true,  600 601 602 605,         0",
     "it arrives and soon leaves,       true,  0 1 2 5 30 31 32 35,     0",
     "it leaves long after a partition, true,  100 101 600 601 602 605, 0",
-    "a rival refreshes,                true,  600 601 602 605 665 725, 2",
-    "a rival never gave it up,         true,  0 1 2 5 65 125,          1",
+    "a competitor refreshes,           true,  600 601 602 605 665 725, 2",
+    "a competitor never gave it up,    true,  0 1 2 5 65 125,          1",
     "a foreign host,                   false, 0,                       1"
   })
   void conflictWithASpeaker_isLastingOnlyIfItOutlastsAMove(

@@ -9,37 +9,52 @@ import java.util.StringJoiner;
 import java.util.TreeSet;
 
 /**
- * The kernel's capture filter. It passes ARP and Neighbor Discovery frames whose sender or target
- * is in a pool, and replies to the forwarding check. It follows the pools rather than the announced
- * addresses, so that a takeover does not have to wait for a new filter.
+ * The kernel's packet filter for the capture of ARP and NDP on an interface. It passes the ARP and
+ * NDP frames whose sender or target address is in a pool, the replies to this speaker's probes of
+ * other nodes, and the TCP replies of the forwarding check. The filter is built from the pools
+ * rather than from the addresses that this node announces, so that a takeover does not have to wait
+ * for a new filter.
  *
- * <p>It may pass too much but never too little, as {@code ArpNdpResponder} checks each frame again.
- * An IPv6 range is widened to its common prefix.
+ * <p>The filter may pass too much but never too little, because {@code ArpNdpResponder} checks each
+ * frame again. For example, an IPv6 range is widened to the common prefix of its first and last
+ * address.
  *
- * @param ranges sorted ranges without overlaps; if empty, all ARP and Neighbor Discovery passes
+ * @param ranges the address ranges of the pools, sorted and without overlaps; if the list is empty,
+ *     all ARP and NDP frames pass
  */
 public record CaptureFilter(List<IpRange> ranges) {
 
-  /** Passes all ARP and Neighbor Discovery. It is used if the pools are unknown or too many. */
+  /**
+   * The filter that passes all ARP and NDP frames. It is used while the pools are unknown, and if
+   * they have too many ranges to list in a filter.
+   */
   public static final CaptureFilter BROAD = new CaptureFilter(List.of());
 
-  /** A kernel filter is limited to 4,096 instructions; libpcap runs longer ones in user space. */
+  /**
+   * The largest number of address ranges that one filter lists. A kernel filter is limited to 4,096
+   * instructions, and libpcap runs a longer one in user space.
+   */
   private static final int MAX_RANGES = 128;
 
-  // Fields of an ARP packet, and of an ICMPv6 message behind a plain IPv6 header.
+  // These constants locate the fields of an ARP packet in libpcap's filter syntax, and those of an
+  // ICMPv6 message that follows an IPv6 header without extension headers.
   private static final String ARP_SENDER = "arp[14:4]";
   private static final String ARP_TARGET = "arp[24:4]";
   private static final String IS_NDP = "ip6[6] = 58 and (ip6[40] = 135 or ip6[40] = 136)";
   private static final int IPV6_SOURCE = 8;
 
   /**
-   * Matches replies to probes of other nodes, whose addresses are not in a pool: ARP replies, and
-   * advertisements to a link-local address.
+   * The filter expression for replies to this speaker's ARP and NDP probes of other nodes: all ARP
+   * replies, and neighbor advertisements to a link-local address. These replies need an expression
+   * of their own because the nodes' addresses are not in a pool.
    */
   private static final String NEIGHBOR_REPLIES =
       "(arp[6:2] = 2)" + " or (ip6[6] = 58 and ip6[40] = 136 and ip6[24:2] = 0xfe80)";
 
-  /** TCP segments with SYN or RST set, for a source port of {@code SynProber}. */
+  /**
+   * The filter expression for replies to the forwarding check: TCP segments that have SYN or RST
+   * set and are sent to one of the check's source ports ({@link ProbePorts}).
+   */
   private static final String PROBE_REPLIES =
       "(ip and tcp[13] & 6 != 0 and %s) or (ip6[6] = 6 and ip6[53] & 6 != 0 and %s)"
           .formatted(
@@ -63,15 +78,18 @@ public record CaptureFilter(List<IpRange> ranges) {
     return merged.size() > MAX_RANGES ? BROAD : new CaptureFilter(List.copyOf(merged));
   }
 
-  /** Whether frames about {@code address} pass. */
+  /** Returns whether the filter passes the ARP and NDP frames from or for {@code address}. */
   public boolean covers(IpAddress address) {
     return ranges.isEmpty() || ranges.stream().anyMatch(range -> range.contains(address));
   }
 
   /**
-   * Returns the filter in libpcap's syntax. The handle's direction is used instead of {@code
-   * inbound}: after a change, libpcap filters the next frame itself, cannot tell its direction, and
-   * would drop it.
+   * Returns the filter in libpcap's syntax.
+   *
+   * <p>The expression does not use the keyword {@code inbound}, so the caller has to exclude
+   * outgoing frames by setting the direction of the capture handle. After a filter is replaced,
+   * libpcap filters the next frame in user space, where it cannot tell the direction, and {@code
+   * inbound} would make it drop that frame.
    */
   public String expression() {
     if (ranges.isEmpty()) {
@@ -107,9 +125,12 @@ public record CaptureFilter(List<IpRange> ranges) {
   }
 
   /**
-   * Compares the address at {@code offset} with the range's common prefix, word by word. It avoids
-   * masks, because libpcap 1.10's optimizer turns {@code field & 0xffffffff = 0} followed by
-   * another condition into "never".
+   * Returns a filter expression that tests whether the IPv6 address at {@code offset} in the packet
+   * starts with the common prefix of the range's first and last address.
+   *
+   * <p>The expression compares 32-bit words without bit masks, because the optimizer of libpcap
+   * 1.10 wrongly treats {@code field & 0xffffffff = 0}, followed by another condition, as always
+   * false.
    */
   private static String inPrefix(int offset, IpRange range) {
     StringJoiner words = new StringJoiner(" and ", "(", ")");

@@ -15,8 +15,10 @@ import org.pcap4j.core.PcapNativeException;
 import org.pcap4j.core.RawPacketListener;
 
 /**
- * Captures whole frames for protocols that are not urgent. The captures are separate from those for
- * ARP and NDP, so a flood here cannot delay an answer there. Not thread-safe.
+ * Captures whole frames of protocols that are not urgent, such as DHCP, for a caller that polls for
+ * them. There is one libpcap handle for each interface and filter. These handles are separate from
+ * those for ARP and NDP, so a flood of other frames cannot delay an ARP or NDP reply. Not
+ * thread-safe.
  */
 public final class PolledCaptures {
   private static final int SNAPLEN = 1600;
@@ -27,7 +29,10 @@ public final class PolledCaptures {
 
   private final Map<Key, PcapHandle> handles = new HashMap<>();
 
-  /** Opens a capture, unless it is open already. */
+  /**
+   * Starts to capture the frames on {@code link} that match {@code filter}, an expression in
+   * libpcap's syntax. Does nothing if that capture is already open.
+   */
   public void open(Link link, String filter) throws IOException {
     Key key = new Key(link.name(), link.index(), filter);
     if (handles.containsKey(key)) {
@@ -49,21 +54,26 @@ public final class PolledCaptures {
     }
   }
 
-  /** Passes on the frames that have arrived, with the name of their interface. It does not wait. */
+  /**
+   * Calls {@code onFrame} with the interface name and the bytes of each frame that the captures for
+   * {@code filter} have received, for up to 256 frames per interface. This method does not wait for
+   * frames.
+   */
   public void poll(String filter, BiConsumer<String, byte[]> onFrame) {
     for (Key key : keys(filter)) {
       List<byte[]> frames = new ArrayList<>();
       try {
         handles.get(key).dispatch(MAX_FRAMES_PER_POLL, (RawPacketListener) frames::add);
       } catch (PcapNativeException | NotOpenException | InterruptedException e) {
-        // The interface has gone. If it returns, it is opened again.
+        // Close the capture, because its interface has disappeared. If the interface returns, a
+        // later call of open() creates a new capture.
         close(key);
       }
       frames.forEach(frame -> onFrame.accept(key.link(), frame));
     }
   }
 
-  /** Closes the captures with this filter. */
+  /** Closes the captures that were opened with this filter, on all interfaces. */
   public void close(String filter) {
     keys(filter).forEach(this::close);
   }

@@ -13,16 +13,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reserves the source ports of the forwarding check, at the first probe. Thread-safe.
+ * Reserves the TCP source ports from which the forwarding check sends its SYNs. The ports are
+ * reserved when the first one is needed. Thread-safe.
  *
- * <p>This node's kernel does not know the probes. It would answer each SYN-ACK with a reset to the
- * Service address, which causes ARP traffic and may reach the wrong node. So each port has a
- * listening socket that requires a TTL of 255 (RFC 5082), for which the kernel drops the SYN-ACK
- * silently. Unlike a firewall rule, this needs no privilege.
+ * <p>The SYNs are sent as raw frames, so this node's kernel has no connection for them. The kernel
+ * would answer each SYN-ACK with a reset to the Service address, which causes ARP traffic and may
+ * reach the wrong node. To prevent that, each port has a listening socket that requires a TTL of
+ * 255 (RFC 5082), which makes the kernel drop the SYN-ACK silently. Unlike a firewall rule, such a
+ * socket needs no privilege.
  */
 public final class ProbePorts implements AutoCloseable {
 
-  /** The range is above Linux's default ephemeral ports and Kubernetes' default node ports. */
+  /**
+   * The first of the 64 ports that may be reserved. They lie above Linux's default ephemeral ports
+   * and Kubernetes' default node ports.
+   */
   static final int FIRST = 64000;
 
   static final int LAST = 64063;
@@ -49,7 +54,10 @@ public final class ProbePorts implements AutoCloseable {
   private boolean warned;
   private boolean closed;
 
-  /** The next port in turn; empty if none can be reserved. */
+  /**
+   * Returns the source port for the next SYN, using the reserved ports in turn. The result is empty
+   * if no port can be reserved.
+   */
   public synchronized OptionalInt next() {
     if (reserved.isEmpty() && !closed) {
       reserve();
@@ -75,7 +83,7 @@ public final class ProbePorts implements AutoCloseable {
       log.atWarn()
           .addKeyValue("ports", FIRST + "-" + LAST)
           .addKeyValue("reason", failure)
-          .log("no source port is available, this node cannot check whether others forward");
+          .log("no TCP source port is available, so this speaker cannot run forwarding checks");
     }
   }
 
@@ -98,7 +106,8 @@ public final class ProbePorts implements AutoCloseable {
         set(fd, IPPROTO_IPV6, IPV6_V6ONLY, 0);
         set(fd, IPPROTO_IPV6, IPV6_MINHOPCOUNT, MAX_TTL);
       }
-      // In both families the wildcard address is the family, the port, and zeros.
+      // Bind to the wildcard address. For both IPv4 and IPv6, its sockaddr structure consists of
+      // the family, the port and zeros.
       ByteBuffer address = ByteBuffer.allocate(SOCKADDR_IN6_LENGTH);
       address.order(ByteOrder.nativeOrder()).putShort((short) family);
       address.order(ByteOrder.BIG_ENDIAN).putShort((short) port);

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ARP packet for IPv4 over Ethernet (RFC 826).
+ * An ARP packet for IPv4 over Ethernet (RFC 826). The numbers in this layout are lengths in bytes:
  *
  * <pre>
  *   2  hardware address space: 1, Ethernet
@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
  *   4  target protocol address
  * </pre>
  *
- * @param senderProtocol {@code 0.0.0.0} in a probe (RFC 5227, 1.1)
- * @param targetHardware without meaning in a request
- * @param targetProtocol the address asked for, or in a reply the asker's
+ * @param senderProtocol the sender's IP address, or {@code 0.0.0.0} in a probe (RFC 5227, 1.1)
+ * @param targetHardware the requester's MAC address in a reply; RFC 826 gives it no meaning in a
+ *     request
+ * @param targetProtocol the IP address to resolve in a request, and the requester's IP address in a
+ *     reply
  */
 public record ArpPacket(
     Operation operation,
@@ -33,7 +35,10 @@ public record ArpPacket(
     IpAddress targetProtocol)
     implements EthernetFrame.Payload {
 
-  /** The operations of RFC 826. Those of related protocols (RARP, InARP) are ignored. */
+  /**
+   * The operations of RFC 826. Packets with the operations of related protocols (RARP, InARP) are
+   * ignored.
+   */
   public enum Operation {
     REQUEST(1),
     REPLY(2);
@@ -55,25 +60,32 @@ public record ArpPacket(
     }
   }
 
-  /** Returns whether this asks who uses an address without claiming it (RFC 5227, 1.1). */
+  /**
+   * Returns whether this packet is an ARP probe: a request from {@code 0.0.0.0}, with which a host
+   * tests whether an address is in use (RFC 5227, 1.1).
+   */
   public boolean isProbe() {
     return operation == Operation.REQUEST && senderProtocol.equals(UNSPECIFIED);
   }
 
-  /** Returns whether this is an announcement: sender and target address are the same. */
+  /**
+   * Returns whether this packet is a gratuitous ARP announcement, in which the sender's and the
+   * target's IP address are the same.
+   */
   public boolean isGratuitous() {
     return senderProtocol.equals(targetProtocol);
   }
 
-  /** Builds the broadcast "Who has {@code target}? Tell {@code senderProtocol}". */
+  /** Builds the broadcast request "Who has {@code target}? Tell {@code senderProtocol}". */
   public static EthernetFrame request(
       MacAddress sender, IpAddress senderProtocol, IpAddress target) {
     return unicastRequest(sender, senderProtocol, MacAddress.BROADCAST, target);
   }
 
   /**
-   * Builds a request to one host. The host adds the sender to its cache, even without an earlier
-   * entry, and its reply confirms that.
+   * Builds a request for {@code target} that is sent only to the host at {@code destination}. That
+   * host adds the sender to its ARP cache even if it had no entry for it, and its reply confirms
+   * that it has done so.
    */
   public static EthernetFrame unicastRequest(
       MacAddress sender, IpAddress senderProtocol, MacAddress destination, IpAddress target) {
@@ -81,15 +93,18 @@ public record ArpPacket(
         .to(destination);
   }
 
-  /** The ARP Probe of RFC 5227, section 2.1.1: any host that uses {@code target} answers. */
+  /** Builds an ARP probe (RFC 5227, 2.1.1), which any host that uses {@code target} answers. */
   public static EthernetFrame probe(MacAddress sender, IpAddress target) {
     return request(sender, UNSPECIFIED, target);
   }
 
   /**
-   * Builds the probe of a speaker that takes the address only if no host answers, not even a
-   * speaker that is giving it up. The marker is the sender's MAC address in the target field, which
-   * other hosts ignore.
+   * Builds a last-resort probe: an ARP probe that is also answered by a speaker that is giving
+   * {@code target} up, although such a speaker ignores the ordinary probes of other speakers. A
+   * node sends it if it should take the address only when no other node answers for it at all.
+   *
+   * <p>The probe is marked by having the sender's MAC address as its target hardware address, a
+   * field that other hosts ignore.
    */
   public static EthernetFrame lastResortProbe(MacAddress sender, IpAddress target) {
     return new ArpPacket(Operation.REQUEST, sender, UNSPECIFIED, sender, target)
@@ -111,15 +126,18 @@ public record ArpPacket(
         .to(request.senderHardware);
   }
 
-  /** Builds an ARP Announcement (RFC 5227, 3): a broadcast request for the sender's address. */
+  /**
+   * Builds an ARP announcement (RFC 5227, 3): a broadcast request from {@code address} for {@code
+   * address}.
+   */
   public static EthernetFrame gratuitousRequest(MacAddress sender, IpAddress address) {
     return request(sender, address, address);
   }
 
   /**
-   * An announcement in the form of a reply, for hosts that learn only from replies. Its target
-   * hardware address is the sender's own: Linux ignores any other while its entry is less than a
-   * second old.
+   * Builds a gratuitous ARP reply, which announces {@code address} to hosts that update their cache
+   * only from replies. Its target hardware address is the sender's own, because Linux otherwise
+   * ignores the reply while its cache entry for the address is less than a second old.
    */
   public static EthernetFrame gratuitousReply(MacAddress sender, IpAddress address) {
     return new ArpPacket(Operation.REPLY, sender, address, sender, address)

@@ -3,5 +3,5 @@ package io.herald.packets.frame;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 
-/** The source or destination of a packet, on all three layers. */
+/** The MAC address, IP address and TCP or UDP port of a packet's source or destination. */
 public record Endpoint(MacAddress mac, IpAddress address, int port) {}

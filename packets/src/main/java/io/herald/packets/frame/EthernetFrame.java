@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An Ethernet II frame with a payload that Herald sends or reads.
+ * An Ethernet II frame that carries an ARP packet, an NDP message or a multicast listener report.
+ * The numbers in this layout are lengths in bytes:
  *
  * <pre>
  *   6  destination
@@ -23,7 +24,7 @@ public record EthernetFrame(MacAddress destination, MacAddress source, Payload p
       return TYPE_IPV6;
     }
 
-    /** The number of bytes that {@link #encode} writes. */
+    /** Returns the number of bytes that {@link #encode} writes. */
     int length();
 
     /** Writes the payload at the buffer's position. */
@@ -36,17 +37,23 @@ public record EthernetFrame(MacAddress destination, MacAddress source, Payload p
   static final int HEADER_LENGTH = 14;
   private static final int TAG_LENGTH = 4;
 
-  /** Returns this frame addressed to one host. RFC 6085 allows that for multicast packets too. */
+  /**
+   * Returns a copy of this frame with {@code station} as its Ethernet destination. RFC 6085 allows
+   * such a unicast frame even if it carries an IPv6 multicast packet.
+   */
   public EthernetFrame to(MacAddress station) {
     return new EthernetFrame(station, source, payload);
   }
 
-  /** Returns this frame with another Ethernet source. The payload does not change. */
+  /**
+   * Returns a copy of this frame with {@code station} as its Ethernet source. The MAC addresses in
+   * the payload do not change.
+   */
   public EthernetFrame from(MacAddress station) {
     return new EthernetFrame(destination, station, payload);
   }
 
-  /** The frame's bytes in transmission order, without padding or checksum. */
+  /** Returns the frame's bytes in transmission order, without padding or frame check sequence. */
   public byte[] encode() {
     byte[] bytes = new byte[HEADER_LENGTH + payload.length()];
     ByteBuffer out = ByteBuffer.wrap(bytes);
@@ -58,13 +65,15 @@ public record EthernetFrame(MacAddress destination, MacAddress source, Payload p
   }
 
   /**
-   * Reads a captured frame.
+   * Decodes a captured ARP or NDP frame.
    *
-   * <p>A frame with a VLAN tag belongs to the VLAN's own interface and is ignored here. Only the
-   * priority tag with VLAN identifier 0, which means "no VLAN" (IEEE 802.1Q, 9.6), is skipped.
+   * <p>A frame with a VLAN tag is rejected, because it is handled on the VLAN's own interface. The
+   * exception is a priority tag, whose VLAN identifier 0 means "no VLAN" (IEEE 802.1Q, 9.6).
    *
-   * @param bytes the frame from its destination address on; padding behind the payload is allowed
-   * @return {@code null} when the frame is truncated, malformed or of no concern to us
+   * @param bytes the frame, starting with its destination address; padding after the payload is
+   *     allowed
+   * @return the frame, or {@code null} if it is truncated or malformed, or is not an ARP packet, a
+   *     neighbor solicitation or a neighbor advertisement
    */
   public static @Nullable EthernetFrame decode(byte[] bytes) {
     if (bytes.length < HEADER_LENGTH) {
@@ -74,12 +83,15 @@ public record EthernetFrame(MacAddress destination, MacAddress source, Payload p
     MacAddress destination = Octets.mac(in);
     MacAddress source = Octets.mac(in);
     int type = etherType(in);
-    // A multicast address is not a valid source (IEEE 802.3, 3.2.3).
+    // Reject a frame whose source is a multicast address, which IEEE 802.3, 3.2.3 forbids.
     Payload payload = source.isMulticast() ? null : decode(type, in);
     return payload == null ? null : new EthernetFrame(destination, source, payload);
   }
 
-  /** Reads the type field, skipping a priority tag. */
+  /**
+   * Reads the EtherType field. If the frame has a priority tag (a VLAN tag with identifier 0),
+   * returns the EtherType that follows the tag.
+   */
   static int etherType(ByteBuffer in) {
     int type = Octets.uint16(in);
     if (type == TYPE_VLAN && in.remaining() >= TAG_LENGTH && (in.getShort() & 0x0fff) == 0) {

@@ -4,7 +4,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
 import java.nio.ByteBuffer;
 
-/** Puts TCP, UDP and ICMPv6 messages into IPv4 or IPv6 packets, in Ethernet frames. */
+/** Builds Ethernet frames that carry a TCP, UDP or ICMPv6 message in an IPv4 or IPv6 packet. */
 public final class IpFrames {
   static final int TYPE_IPV4 = 0x0800;
   static final int IPV4_HEADER_LENGTH = 20;
@@ -22,7 +22,10 @@ public final class IpFrames {
 
   private IpFrames() {}
 
-  /** A router solicitation with the sender's link-layer address (RFC 4861, 4.1). */
+  /**
+   * Builds the frame of a router solicitation that includes the sender's link-layer address (RFC
+   * 4861, 4.1).
+   */
   public static byte[] routerSolicitation(MacAddress mac, IpAddress linkLocal) {
     byte[] header = {(byte) 133, 0, 0, 0, 0, 0, 0, 0};
     byte[] message =
@@ -31,12 +34,15 @@ public final class IpFrames {
         new Endpoint(mac, linkLocal, 0), ALL_ROUTERS, 255, ICMPV6, message, ICMP_CHECKSUM_OFFSET);
   }
 
-  /** A UDP datagram without data. */
+  /** Builds the frame of a UDP datagram without data. */
   public static byte[] emptyDatagram(Endpoint source, Endpoint destination, int hopLimit) {
     return datagram(source, destination, hopLimit, new byte[0]);
   }
 
-  /** A UDP datagram, whose data must have an even length. */
+  /**
+   * Builds the frame of a UDP datagram. The length of {@code data} must be even, because the
+   * checksum is computed over whole 16-bit words.
+   */
   public static byte[] datagram(Endpoint source, Endpoint destination, int hopLimit, byte[] data) {
     ByteBuffer udp = ByteBuffer.allocate(UDP_HEADER_LENGTH + data.length);
     udp.putShort((short) source.port())
@@ -73,9 +79,10 @@ public final class IpFrames {
     if (ipv4) {
       out.putShort(ip + IPV4_CHECKSUM_OFFSET, checksum(out, ip, transport, 0));
     }
-    // The pseudo-header consists of the addresses, the protocol and the length.
+    // Compute the transport checksum over the payload and the pseudo-header, which consists of the
+    // two IP addresses, the protocol number and the payload length.
     short checksum = checksum(out, addresses, out.capacity(), protocol + payload.length);
-    // In UDP, zero means that there is no checksum.
+    // Write a UDP checksum of zero as 0xffff, because in UDP zero means that there is no checksum.
     out.putShort(transport + checksumOffset, checksum == 0 && protocol == UDP ? -1 : checksum);
     return out.array();
   }

@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A Version 2 Multicast Listener Report (RFC 3810, section 5.2) with its IPv6 header: "deliver
- * these groups to me". Only ever sent by us, so there is nothing to decode it.
+ * A Version 2 Multicast Listener Report (RFC 3810, 5.2) with its IPv6 header. It requests that
+ * routers and snooping switches deliver the listed multicast groups to the sender. Herald only
+ * sends such reports, so there is no decoder. The numbers in this layout are lengths in bytes:
  *
  * <pre>
  *  40  IPv6 header, hop limit 1
@@ -18,7 +19,7 @@ import java.util.List;
  *   2  checksum
  *   2  reserved
  *   2  number of records
- *  20  each record: type 4 (change to exclude mode, of no source), 0, 0 sources, the group
+ *  20  each record: type 4 (change to exclude mode), no auxiliary data, no sources, the group
  * </pre>
  *
  * @param source the sender's link-local address
@@ -27,7 +28,10 @@ import java.util.List;
 public record MulticastListenerReport(IpAddress source, List<IpAddress> groups)
     implements EthernetFrame.Payload {
 
-  /** This many fit into a frame of 1,500 octets, with room to spare. */
+  /**
+   * The largest number of groups in one report. Such a report fits into an MTU of 1,500 bytes with
+   * room to spare.
+   */
   public static final int MAX_GROUPS = 64;
 
   private static final IpAddress ALL_MLDV2_ROUTERS =
@@ -37,7 +41,11 @@ public record MulticastListenerReport(IpAddress source, List<IpAddress> groups)
   private static final int MESSAGE_LENGTH = 8;
   private static final int RECORD_LENGTH = 20;
 
-  /** Next header ICMPv6, length 0; option 5 (router alert) of 2 octets for MLD; two of padding. */
+  /**
+   * The eight bytes of the IPv6 hop-by-hop options header that MLD requires: next header ICMPv6
+   * (0x3a), extension length 0, the router alert option (type 5, length 2, value 0 for MLD), and
+   * two bytes of padding.
+   */
   private static final long ROUTER_ALERT = 0x3a00_0502_0000_0100L;
 
   public MulticastListenerReport {

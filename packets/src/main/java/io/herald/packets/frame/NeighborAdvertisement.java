@@ -6,12 +6,13 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Neighbor Advertisement (RFC 4861, section 4.4) with its IPv6 header: "{@code target} is here".
+ * A Neighbor Advertisement (RFC 4861, 4.4) with its IPv6 header. It states that the address {@code
+ * target} is at the MAC address {@code targetLinkLayer}.
  *
- * @param destination the asker, or all nodes
- * @param router R: the sender is a router
- * @param solicited S: sent in answer to a solicitation from {@code destination}
- * @param override O: replaces the hardware address that the receiver has cached
+ * @param destination the address of the host that sent the solicitation, or the all-nodes group
+ * @param router the R flag: the sender is a router
+ * @param solicited the S flag: the advertisement answers a solicitation from {@code destination}
+ * @param override the O flag: the receiver is to replace the MAC address that it has cached
  */
 public record NeighborAdvertisement(
     IpAddress source,
@@ -28,12 +29,14 @@ public record NeighborAdvertisement(
   private static final int OVERRIDE = 0x20;
 
   /**
-   * The answer to a solicitation (RFC 4861, 7.2.4), with S and O. The answer to duplicate address
-   * detection goes to all nodes without S, as the asker has no address yet.
+   * Builds the advertisement that answers a solicitation (RFC 4861, 7.2.4), with the Solicited and
+   * Override flags set. The answer to duplicate address detection goes to all nodes without the
+   * Solicited flag, because the soliciting host has no address yet.
    *
-   * @param source our own address on the link, usually the link-local one
-   * @param solicitation the question
-   * @param asker the Ethernet source of the question, used when it has no link-layer option
+   * @param sender the MAC address to advertise, which is also the source of the frame
+   * @param source the sender's IPv6 address on the link, usually the link-local one
+   * @param asker the Ethernet source of the solicitation, to which the answer goes if the
+   *     solicitation has no link-layer address option
    */
   public static EthernetFrame answer(
       MacAddress sender, IpAddress source, NeighborSolicitation solicitation, MacAddress asker) {
@@ -48,7 +51,10 @@ public record NeighborAdvertisement(
             source, solicitation.source(), false, true, true, solicitation.target(), sender));
   }
 
-  /** Announces to all nodes that {@code target} is at {@code sender} (RFC 4861, 7.2.6). */
+  /**
+   * Builds an unsolicited advertisement, which announces to all nodes that {@code target} is at
+   * {@code sender} (RFC 4861, 7.2.6).
+   */
   public static EthernetFrame unsolicited(MacAddress sender, IpAddress source, IpAddress target) {
     return new EthernetFrame(
         NeighborDiscovery.multicastMac(NeighborDiscovery.ALL_NODES),
@@ -57,7 +63,11 @@ public record NeighborAdvertisement(
             source, NeighborDiscovery.ALL_NODES, false, false, true, target, sender));
   }
 
-  /** Applies the validity rules of RFC 4861, 7.1.2 that concern the message as a whole. */
+  /**
+   * Returns the advertisement with these decoded fields, or {@code null} if it is invalid (RFC
+   * 4861, 7.1.2): it has the Solicited flag and a multicast destination, or its source is {@code
+   * ::}.
+   */
   static @Nullable NeighborAdvertisement checked(
       IpAddress source,
       IpAddress destination,

@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What solicitations and advertisements share: the IPv6 header, the ICMPv6 checksum, the options,
- * and the well-known groups.
+ * Encodes and decodes the parts that neighbor solicitations and advertisements have in common, and
+ * computes the multicast groups that they are sent to. The numbers in this layout are lengths in
+ * bytes:
  *
  * <pre>
  *   4  version 6, traffic class, flow label
@@ -26,15 +27,17 @@ import org.jspecify.annotations.Nullable;
  *   n  options: type, length in units of 8 octets, value
  * </pre>
  *
- * A message behind an extension header is ignored: no station sends one, and one behind a fragment
- * header must be (RFC 6980).
+ * <p>A message that follows an IPv6 extension header is ignored. Hosts do not send such messages,
+ * and RFC 6980 requires ignoring those that follow a fragment header.
  */
 public final class NeighborDiscovery {
 
-  /** {@code ::}, the source of duplicate address detection. */
+  /**
+   * The unspecified address {@code ::}, which is the source address in duplicate address detection.
+   */
   public static final IpAddress UNSPECIFIED = IpAddress.first(IpFamily.IPV6);
 
-  /** {@code ff02::1}, every station of the link. */
+  /** The all-nodes multicast group {@code ff02::1}, which every IPv6 host on the link receives. */
   public static final IpAddress ALL_NODES = new IpAddress(IpFamily.IPV6, 0xff02_0000_0000_0000L, 1);
 
   static final int SOLICITATION = 135;
@@ -51,13 +54,19 @@ public final class NeighborDiscovery {
 
   private NeighborDiscovery() {}
 
-  /** The group in which the users of {@code address} listen for solicitations (RFC 4291, 2.7.1). */
+  /**
+   * Returns the solicited-node multicast group of {@code address}, to which solicitations for that
+   * address are sent (RFC 4291, 2.7.1).
+   */
   public static IpAddress solicitedNodeGroup(IpAddress address) {
     return new IpAddress(
         IpFamily.IPV6, 0xff02_0000_0000_0000L, 0x0000_0001_ff00_0000L | address.low() & 0xff_ffffL);
   }
 
-  /** The Ethernet group that carries an IPv6 multicast group (RFC 2464, section 7). */
+  /**
+   * Returns the multicast MAC address to which packets for an IPv6 multicast group are sent (RFC
+   * 2464, section 7).
+   */
   public static MacAddress multicastMac(IpAddress group) {
     return new MacAddress(0x3333_0000_0000L | group.low() & 0xffff_ffffL);
   }
@@ -70,7 +79,11 @@ public final class NeighborDiscovery {
     return IPV6_HEADER_LENGTH + MESSAGE_LENGTH + (linkLayer == null ? 0 : LINK_LAYER_OPTION_LENGTH);
   }
 
-  /** Writes header, message and option; {@code flags} is the octet after the checksum. */
+  /**
+   * Writes a solicitation or advertisement: the IPv6 header, the ICMPv6 message and, unless {@code
+   * linkLayer} is null, a link-layer address option of type {@code optionType}. The value of {@code
+   * flags} is the byte with an advertisement's R, S and O flags, or 0 for a solicitation.
+   */
   static void encode(
       ByteBuffer out,
       int type,
@@ -94,14 +107,20 @@ public final class NeighborDiscovery {
     putChecksum(out, message, payloadLength, source, destination);
   }
 
-  /** Fills in the checksum of the ICMPv6 message at {@code message}, where it must be zero. */
+  /**
+   * Computes and writes the checksum of the ICMPv6 message that starts at index {@code message} of
+   * {@code out}. The message's checksum field must be zero before the call.
+   */
   static void putChecksum(
       ByteBuffer out, int message, int length, IpAddress source, IpAddress destination) {
     int checksum = ~sum(out, message, length, source, destination) & 0xffff;
     out.putShort(message + CHECKSUM_OFFSET, (short) checksum);
   }
 
-  /** Reads an IPv6 packet; {@code null} if RFC 4861 says to ignore it. */
+  /**
+   * Decodes an IPv6 packet. Returns {@code null} unless the packet is a neighbor solicitation or
+   * advertisement that is valid according to RFC 4861.
+   */
   static EthernetFrame.@Nullable Payload decode(ByteBuffer in) {
     if (in.remaining() < IPV6_HEADER_LENGTH + MESSAGE_LENGTH || in.getInt() >>> 28 != 6) {
       return null;
@@ -126,7 +145,7 @@ public final class NeighborDiscovery {
       ByteBuffer in, IpAddress source, IpAddress destination) {
     int type = Octets.uint8(in);
     int code = Octets.uint8(in);
-    in.getShort(); // the checksum, verified above
+    in.getShort(); // Skip the checksum, which decode() has verified.
     int flags = in.getInt() >>> 24;
     IpAddress target = Octets.ipv6(in);
     boolean solicitation = type == SOLICITATION;
@@ -142,7 +161,10 @@ public final class NeighborDiscovery {
         : NeighborAdvertisement.checked(source, destination, flags, target, options.linkLayer());
   }
 
-  /** The ones' complement sum over pseudo-header and message (RFC 8200, 8.1), folded to 16 bits. */
+  /**
+   * Returns the ones' complement sum of the pseudo-header and the ICMPv6 message (RFC 8200, 8.1),
+   * folded to 16 bits.
+   */
   private static int sum(
       ByteBuffer buffer, int from, int length, IpAddress source, IpAddress destination) {
     long sum = words(source) + words(destination) + length + ICMPV6;
@@ -167,12 +189,18 @@ public final class NeighborDiscovery {
     return (value >>> 48) + (value >>> 32 & 0xffff) + (value >>> 16 & 0xffff) + (value & 0xffff);
   }
 
-  /** The only option that Herald needs: the link-layer address. */
+  /**
+   * The decoded options of an NDP message. Herald needs only the link-layer address, which is null
+   * if the message has none.
+   */
   private record Options(@Nullable MacAddress linkLayer) {
 
     private static final int LINK_LAYER_UNITS = 1;
 
-    /** Walks all options; {@code null} when one is malformed (RFC 4861, 4.6). */
+    /**
+     * Reads all options of a message, and keeps the first link-layer address option of type {@code
+     * wanted}. Returns {@code null} if any option is malformed (RFC 4861, 4.6).
+     */
     static @Nullable Options decode(ByteBuffer in, int wanted) {
       MacAddress linkLayer = null;
       while (in.hasRemaining()) {

@@ -6,22 +6,30 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Neighbor Solicitation (RFC 4861, section 4.3) with its IPv6 header: "who has {@code target}?"
+ * A Neighbor Solicitation (RFC 4861, 4.3) with its IPv6 header. It requests the MAC address of
+ * {@code target}.
  *
- * @param source the asker's address; {@code ::} in duplicate address detection (RFC 4862, 5.4.2)
- * @param destination the target's solicited-node group, or the target itself when a known neighbor
- *     is checked
+ * @param source the sender's address, or {@code ::} in duplicate address detection (RFC 4862,
+ *     5.4.2)
+ * @param destination the target's solicited-node group, or the target itself if the sender checks a
+ *     neighbor that is already in its cache
  */
 public record NeighborSolicitation(
     IpAddress source, IpAddress destination, IpAddress target, @Nullable MacAddress sourceLinkLayer)
     implements EthernetFrame.Payload {
 
-  /** Whether the asker is about to take {@code target} itself (RFC 4862, 5.4). */
+  /**
+   * Returns whether the sender is testing that {@code target} is unused before it takes that
+   * address (RFC 4862, 5.4).
+   */
   public boolean isDuplicateAddressDetection() {
     return source.equals(NeighborDiscovery.UNSPECIFIED);
   }
 
-  /** Builds the probe of RFC 4862, 5.4.2, which asks for {@code target} without claiming it. */
+  /**
+   * Builds the solicitation of duplicate address detection (RFC 4862, 5.4.2). It tests whether any
+   * host uses {@code target}, without changing any host's neighbor cache.
+   */
   public static EthernetFrame probe(MacAddress sender, IpAddress target) {
     IpAddress group = NeighborDiscovery.solicitedNodeGroup(target);
     return new EthernetFrame(
@@ -30,7 +38,10 @@ public record NeighborSolicitation(
         new NeighborSolicitation(NeighborDiscovery.UNSPECIFIED, group, target, null));
   }
 
-  /** "Who has {@code target}? Tell {@code source}", to the target's group. */
+  /**
+   * Builds an ordinary solicitation from {@code source} for {@code target}, which is sent to the
+   * target's solicited-node group.
+   */
   public static EthernetFrame request(MacAddress sender, IpAddress source, IpAddress target) {
     IpAddress group = NeighborDiscovery.solicitedNodeGroup(target);
     return new EthernetFrame(
@@ -40,8 +51,9 @@ public record NeighborSolicitation(
   }
 
   /**
-   * Asks one known host for its own address. The host enters the sender into its cache, even
-   * without an earlier entry, and its answer confirms that.
+   * Builds a solicitation for {@code target} that is sent only to the host at {@code destination}.
+   * That host adds the sender to its neighbor cache even if it had no entry for it, and its answer
+   * confirms that it has done so.
    */
   public static EthernetFrame unicastRequest(
       MacAddress sender, IpAddress source, MacAddress destination, IpAddress target) {
@@ -49,7 +61,11 @@ public record NeighborSolicitation(
         destination, sender, new NeighborSolicitation(source, target, target, sender));
   }
 
-  /** Applies the validity rules of RFC 4861, 7.1.1 that concern the message as a whole. */
+  /**
+   * Returns the solicitation with these decoded fields, or {@code null} if it is invalid (RFC 4861,
+   * 7.1.1). A solicitation must be sent to the target or to its solicited-node group. One from
+   * {@code ::} must be sent to the group, and must have no link-layer address option.
+   */
   static @Nullable NeighborSolicitation checked(
       IpAddress source,
       IpAddress destination,

@@ -5,7 +5,10 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.net.MacAddress;
 import java.nio.ByteBuffer;
 
-/** Writes addresses to a buffer in network byte order and reads them, without arrays in between. */
+/**
+ * Reads and writes MAC addresses, IP addresses and unsigned integers in a buffer, in network byte
+ * order and without temporary arrays.
+ */
 final class Octets {
 
   private Octets() {}

@@ -10,9 +10,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP segment without data (RFC 9293), in IPv4 or IPv6, in an Ethernet frame.
+ * A TCP segment without data (RFC 9293), together with the IP packet and the Ethernet frame that
+ * carry it.
  *
- * @param hopLimit the TTL in IPv4
+ * @param hopLimit the IPv6 hop limit or the IPv4 TTL
  */
 public record TcpSegment(
     Endpoint source,
@@ -36,7 +37,10 @@ public record TcpSegment(
   private static final int DEFAULT_HOP_LIMIT = 64;
   private static final int WINDOW = 64240;
 
-  /** The MSS option: 1220 bytes fit every IPv6 link. Firewalls may drop a SYN without one. */
+  /**
+   * The maximum segment size option that every SYN carries, because firewalls may drop a SYN
+   * without one. Segments of 1,220 bytes fit every IPv6 link.
+   */
   private static final int MSS_OPTION = 0x0204_0000 | 1220;
 
   public TcpSegment {
@@ -45,22 +49,28 @@ public record TcpSegment(
     }
   }
 
-  /** The first segment of a connection. */
+  /** Returns a SYN, the segment that opens a connection. */
   public static TcpSegment syn(Endpoint source, Endpoint destination, int sequence) {
     return new TcpSegment(source, destination, sequence, 0, SYN, DEFAULT_HOP_LIMIT);
   }
 
-  /** A reset; {@code sequence} must be the next one that the destination expects. */
+  /**
+   * Returns a reset (RST). The destination accepts it only if {@code sequence} is the next sequence
+   * number that it expects.
+   */
   public static TcpSegment reset(Endpoint source, Endpoint destination, int sequence) {
     return new TcpSegment(source, destination, sequence, 0, RST, DEFAULT_HOP_LIMIT);
   }
 
-  /** Whether exactly these of SYN, RST and ACK are set. */
+  /**
+   * Returns whether, of the flags SYN, RST and ACK, exactly those in the bit mask {@code wanted}
+   * are set. For example, {@code SYN | ACK} tests for a SYN-ACK.
+   */
   public boolean is(int wanted) {
     return (flags & (SYN | RST | ACK)) == wanted;
   }
 
-  /** The frame's bytes, with IP and TCP checksums. */
+  /** Returns the bytes of the whole Ethernet frame, with the IP and TCP checksums filled in. */
   public byte[] encode() {
     boolean hasMss = (flags & SYN) != 0;
     ByteBuffer out = ByteBuffer.allocate(TCP_HEADER_LENGTH + (hasMss ? Integer.BYTES : 0));
@@ -77,10 +87,12 @@ public record TcpSegment(
   }
 
   /**
-   * Reads the headers of a captured frame. Checksums are not verified: with offloading, frames from
-   * virtual interfaces carry incomplete ones. VLAN tags are treated as by {@link EthernetFrame}.
+   * Decodes the Ethernet, IP and TCP headers of a captured frame. Checksums are not verified,
+   * because with checksum offloading the frames from virtual interfaces carry incomplete ones. As
+   * in {@link EthernetFrame#decode}, a frame with a VLAN tag other than a priority tag is rejected.
    *
-   * @return {@code null} unless the frame has a complete TCP header directly after the IP header
+   * @return the segment, or {@code null} unless the frame has a complete TCP header directly after
+   *     the IP header
    */
   public static @Nullable TcpSegment decode(byte[] bytes) {
     if (bytes.length < EthernetFrame.HEADER_LENGTH) {
@@ -117,7 +129,7 @@ public record TcpSegment(
     int fragmentOffset = in.getInt() & FRAGMENT_OFFSET;
     int ttl = Octets.uint8(in);
     int protocol = Octets.uint8(in);
-    in.getShort(); // the checksum
+    in.getShort(); // Skip the header checksum.
     IpHeader header = new IpHeader(Octets.ipv4(in), Octets.ipv4(in), ttl);
     if (first >>> 4 != 4
         || protocol != TCP
@@ -134,7 +146,7 @@ public record TcpSegment(
     if (in.remaining() < IPV6_HEADER_LENGTH || in.getInt() >>> 28 != 6) {
       return null;
     }
-    in.getShort(); // the payload length
+    in.getShort(); // Skip the payload length.
     int nextHeader = Octets.uint8(in);
     int hopLimit = Octets.uint8(in);
     return nextHeader == TCP ? new IpHeader(Octets.ipv6(in), Octets.ipv6(in), hopLimit) : null;

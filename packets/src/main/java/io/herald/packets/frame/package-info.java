@@ -1,10 +1,11 @@
 /**
- * The frames of address resolution: ARP (RFC 826, RFC 5227) for IPv4 and Neighbor Discovery (RFC
- * 4861) for IPv6, in Ethernet. Also the TCP segments of the forwarding check.
+ * Encodes and decodes Ethernet frames: ARP (RFC 826, RFC 5227) for IPv4, Neighbor Discovery (RFC
+ * 4861) for IPv6, and the TCP segments of the forwarding check. Multicast listener reports, router
+ * solicitations and UDP datagrams are only encoded.
  *
- * <p>Each packet is a record whose components have the names of the RFC. Anybody on the LAN can
- * send anything, so decoders are strict: a frame that a receiver must or may ignore decodes to
- * {@code null}, never to an exception. Nothing here sends, receives or stores frames.
+ * <p>A decoded packet is a record whose components are named as in the RFC. Any host on the LAN can
+ * send arbitrary bytes, so the decoders are strict: for a frame that a receiver must or may ignore,
+ * they return {@code null} and never throw. This package does no I/O.
  */
 @NullMarked
 package io.herald.packets.frame;

@@ -14,10 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One interface's membership in solicited-node groups. Joining a group opens the interface's
- * multicast filter and makes switches deliver the group here (MLD). The sockets receive nothing.
+ * The IPv6 solicited-node multicast groups that Herald has joined on one interface. Joining a group
+ * makes the interface accept the group's frames, and makes the kernel send an MLD report so that
+ * switches deliver them. The sockets of this class only hold the memberships; the frames are read
+ * with libpcap.
  *
- * <p>A socket can join only about 360 groups with the defaults of older kernels. Not thread-safe.
+ * <p>The groups are divided among several sockets, because with the defaults of older kernels one
+ * socket can join only about 360. Not thread-safe.
  */
 public final class GroupMembership implements AutoCloseable {
 
@@ -35,9 +38,9 @@ public final class GroupMembership implements AutoCloseable {
   }
 
   /**
-   * Joins a group unless it is joined already.
+   * Joins a multicast group on this interface, unless it is joined already.
    *
-   * @throws IOException when the kernel refuses
+   * @throws IOException if the kernel refuses, or the interface has disappeared
    */
   public void join(IpAddress group) throws IOException {
     if (!joined.containsKey(group)) {
@@ -60,7 +63,10 @@ public final class GroupMembership implements AutoCloseable {
     return new InetSocketAddress(group.toInetAddress(), 0);
   }
 
-  /** The result is cached, because the JDK reads all of the node's interfaces to find one. */
+  /**
+   * Returns the JDK's object for this interface. The result is cached, because the JDK reads all of
+   * the node's interfaces to find one.
+   */
   private NetworkInterface device() throws IOException {
     NetworkInterface known = device;
     if (known == null) {
@@ -73,14 +79,17 @@ public final class GroupMembership implements AutoCloseable {
     return known;
   }
 
-  /** Leaves a group if the interface still exists. */
+  /** Leaves a multicast group. A failure is ignored, because the interface may no longer exist. */
   public void leave(IpAddress group) {
     MulticastSocket socket = joined.remove(group);
     if (socket != null) {
       try {
         socket.leaveGroup(member(group), device());
       } catch (IOException e) {
-        log.debug("group {} was left by itself: {}", group, e.getMessage());
+        log.debug(
+            "cannot leave multicast group {}; the interface may be gone: {}",
+            group,
+            e.getMessage());
       }
     }
   }

@@ -14,22 +14,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds destinations that this node has no route to. It asks the kernel, so that routing tables,
- * policy rules, unreachable and blackhole routes all count.
+ * Finds the subnet routes and default routes that this node lacks. The class lets the kernel look
+ * up sample destinations instead of parsing a routing table, so that all tables, policy rules, and
+ * unreachable and blackhole routes are taken into account.
  */
 public final class KernelRoutes {
 
-  /** Asks the kernel. */
+  /** A route lookup in the kernel, which tests can replace. */
   public interface Lookup {
 
     /**
-     * The source address of a packet to {@code destination}; empty if there is no route.
+     * Returns the source address that the kernel selects for a packet to {@code destination}, or an
+     * empty result if there is no route.
      *
-     * @throws IOException when the kernel could not be asked
+     * @throws IOException if the lookup itself fails
      */
     Optional<IpAddress> sourceTowards(IpAddress destination) throws IOException;
 
-    /** Connects a datagram socket, which sends nothing. */
+    /**
+     * The real route lookup. It connects a UDP socket to the destination, which makes the kernel
+     * select a route and a source address without sending a packet.
+     */
     Lookup KERNEL =
         destination -> {
           try (DatagramChannel channel = open(destination.family())) {
@@ -51,7 +56,10 @@ public final class KernelRoutes {
 
   private static final int DISCARD = 9;
 
-  /** Documentation addresses (RFC 5737, 3849), which only the default route covers. */
+  /**
+   * The sample destinations that test for an IPv4 and an IPv6 default route. They are documentation
+   * addresses (RFC 5737, RFC 3849), which normally no other route covers.
+   */
   private static final List<IpAddress> REMOTE_ADDRESSES =
       List.of(IpAddress.parse("192.0.2.1"), IpAddress.parse("2001:db8::1"));
 
@@ -61,15 +69,20 @@ public final class KernelRoutes {
     this.lookup = lookup;
   }
 
-  /** Returns an address that only the default route covers. */
+  /**
+   * Returns a documentation address of this family. A route lookup for it finds the default route,
+   * because normally no other route covers it.
+   */
   public static IpAddress remoteAddress(IpFamily family) {
     return REMOTE_ADDRESSES.get(family == IpFamily.IPV4 ? 0 : 1);
   }
 
   /**
-   * The routes that an interface with these addresses lacks, for {@link Link#unrouted}.
+   * Returns the routes that the node lacks for an interface with the addresses {@code subnets}:
+   * each of these subnets that has no route, and {@code 0.0.0.0/0} or {@code ::/0} if a default
+   * route is missing. The result becomes {@link Link#unrouted}.
    *
-   * @throws IOException when the kernel could not be asked
+   * @throws IOException if a route lookup fails
    */
   List<Cidr> missing(List<Cidr> subnets) throws IOException {
     List<Cidr> missing = new ArrayList<>();
@@ -79,7 +92,7 @@ public final class KernelRoutes {
       }
     }
     for (IpAddress remote : REMOTE_ADDRESSES) {
-      // A node without IPv6 needs no route for it.
+      // Require an IPv6 default route only if the interface has an IPv6 address.
       boolean needed = remote.isIpv4() || subnets.stream().anyMatch(own -> !own.address().isIpv4());
       if (needed && lookup.sourceTowards(remote).isEmpty()) {
         missing.add(Link.EVERYWHERE.get(remote.family()));
@@ -93,7 +106,11 @@ public final class KernelRoutes {
     return !own.isLinkLocal() && subnet.prefixLength() < own.family().bits() - 1;
   }
 
-  /** Tests for the subnet's route. Any other route would select a different source address. */
+  /**
+   * Returns whether the node has a direct route to {@code subnet}, by looking up the route to
+   * another address in it. Only the direct route selects a source address in the subnet; any other
+   * route, such as the default route, selects one outside.
+   */
   private boolean hasRouteTo(Cidr subnet) throws IOException {
     IpAddress neighbor = subnet.network().next();
     if (neighbor.equals(subnet.address())) {

@@ -11,17 +11,24 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * The thread that follows the node's interfaces: it reads their state whenever the kernel reports a
- * change, and passes on differences. It also does slow work: opening captures and joining groups.
+ * The thread that tracks the node's network interfaces. It reads their state whenever the kernel
+ * reports a change, and calls a callback if the state differs from the previous one. As an {@link
+ * Executor}, it also runs slow tasks for the interfaces, such as joining multicast groups.
  */
 public final class LinkMonitor implements Executor, AutoCloseable {
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /** The state is read this often anyway, since events can be lost when thousands come at once. */
+  /**
+   * The interval at which the interfaces are read even if the kernel reports no change. Netlink
+   * events can be lost when thousands occur at once.
+   */
   private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(30);
 
-  /** Starting pods causes hundreds of changes. All but the first are handled in batches. */
+  /**
+   * The minimum time between two scans of the interfaces. Starting pods causes hundreds of
+   * interface changes; the first is handled at once, and the rest in batches.
+   */
   private static final long PAUSE_NANOS = 20_000_000;
 
   private final LinkScanner scanner;
@@ -35,16 +42,20 @@ public final class LinkMonitor implements Executor, AutoCloseable {
   private LinkScanner.Scan lastScan = LinkScanner.Scan.NONE;
 
   /**
-   * Prepares the thread; {@link #start} makes it run.
+   * Creates the monitor without starting its thread.
    *
-   * @param onScan gets the first state and each different one, on the monitor's thread
+   * @param onScan called with the first state of the interfaces from {@link #start}, and then on
+   *     the monitor's thread with each changed state
    */
   public LinkMonitor(LinkScanner scanner, Consumer<LinkScanner.Scan> onScan) {
     this.scanner = scanner;
     this.onScan = onScan;
   }
 
-  /** Reads the first state on the calling thread, then starts the monitor's own. */
+  /**
+   * Reads and reports the state of the interfaces once on the calling thread, and then starts the
+   * monitor's thread.
+   */
   public void start() {
     scan(true);
     loop.start();
@@ -54,22 +65,29 @@ public final class LinkMonitor implements Executor, AutoCloseable {
     return loop;
   }
 
-  /** Whether the kernel reports changes; otherwise they are found every second. */
+  /**
+   * Returns whether the kernel reports interface changes through netlink. If it does not, the
+   * monitor polls the interfaces every second.
+   */
   public boolean hasKernelEvents() {
     return signal.isSubscribed();
   }
 
-  /** Runs {@code task} soon on this thread. */
+  /** Queues {@code task} to run on the monitor's thread. */
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
-    // One system call wakes the thread for a thousand addresses that come at once.
+    // Wake the thread only if no wake-up is pending, so that a burst of a thousand tasks costs one
+    // system call.
     if (woken.compareAndSet(false, true)) {
       signal.wake();
     }
   }
 
-  /** Reports the state again in a second even if it is unchanged, to retry after a failure. */
+  /**
+   * Makes the monitor call its callback again in a second even if no interface has changed, so that
+   * the callback can retry what failed, such as opening an interface.
+   */
   public void retrySoon() {
     retryRequested = true;
   }

@@ -26,24 +26,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the state of the node's interfaces from {@code /sys/class/net} and, for their addresses and
- * routes, from the platform.
+ * Reads the state of the node's interfaces from {@code /sys/class/net}, their addresses from the
+ * JDK, and their missing routes from {@link KernelRoutes}.
  *
- * <p>It skips interfaces that are excluded by name, down, loopback, NOARP or not Ethernet, and
- * members of a bridge or bond, whose master answers for them.
+ * <p>An interface is usable unless it is excluded by name, down, a loopback interface, NOARP or not
+ * Ethernet. A member of a bridge or bond is not usable either, because Herald answers ARP and NDP
+ * on the bridge or bond itself.
  */
 public final class LinkScanner {
 
-  /** Where an interface's addresses come from. */
+  /** The source of an interface's IP addresses, which tests can replace. */
   interface Addresses {
 
-    /** The addresses of an interface, with their prefix lengths; empty when it is gone. */
+    /**
+     * Returns the IP addresses of the named interface with their prefix lengths, or an empty list
+     * if the interface no longer exists.
+     */
     List<Cidr> of(String name) throws IOException;
 
-    /** Addresses are sorted so that a different order does not count as a change. */
+    /**
+     * The order in which an interface's addresses are sorted, so that two scans are equal even if
+     * the kernel lists the addresses in a different order.
+     */
     Comparator<Cidr> ORDER = Comparator.comparing(Cidr::address).thenComparing(Cidr::prefixLength);
 
-    /** Reads the addresses through the JDK. */
+    /** The real source of an interface's IP addresses, which reads them through the JDK. */
     Addresses PLATFORM =
         name -> {
           NetworkInterface device = NetworkInterface.getByName(name);
@@ -58,13 +65,14 @@ public final class LinkScanner {
   }
 
   /**
-   * The state of all interfaces.
+   * The state of all network interfaces of the node at one time.
    *
-   * @param links the usable interfaces, by name
-   * @param activeMembers the active members of the bonds below each usable interface
-   * @param unusable the others, by name, with the reason
-   * @param unreadable the interfaces, or their directory, that could not be read, with the reason;
-   *     they keep their previous state in {@code links}
+   * @param links the usable interfaces, sorted by name
+   * @param activeMembers for the name of each usable interface, the active member of every bond
+   *     that carries its traffic; a change shows that a bond has failed over
+   * @param unusable for the name of each interface that Herald cannot use, the reason
+   * @param unreadable for each interface that could not be read, or for {@code /sys/class/net} as a
+   *     whole, the error; such interfaces keep their previous state in {@code links}
    */
   public record Scan(
       List<Link> links,
@@ -107,8 +115,9 @@ public final class LinkScanner {
   }
 
   /**
-   * Reads every interface. One that vanishes meanwhile is left out; one that cannot be read,
-   * because the process is out of file descriptors for example, stays as it was.
+   * Reads the state of every interface. An interface that is deleted during the scan counts as
+   * unusable. One that cannot be read, for example because the process has run out of file
+   * descriptors, keeps its state from {@code before}.
    */
   Scan scan(Scan before) {
     List<Link> links = new ArrayList<>();
@@ -145,7 +154,8 @@ public final class LinkScanner {
   }
 
   /**
-   * The directories of the bonds that carry an interface: itself, or those below a VLAN or bridge.
+   * Returns the sysfs directories of the bonds that carry an interface's traffic: the interface's
+   * own if it is a bond, or those of the bonds below it if it is a VLAN or a bridge.
    */
   private List<String> bonds(String name) throws IOException {
     if (Files.isDirectory(root.resolve(name).resolve("bonding"))) {
@@ -157,7 +167,8 @@ public final class LinkScanner {
         bonds.addAll(bonds(name + "/" + lower.getFileName()));
       }
     } catch (NoSuchFileException | DirectoryIteratorException e) {
-      // A port of a bridge has just been removed, which causes another scan.
+      // Return the bonds found so far. An interface below this one, such as a bridge port, has just
+      // been removed, and that change triggers another scan.
     }
     return bonds.stream().sorted().toList();
   }
@@ -185,7 +196,11 @@ public final class LinkScanner {
     }
   }
 
-  /** Reading an attribute at that moment may fail with ENODEV or EINVAL. */
+  /**
+   * Returns whether {@code e} was thrown because the interface was deleted while it was being read.
+   * During the deletion, reading a sysfs attribute may fail with ENODEV or EINVAL instead of
+   * ENOENT.
+   */
   private boolean hasVanished(String name, IOException e) {
     return e instanceof NoSuchFileException
         || hasErrno(e, "No such device")
@@ -193,7 +208,11 @@ public final class LinkScanner {
         || !Files.isDirectory(root.resolve(name));
   }
 
-  /** EINVAL from another attribute has other causes, such as the removal of a bond's member. */
+  /**
+   * Returns whether the interface is being deleted, in which case reading its {@code flags}
+   * attribute fails with EINVAL. Only that attribute is tested, because EINVAL from others can have
+   * other causes, such as the removal of a bond's member.
+   */
   private boolean isBeingDeleted(String name) {
     try {
       flags(name);
@@ -203,7 +222,10 @@ public final class LinkScanner {
     }
   }
 
-  /** The JDK has no exception type for most error numbers, and passes on only their text. */
+  /**
+   * Returns whether the exception's message contains {@code text}, the description of an errno
+   * value. The JDK has no exception type for most errno values, and reports only their description.
+   */
   private static boolean hasErrno(IOException e, String text) {
     return String.valueOf(e.getMessage()).contains(text);
   }
@@ -212,7 +234,7 @@ public final class LinkScanner {
     return new TreeMap<>(Map.of(key, value));
   }
 
-  /** Returns the error message without the path that the JDK puts in front. */
+  /** Returns the exception's message without the file path that the JDK puts in front of it. */
   private static String reason(IOException e) {
     String reason = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
     return reason == null ? e.getClass().getSimpleName() : reason;
@@ -253,14 +275,19 @@ public final class LinkScanner {
     return Files.exists(root.resolve(name).resolve(MASTER));
   }
 
-  /** A VRF does not answer ARP itself (the kernel's vrf.c), but each of its members does. */
+  /**
+   * Returns whether the interface is a member of a VRF, which is recognized by the NOARP flag of
+   * its master. Unlike a bridge or bond, a VRF does not answer ARP itself (see the kernel's vrf.c),
+   * so Herald has to use its members.
+   */
   private boolean isInVrf(String name) throws IOException {
     return hasMaster(name) && (flags(name + "/" + MASTER) & IFF_NOARP) != 0;
   }
 
   /**
-   * The hardware addresses of a bond's members. In the modes balance-tlb and balance-alb the driver
-   * puts one of them into what the bond sends, ARP replies included (the kernel's bonding.rst).
+   * Returns the MAC addresses of the members of the bonds that carry an interface's traffic. In the
+   * modes balance-tlb and balance-alb, the driver puts one of these addresses into the frames that
+   * the bond sends, including ARP replies (see the kernel's bonding.rst).
    */
   private List<MacAddress> memberMacs(String name) throws IOException {
     List<MacAddress> macs = new ArrayList<>();
@@ -283,12 +310,16 @@ public final class LinkScanner {
         hasCarrier(name),
         (flags(name) & IFF_BROADCAST) != 0,
         subnets,
-        // This process's own packets take the routes outside of any VRF.
+        // Report no missing routes for a member of a VRF. This process's route lookups use the
+        // tables outside of any VRF, so they say nothing about that interface.
         isInVrf(name) ? List.of() : routes.missing(subnets),
         memberMacs(name));
   }
 
-  /** Reading the carrier of an interface that is down fails with EINVAL. */
+  /**
+   * Returns whether the interface has a carrier. The error EINVAL counts as no carrier, because the
+   * kernel returns it for an interface that is down.
+   */
   private boolean hasCarrier(String name) throws IOException {
     try {
       return read(name, "carrier").equals("1");

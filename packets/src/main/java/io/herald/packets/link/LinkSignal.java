@@ -11,9 +11,10 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 
 /**
- * Wakes a thread when the kernel reports that an interface, an address or a route has changed
- * (rtnetlink(7)) or when {@link #wake} is called. The report itself is dropped, as the state may
- * have changed again: the caller reads it afresh.
+ * Lets a thread wait until the kernel reports through rtnetlink(7) that an interface, an address or
+ * a route has changed, or until {@link #wake} is called. The content of the netlink message is
+ * discarded: the state may have changed again since, so the caller has to read the current state
+ * anyway.
  */
 final class LinkSignal implements AutoCloseable {
 
@@ -50,7 +51,10 @@ final class LinkSignal implements AutoCloseable {
     netlink = openNetlink();
   }
 
-  /** Returns -1, which poll(2) ignores, if the socket cannot be opened. */
+  /**
+   * Opens an rtnetlink socket that receives the changes of interfaces, addresses, routes and
+   * routing rules. Returns its file descriptor, or -1 on failure, a value that poll(2) ignores.
+   */
   private static int openNetlink() {
     try {
       int fd = Libc.socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_ROUTE);
@@ -66,13 +70,17 @@ final class LinkSignal implements AutoCloseable {
     }
   }
 
-  /** Whether the kernel reports changes; otherwise the caller has to poll. */
+  /**
+   * Returns whether the rtnetlink socket is open. If it is not, the caller has to poll for
+   * interface changes.
+   */
   boolean isSubscribed() {
     return netlink >= 0;
   }
 
   /**
-   * Waits for a change or a wake-up. One thread only.
+   * Waits until the kernel reports an interface change, {@link #wake} is called, or the timeout
+   * passes. Only one thread may call this method.
    *
    * @return whether the kernel has reported a change
    */
@@ -84,7 +92,7 @@ final class LinkSignal implements AutoCloseable {
     try {
       Libc.poll(fds, 2, (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE));
     } catch (LastErrorException e) {
-      return false; // EINTR
+      return false; // A signal has interrupted poll(2) with EINTR.
     }
     if (view.getShort(6) != 0) {
       drain(event);
@@ -103,17 +111,22 @@ final class LinkSignal implements AutoCloseable {
         length = Libc.read(fd, buffer, buffer.length);
       } while (fd == netlink && length > 0);
     } catch (LastErrorException e) {
-      // EAGAIN means that all is read. ENOBUFS means lost events, but one event is enough.
+      // Stop reading. EAGAIN means that nothing is left. ENOBUFS means that netlink events were
+      // lost, which is harmless because any event makes the caller read the whole state.
     }
   }
 
-  /** Ends the current or the next {@link #await}. Thread-safe. */
+  /**
+   * Makes the current call of {@link #await} return, or the next one if no thread is waiting.
+   * Thread-safe.
+   */
   synchronized void wake() {
     if (!closed) {
       try {
         Libc.write(event, ONE, ONE.length);
       } catch (LastErrorException e) {
-        // EAGAIN: the counter is full, so the thread is woken anyway.
+        // Ignore the error EAGAIN. It means that the eventfd's counter is full, so the waiting
+        // thread wakes up anyway.
       }
     }
   }

@@ -11,7 +11,11 @@ import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that announces and probes. It runs commands in order, and timed work in between. */
+/**
+ * The thread that sends announcements and probes. It runs queued commands in order, and after each
+ * batch of commands calls a function that sends the packets that are due. Replies to ARP and NDP
+ * requests are sent by the capture threads instead.
+ */
 public final class WireThread implements Executor, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(WireThread.class);
@@ -20,10 +24,11 @@ public final class WireThread implements Executor, AutoCloseable {
   private final Loop loop = new Loop("wire-announcer", this::round);
 
   /**
-   * Prepares the thread.
+   * Creates the thread without starting it.
    *
-   * @param pump does what is due at the given {@link System#nanoTime}, and returns when to call it
-   *     again, {@link Long#MAX_VALUE} for not before the next command
+   * @param pump receives the current {@link System#nanoTime}, sends the packets that are due, and
+   *     returns the time at which to call it again, or {@link Long#MAX_VALUE} if nothing is due
+   *     before the next command
    */
   public WireThread(LongUnaryOperator pump) {
     this.pump = pump;
@@ -37,7 +42,7 @@ public final class WireThread implements Executor, AutoCloseable {
     return loop;
   }
 
-  /** Runs {@code command} soon, after those given before it. */
+  /** Queues {@code command} to run on this thread, after the commands that were queued earlier. */
   @Override
   public void execute(Runnable command) {
     commands.add(command);
@@ -56,16 +61,22 @@ public final class WireThread implements Executor, AutoCloseable {
     }
   }
 
-  /** One failed command must not delay the others. */
+  /**
+   * Runs a command and logs its exception instead of throwing it, so that one failed command does
+   * not delay the commands that are queued after it.
+   */
   static void guarded(Runnable command) {
     try {
       command.run();
     } catch (RuntimeException e) {
-      log.error("a command to the wire failed", e);
+      log.error("a task of the packet I/O failed", e);
     }
   }
 
-  /** Ends the thread and drops waiting commands. */
+  /**
+   * Stops the thread, and waits up to 2 s for it to end. Commands that are still queued may never
+   * run.
+   */
   @Override
   public void close() {
     loop.close();
