@@ -8,13 +8,13 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.typed.Cluster;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.replication.Members;
+import io.herald.health.heartbeat.HeartbeatService;
 import io.herald.health.heartbeat.MeshKey;
 import io.herald.health.heartbeat.MeshKeys;
 import io.herald.health.heartbeat.Observation;
 import io.herald.health.heartbeat.PeerSet;
 import io.herald.health.heartbeat.PeerView;
 import io.herald.health.heartbeat.Suspicion;
-import io.herald.health.heartbeat.WatchPlan;
 import io.herald.health.liveness.NodeStates;
 import io.herald.health.neighbor.LanProbes;
 import io.herald.health.neighbor.NodeIdentity;
@@ -25,43 +25,57 @@ import io.herald.health.peers.MemberHosts;
 import io.herald.health.probe.KubeletProbes;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.plan.Assignment;
-import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.spread.Backend;
 import io.herald.model.spread.SpreadAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor, one per speaker, that knows the health of the other nodes and is the only writer of
- * the {@link NodeView}. It tells the hello which speakers to watch, and passes its observations and
- * all other evidence to the {@link HealthTracker}.
+ * The actor that decides which other nodes have failed. Each speaker runs one, and it is the only
+ * writer of that speaker's {@link NodeView}, which the announcers, the allocator and the cluster
+ * management read.
+ *
+ * <p>A failure is detected in these steps:
+ *
+ * <ol>
+ *   <li>{@link PeerDirectory} selects the speakers to watch, such as the owners of the addresses
+ *       for which this node is a standby.
+ *   <li>The heartbeat service, on its own thread, reports an {@link Observation} when a watched
+ *       speaker stops sending heartbeats. The observation also says whether the node's kernel still
+ *       answers. If it does not, the node is down and a standby takes over. If it does, only the
+ *       speaker is down, and the other speakers stand in for it.
+ *   <li>If the heartbeats of all speakers stop together, this node may be the one that is cut off.
+ *       Takeovers then wait until a {@link LanCheck} shows that this node still has a network.
+ *   <li>A node that runs without its speaker may fail later. The results of ARP, kubelet and
+ *       forwarding probes therefore arrive as {@link NodeEvidence}.
+ *   <li>If no heartbeat has ever arrived from a node, Akka's slower failure detector decides.
+ * </ol>
+ *
+ * <p>This class only connects these sources. It passes all evidence to {@link HealthTracker}, and
+ * publishes the view that {@link NodeStates} derives from it.
  */
 public final class HealthMonitor {
-
   private static final Logger log = LoggerFactory.getLogger(HealthMonitor.class);
 
   public sealed interface Command {}
 
   /**
-   * The parts that outlive the actor.
+   * The services that the health monitor uses. The caller owns them, so the heartbeat port stays
+   * open when the actor stops.
    *
-   * @param onForeignHost receives the hosts of speakers that belong to another cluster
+   * @param onForeignHost receives the IP address of each speaker whose heartbeats show that it
+   *     belongs to another Akka cluster
    */
   public record Setup(
       HeartbeatPort heartbeat,
@@ -72,119 +86,110 @@ public final class HealthMonitor {
       Consumer<String> onForeignHost) {}
 
   /**
-   * Sets who receives this view and each new one, and the claims that arrive with the hello.
-   * Neither may block.
+   * Registers the health monitor's only listener, replacing the previous one. Both callbacks run on
+   * the actor's thread and must not block.
+   *
+   * @param onView receives the current health of the other nodes at once, and after each change
+   * @param onClaims receives the messages in which other nodes say that they announce an address.
+   *     These arrive on the heartbeat port
    */
   public record Listen(Consumer<NodeHealthView> onView, Consumer<List<Claim>> onClaims)
       implements Command {}
 
-  /** Evidence from another part of this speaker. */
+  /** Delivers a probe result or another fact that bears on the health of other nodes. */
   public record Evidence(NodeEvidence evidence) implements Command {}
 
   public record ReportsChanged(Map<String, SpeakerReport> reports) implements Command {}
 
   public record PlanChanged(Plan plan) implements Command {}
 
-  /** The members have agreed on a secret, which is used if the speakers have no keys. */
+  /** Delivers the allocator's new table of spread addresses. */
+  public record SpreadChanged(List<SpreadAddress> table) implements Command {}
+
+  /**
+   * Delivers the secret on which the cluster members have agreed. That secret signs the heartbeats
+   * unless keys are configured for the speakers.
+   */
   public record SecretChanged(MeshKey secret) implements Command {}
+
+  /** Tells the monitor to reread the configured keys that sign heartbeats, as after a rotation. */
+  public record KeysChanged() implements Command {}
 
   private record Observed(Observation observation) implements Command {}
 
-  /** This peer is about to be suspected, and no other is heard either. */
+  /**
+   * Reports that the heartbeats of {@code peer} have stopped and that none arrive from any other
+   * speaker either, so this node may be cut off.
+   */
   private record ContactLost(InetSocketAddress peer) implements Command {}
 
-  private record Listed(List<PeerView> peers) implements Command {}
+  private record PeerSnapshot(List<PeerView> peers) implements Command {}
 
   private enum Event implements Command {
     MEMBERS,
     TICK
   }
 
-  /** The speakers' keys may have changed. */
-  public record KeysChanged() implements Command {}
-
-  /** The spread addresses have changed. */
-  public record SpreadChanged(List<SpreadAddress> table) implements Command {}
-
-  private final HeartbeatPort heartbeat;
-  private final HealthTracker tracker;
-  private final LanProbes lan;
-  private Optional<LanCheck> lanCheck = Optional.empty();
+  private final ActorRef<Command> self;
+  private final Setup setup;
+  private final HeartbeatService heartbeats;
   private final NodeFeed feed;
+  private final HealthTracker tracker;
+  private final MemberHosts members;
+  private final PeerDirectory directory;
+
   private Listen listener = new Listen(view -> {}, claims -> {});
-  private final ClaimSender claimSender;
-  private final Consumer<String> onForeignHost;
-  private final MemberHosts membership;
-  private Set<String> unreachable = Set.of();
-  private final WatchPlan watchPlan = WatchPlan.DEFAULTS;
-  private Map<String, SpeakerReport> reports = Map.of();
   private Plan plan = Plan.EMPTY;
   private List<SpreadAddress> spread = List.of();
-  private Set<List<String>> candidateLists = Set.of();
-  private Map<InetSocketAddress, String> nodes = Map.of();
-  private final HeartbeatKeys keys;
+  private Set<String> unreachable = Set.of();
+  private Optional<LanCheck> lanCheck = Optional.empty();
   private Optional<MeshKeys> signingKeys = Optional.empty();
 
-  /** The members by age. The allocator usually runs on the first, and the next one watches it. */
-  private List<InetSocketAddress> seniority = List.of();
-
-  private HealthMonitor(ActorContext<Command> context, NodeStates states, Setup setup) {
-    heartbeat = setup.heartbeat();
-    keys = setup.keys();
-    lan = setup.lan();
-    claimSender = setup.claimSender();
-    onForeignHost = setup.onForeignHost();
-    ActorRef<Command> self = context.getSelf();
-    feed = NodeFeed.of(context.getSystem());
-    tracker =
-        new HealthTracker(
-            states, setup.kubelets(), result -> self.tell(new Evidence(result)), this::publish);
-    membership = new MemberHosts(Cluster.get(context.getSystem()));
-    heartbeat.listen(
-        observation -> {
-          if (observation instanceof Observation.Suspected suspected
-              && suspected.reason() == Suspicion.SILENT
-              && !heartbeat.service().hearsAnyPeer()) {
-            self.tell(new ContactLost(suspected.peer()));
-          }
-          self.tell(new Observed(observation));
-        });
-  }
-
   /**
-   * Creates the actor.
+   * Creates the health monitor of the speaker on {@code node}.
    *
-   * @param canStandIn if false, a node whose speaker is down counts as down
+   * @param canStandIn whether this speaker can act as a stand-in. If not, a node whose speaker is
+   *     down counts as down itself
+   * @param takeoverDelay how long a node keeps its addresses after it has failed
    */
   public static Behavior<Command> create(
       String node, boolean canStandIn, Duration takeoverDelay, Setup setup) {
     return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new HealthMonitor(
-                            context,
-                            new NodeStates(node, canStandIn, takeoverDelay, System::nanoTime),
-                            setup)
-                        .receive(context, timers)));
+        context -> {
+          var states = new NodeStates(node, canStandIn, takeoverDelay, System::nanoTime);
+          return Behaviors.withTimers(
+              timers -> new HealthMonitor(context, states, setup).receive(context, timers));
+        });
+  }
+
+  private HealthMonitor(ActorContext<Command> context, NodeStates states, Setup setup) {
+    this.setup = setup;
+    self = context.getSelf();
+    heartbeats = setup.heartbeat().service();
+    feed = NodeFeed.of(context.getSystem());
+    tracker = new HealthTracker(states, setup.kubelets(), this::post, this::publish);
+    members = new MemberHosts(Cluster.get(context.getSystem()));
+    directory = new PeerDirectory(setup.heartbeat().local());
+    setup.heartbeat().listen(this::postObservation);
   }
 
   private Behavior<Command> receive(ActorContext<Command> context, TimerScheduler<Command> timers) {
     Members.poll(context, timers, Event.MEMBERS);
     timers.startTimerWithFixedDelay(Event.TICK, HealthTracker.TICK);
     return Behaviors.receive(Command.class)
-        .onMessage(Listen.class, next -> run(() -> listen(next)))
+        .onMessage(Listen.class, next -> run(() -> onListen(next)))
         .onMessage(Evidence.class, added -> run(() -> tracker.record(added.evidence())))
-        .onMessageEquals(Event.TICK, () -> run(() -> onTick(context.getSelf())))
-        .onMessage(ContactLost.class, lost -> run(() -> onContactLost(lost, context.getSelf())))
-        .onMessage(ReportsChanged.class, changed -> run(() -> onReports(context, changed)))
+        .onMessageEquals(Event.TICK, () -> run(this::onTick))
+        .onMessage(ReportsChanged.class, changed -> run(() -> onReports(changed.reports())))
         .onMessage(PlanChanged.class, changed -> run(() -> onPlan(changed.plan(), spread)))
         .onMessage(SpreadChanged.class, changed -> run(() -> onPlan(plan, changed.table())))
-        .onMessage(SecretChanged.class, changed -> run(() -> onSecret(changed)))
-        .onMessage(KeysChanged.class, changed -> run(this::onKeys))
-        .onMessage(Observed.class, observed -> run(() -> onObserved(observed)))
-        .onMessage(Listed.class, listed -> run(() -> onListed(listed)))
-        .onMessageEquals(Event.MEMBERS, () -> run(this::readMembers))
+        .onMessageEquals(Event.MEMBERS, () -> run(this::onMembers))
+        .onMessage(Observed.class, observed -> run(() -> onObservation(observed.observation())))
+        .onMessage(
+            PeerSnapshot.class, snapshot -> run(() -> snapshot.peers().forEach(this::onPeer)))
+        .onMessage(ContactLost.class, lost -> run(() -> onContactLost(lost.peer())))
+        .onMessage(SecretChanged.class, changed -> run(() -> onSecret(changed.secret())))
+        .onMessage(KeysChanged.class, changed -> run(this::updateKeys))
         .build();
   }
 
@@ -193,32 +198,26 @@ public final class HealthMonitor {
     return Behaviors.same();
   }
 
-  private void onTick(ActorRef<Command> self) {
-    tracker.tick();
-    checkLan(self);
+  /** Sends evidence to this actor's mailbox. Any thread may call this method. */
+  private void post(NodeEvidence evidence) {
+    self.tell(new Evidence(evidence));
   }
 
-  private void onContactLost(ContactLost lost, ActorRef<Command> self) {
-    String node = nodes.get(lost.peer());
-    if (node != null && !tracker.needsLanCheck()) {
-      log.info(
-          "no speaker is heard: takeovers wait until another host shows that this node is not cut off");
-      NodeIdentity silent = NodeIdentity.of(reports.get(node), reports.values());
-      lanCheck = Optional.of(new LanCheck(lan, heartbeat, silent, System.nanoTime()));
-      tracker.record(new NodeEvidence.ContactLost());
-      checkLan(self);
+  /**
+   * Passes an observation from the heartbeat thread to this actor's mailbox. If the last reachable
+   * peer has gone silent, {@link ContactLost} is sent first, so that takeovers are already on hold
+   * when that peer is recorded as down.
+   */
+  private void postObservation(Observation observation) {
+    if (observation instanceof Observation.Suspected suspected
+        && suspected.reason() == Suspicion.SILENT
+        && !heartbeats.hearsAnyPeer()) {
+      self.tell(new ContactLost(suspected.peer()));
     }
+    self.tell(new Observed(observation));
   }
 
-  private void checkLan(ActorRef<Command> self) {
-    if (tracker.needsLanCheck()) {
-      lanCheck
-          .orElseThrow()
-          .run(result -> self.tell(new Evidence(new NodeEvidence.LanChecked(result))));
-    }
-  }
-
-  private void listen(Listen next) {
+  private void onListen(Listen next) {
     listener = next;
     publish(tracker.current());
   }
@@ -230,180 +229,142 @@ public final class HealthMonitor {
     }
   }
 
-  private void onReports(ActorContext<Command> context, ReportsChanged changed) {
-    Set<InetSocketAddress> news =
-        changed.reports().values().stream()
-            .filter(report -> !report.equals(reports.get(report.node())))
-            .map(this::addressOf)
-            .collect(Collectors.toSet());
-    reports = changed.reports();
-    tracker.record(new NodeEvidence.Reports(reports));
-    Map<InetSocketAddress, String> next = new HashMap<>();
-    reports.values().forEach(report -> next.put(addressOf(report), report.node()));
-    nodes = next;
+  private void onTick() {
+    tracker.tick();
+    checkLan();
+  }
 
-    Map<String, InetSocketAddress> byNode = new HashMap<>();
-    next.forEach((address, node) -> byNode.put(node, address));
-    claimSender.updateAddresses(byNode);
-    watch();
-    tellUnreachable();
-    // The hello may have heard these speakers before their reports said who they are.
-    heartbeat
-        .service()
-        .show(
-            peers ->
-                context
-                    .getSelf()
-                    .tell(
-                        new Listed(
-                            peers.stream().filter(peer -> news.contains(peer.peer())).toList())));
+  private void onReports(Map<String, SpeakerReport> reports) {
+    Set<InetSocketAddress> changed = directory.updateReports(reports);
+    tracker.record(new NodeEvidence.Reports(reports));
+    setup.claimSender().updateAddresses(directory.addressesByNode());
+    updatePeers();
+    updateUnreachable();
+    // Fetch the heartbeat status of the speakers whose reports have changed. Their heartbeats may
+    // have arrived earlier, and were ignored if no report gave a node name for their address.
+    heartbeats.show(
+        peers ->
+            self.tell(
+                new PeerSnapshot(
+                    peers.stream().filter(peer -> changed.contains(peer.peer())).toList())));
   }
 
   private void onPlan(Plan nextPlan, List<SpreadAddress> nextSpread) {
     plan = nextPlan;
     spread = nextSpread;
-    Set<List<String>> lists =
-        plan.assignments().values().stream()
-            .map(Assignment::candidates)
-            .map(candidates -> candidates.stream().map(Candidate::node).toList())
-            .collect(Collectors.toCollection(HashSet::new));
-    for (SpreadAddress entry : spread) {
-      // The announcing node watches its backends in the same way as a standby watches an owner.
-      plan.assignment(entry.address())
-          .flatMap(Assignment::owner)
-          .ifPresent(
-              owner ->
-                  entry.backends().stream()
-                      .filter(Backend::mayHaveConnections)
-                      .forEach(backend -> lists.add(List.of(backend.node(), owner.node()))));
-    }
-    if (!lists.equals(candidateLists)) {
-      candidateLists = lists;
-      watch();
-      tellUnreachable();
+    if (directory.updateCandidates(plan, spread)) {
+      updatePeers();
+      updateUnreachable();
     }
   }
 
-  private void watch() {
-    Function<String, InetSocketAddress> address = node -> addressOf(reports.get(node));
-    List<List<InetSocketAddress>> candidates =
-        candidateLists.stream()
-            .map(list -> list.stream().filter(reports::containsKey).map(address).toList())
-            .collect(Collectors.toList());
-    candidates.add(seniority);
-    // A member without a report is behind a partition. If both sides send hellos, they find each
-    // other sooner afterwards, as each kernel resolves a lost neighbor only once a second.
-    PeerSet peers = watchPlan.peersOf(heartbeat.local(), nodes.keySet(), seniority, candidates);
-    heartbeat.service().updatePeers(peers);
-    Set<String> watched = peers.watched().stream().map(nodes::get).collect(Collectors.toSet());
-    tracker.record(new NodeEvidence.Watched(watched));
-  }
-
-  private InetSocketAddress addressOf(SpeakerReport report) {
-    return addressOf(report.lane().host());
-  }
-
-  private InetSocketAddress addressOf(String host) {
-    return new InetSocketAddress(host, heartbeat.local().getPort());
-  }
-
-  private void onSecret(SecretChanged changed) {
-    keys.agreed(changed.secret());
-    onKeys();
-  }
-
-  private void onKeys() {
-    Optional<MeshKeys> now = keys.now();
-    if (!now.equals(signingKeys)) {
-      signingKeys = now;
-      now.ifPresent(heartbeat.service()::updateKeys);
+  private void onMembers() {
+    if (directory.updateMembers(members.byAge())) {
+      updatePeers();
     }
+    updateUnreachable();
   }
 
-  private void onObserved(Observed observed) {
-    Observation observation = observed.observation();
-    if (observation instanceof Observation.Alive alive) {
-      tell(alive.peer(), HeartbeatStatus.HEARD, alive.incarnation());
-    } else if (observation instanceof Observation.Leaving leaving) {
-      tell(leaving.peer(), HeartbeatStatus.LEAVING, leaving.incarnation());
-    } else if (observation instanceof Observation.Suspected suspected) {
-      log.atInfo()
-          .addKeyValue("peer", suspected.peer())
-          .addKeyValue("reason", suspected.reason())
-          .log("peer suspected");
-      // Every other reason implies that the node's kernel has answered.
-      boolean silent = suspected.reason() == Suspicion.SILENT;
-      tell(observation.peer(), silent ? HeartbeatStatus.SILENT : HeartbeatStatus.NO_PROCESS, 0);
-    } else if (observation instanceof Observation.Forgotten forgotten) {
-      // Nobody watched the peer, so the cluster's failure detector judges it from now on.
-      tell(forgotten.peer(), HeartbeatStatus.UNKNOWN, 0);
-      tracker.record(new NodeEvidence.Unreachable(unreachable));
-    } else if (observation instanceof Observation.Noted noted) {
-      onNote(noted);
-    } else if (observation instanceof Observation.ForeignCluster) {
-      onForeignHost.accept(host(observation.peer()));
-    }
+  private void updatePeers() {
+    PeerSet peers = directory.peers();
+    heartbeats.updatePeers(peers);
+    Stream<String> watched =
+        peers.watched().stream().flatMap(peer -> directory.nodeAt(peer).stream());
+    tracker.record(new NodeEvidence.Watched(watched.collect(Collectors.toSet())));
   }
 
-  // ---- peers that the hello has never heard
-
-  private void readMembers() {
-
-    List<InetSocketAddress> byAge = membership.byAge().stream().map(this::addressOf).toList();
-    if (!byAge.equals(seniority)) {
-      seniority = byAge;
-      watch();
-    }
-    tellUnreachable();
-  }
-
-  private void tellUnreachable() {
-    Predicate<String> isLost = membership.lost();
-    Set<String> lost =
-        candidateLists.stream()
-            .flatMap(List::stream)
-            .distinct()
-            .filter(
-                node ->
-                    reports.containsKey(node)
-                        && !addressOf(reports.get(node)).equals(heartbeat.local()))
-            .filter(node -> isLost.test(host(addressOf(reports.get(node)))))
-            .collect(Collectors.toSet());
+  /**
+   * Records which owners, standbys and backends Akka's failure detector cannot reach. This decides
+   * the status of the nodes from which no heartbeat has ever arrived.
+   */
+  private void updateUnreachable() {
+    Set<String> lost = directory.lostCandidates(members.lost());
     if (!lost.equals(unreachable)) {
       unreachable = lost;
       tracker.record(new NodeEvidence.Unreachable(lost));
     }
   }
 
-  private static String host(InetSocketAddress peer) {
-    return peer.getAddress().getHostAddress();
+  private void onObservation(Observation observation) {
+    InetSocketAddress peer = observation.peer();
+    if (observation instanceof Observation.Alive alive) {
+      recordStatus(peer, HeartbeatStatus.HEARD, alive.incarnation());
+    } else if (observation instanceof Observation.Leaving leaving) {
+      recordStatus(peer, HeartbeatStatus.LEAVING, leaving.incarnation());
+    } else if (observation instanceof Observation.Suspected suspected) {
+      log.atInfo()
+          .addKeyValue("peer", peer)
+          .addKeyValue("reason", suspected.reason())
+          .log("peer suspected");
+      // Tell a dead node from a dead speaker. With every reason but SILENT, the node's kernel has
+      // answered, so only the speaker's process is missing.
+      boolean silent = suspected.reason() == Suspicion.SILENT;
+      recordStatus(peer, silent ? HeartbeatStatus.SILENT : HeartbeatStatus.NO_PROCESS, 0);
+    } else if (observation instanceof Observation.Forgotten) {
+      // Let Akka's failure detector decide about this peer. Its heartbeats have stopped, but this
+      // speaker was not watching it and so has not probed its node.
+      recordStatus(peer, HeartbeatStatus.UNKNOWN, 0);
+      tracker.record(new NodeEvidence.Unreachable(unreachable));
+    } else if (observation instanceof Observation.Noted message) {
+      onClaims(peer, message.content());
+    } else if (observation instanceof Observation.ForeignCluster) {
+      setup.onForeignHost().accept(peer.getAddress().getHostAddress());
+    }
   }
 
-  private void onNote(Observation.Noted noted) {
+  private void onPeer(PeerView peer) {
+    switch (peer.status()) {
+      case ALIVE -> recordStatus(peer.peer(), HeartbeatStatus.HEARD, peer.incarnation());
+      case LEAVING -> recordStatus(peer.peer(), HeartbeatStatus.LEAVING, peer.incarnation());
+      case DEAD -> recordStatus(peer.peer(), HeartbeatStatus.SILENT, 0);
+      case UNKNOWN -> {}
+    }
+  }
+
+  private void recordStatus(InetSocketAddress peer, HeartbeatStatus status, long process) {
+    directory
+        .nodeAt(peer)
+        .ifPresent(node -> tracker.record(new NodeEvidence.Heartbeat(node, status, process)));
+  }
+
+  private void onClaims(InetSocketAddress peer, byte[] message) {
     try {
-      listener.onClaims().accept(claimSender.receive(noted.peer(), noted.content()));
+      listener.onClaims().accept(setup.claimSender().receive(peer, message));
     } catch (IllegalArgumentException e) {
-      log.atDebug().addKeyValue("peer", noted.peer()).setCause(e).log("ignoring an invalid note");
+      log.atDebug().addKeyValue("peer", peer).setCause(e).log("ignoring an invalid note");
     }
   }
 
-  private void onListed(Listed listed) {
-    for (PeerView peer : listed.peers()) {
-      switch (peer.status()) {
-        case ALIVE -> tell(peer.peer(), HeartbeatStatus.HEARD, peer.incarnation());
-        case LEAVING -> tell(peer.peer(), HeartbeatStatus.LEAVING, peer.incarnation());
-        case DEAD -> tell(peer.peer(), HeartbeatStatus.SILENT, 0);
-        case UNKNOWN -> {
-          // There is nothing to report.
-        }
-      }
+  /** Puts takeovers on hold, and starts to check whether this node still has a network. */
+  private void onContactLost(InetSocketAddress peer) {
+    Optional<String> node = directory.nodeAt(peer);
+    if (node.isPresent() && !tracker.needsLanCheck()) {
+      log.info(
+          "no speaker is heard: takeovers wait until another host shows that this node is not cut off");
+      NodeIdentity silent = directory.identityOf(node.get());
+      lanCheck =
+          Optional.of(new LanCheck(setup.lan(), setup.heartbeat(), silent, System.nanoTime()));
+      tracker.record(new NodeEvidence.ContactLost());
+      checkLan();
     }
   }
 
-  private void tell(InetSocketAddress peer, HeartbeatStatus status, long process) {
-    String node = nodes.get(peer);
-    if (node != null) {
-      tracker.record(new NodeEvidence.Heartbeat(node, status, process));
+  private void checkLan() {
+    if (tracker.needsLanCheck()) {
+      lanCheck.orElseThrow().run(result -> post(new NodeEvidence.LanChecked(result)));
+    }
+  }
+
+  private void onSecret(MeshKey secret) {
+    setup.keys().agreed(secret);
+    updateKeys();
+  }
+
+  private void updateKeys() {
+    Optional<MeshKeys> current = setup.keys().now();
+    if (!current.equals(signingKeys)) {
+      signingKeys = current;
+      current.ifPresent(heartbeats::updateKeys);
     }
   }
 }

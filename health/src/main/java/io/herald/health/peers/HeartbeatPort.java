@@ -8,7 +8,6 @@ import io.herald.health.heartbeat.Observation;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** This process's heartbeat service, which outlives its actor systems. Thread-safe. */
@@ -19,17 +18,16 @@ public final class HeartbeatPort implements AutoCloseable {
   private final HeartbeatService service;
   private final InetSocketAddress local;
   private final long process;
-  private final AtomicReference<Consumer<Observation>> listener;
+  private volatile Consumer<Observation> listener = observation -> {};
 
-  private HeartbeatPort(
-      HeartbeatService service,
-      InetSocketAddress local,
-      long process,
-      AtomicReference<Consumer<Observation>> listener) {
-    this.service = service;
+  private HeartbeatPort(InetSocketAddress local, HeartbeatSettings settings) throws IOException {
     this.local = local;
-    this.process = process;
-    this.listener = listener;
+    SecureRandom random = new SecureRandom();
+    MeshKeys randomKeys = MeshKeys.of(MeshKey.derive(random.generateSeed(SECRET_BYTES)));
+    process = random.nextLong() | 1;
+    service =
+        HeartbeatService.start(
+            local, process, randomKeys, settings, observation -> listener.accept(observation));
   }
 
   /**
@@ -40,23 +38,12 @@ public final class HeartbeatPort implements AutoCloseable {
    */
   public static HeartbeatPort open(InetSocketAddress local, HeartbeatSettings settings)
       throws IOException {
-    SecureRandom random = new SecureRandom();
-    AtomicReference<Consumer<Observation>> listener = new AtomicReference<>(seen -> {});
-    MeshKeys randomKeys = MeshKeys.of(MeshKey.derive(random.generateSeed(SECRET_BYTES)));
-    long process = random.nextLong() | 1;
-    HeartbeatService service =
-        HeartbeatService.start(
-            local,
-            process,
-            randomKeys,
-            settings,
-            observation -> listener.get().accept(observation));
-    return new HeartbeatPort(service, local, process, listener);
+    return new HeartbeatPort(local, settings);
   }
 
   /** Passes observations only to {@code next} from now on. */
   public void listen(Consumer<Observation> next) {
-    listener.set(next);
+    listener = next;
   }
 
   public HeartbeatService service() {

@@ -1,0 +1,149 @@
+package io.herald.health;
+
+import io.herald.health.heartbeat.PeerSet;
+import io.herald.health.heartbeat.WatchPlan;
+import io.herald.health.neighbor.NodeIdentity;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.SpeakerReport;
+import io.herald.model.spread.Backend;
+import io.herald.model.spread.SpreadAddress;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Translates between node names and the socket addresses that the heartbeat protocol uses, and
+ * selects the speakers with which this one exchanges heartbeats. The inputs are the speakers'
+ * reports, the plan and the cluster members. It does no I/O. Not thread-safe.
+ */
+final class PeerDirectory {
+  private final InetSocketAddress local;
+  private Map<String, SpeakerReport> reports = Map.of();
+  private final Map<InetSocketAddress, String> nodesByAddress = new HashMap<>();
+
+  /**
+   * The node names of each Service address's owner and standbys, in takeover order. A speaker
+   * watches the heartbeats of the nodes that precede it in a list, as {@link WatchPlan} describes.
+   */
+  private Set<List<String>> candidateLists = Set.of();
+
+  /**
+   * The heartbeat addresses of the cluster members, oldest first. The allocator usually runs on the
+   * oldest member, so the members that are next in age watch its heartbeats.
+   */
+  private List<InetSocketAddress> membersByAge = List.of();
+
+  PeerDirectory(InetSocketAddress local) {
+    this.local = local;
+  }
+
+  /**
+   * Replaces the speakers' reports, and returns the heartbeat addresses of the speakers whose
+   * reports are new or have changed.
+   */
+  Set<InetSocketAddress> updateReports(Map<String, SpeakerReport> next) {
+    Set<InetSocketAddress> changed =
+        next.values().stream()
+            .filter(report -> !report.equals(reports.get(report.node())))
+            .map(report -> addressOfHost(report.lane().host()))
+            .collect(Collectors.toSet());
+    reports = next;
+    nodesByAddress.clear();
+    next.values()
+        .forEach(report -> nodesByAddress.put(addressOfHost(report.lane().host()), report.node()));
+    return changed;
+  }
+
+  /**
+   * Derives from the plan and the spread addresses which nodes have to watch each other's
+   * heartbeats, and returns whether that has changed.
+   */
+  boolean updateCandidates(Plan plan, List<SpreadAddress> spread) {
+    Set<List<String>> lists =
+        plan.assignments().values().stream()
+            .map(assignment -> assignment.candidates().stream().map(Candidate::node).toList())
+            .collect(Collectors.toCollection(HashSet::new));
+    for (SpreadAddress entry : spread) {
+      // List the owner of a spread address after each node to which it passes connections, so that
+      // the owner watches that node's heartbeats as a standby watches an owner's.
+      plan.assignment(entry.address())
+          .flatMap(Assignment::owner)
+          .ifPresent(
+              owner ->
+                  entry.backends().stream()
+                      .filter(Backend::mayHaveConnections)
+                      .forEach(backend -> lists.add(List.of(backend.node(), owner.node()))));
+    }
+    boolean changed = !lists.equals(candidateLists);
+    candidateLists = lists;
+    return changed;
+  }
+
+  /** Replaces the list of cluster members, and returns whether it has changed. */
+  boolean updateMembers(List<String> hostsByAge) {
+    List<InetSocketAddress> before = membersByAge;
+    membersByAge = hostsByAge.stream().map(this::addressOfHost).toList();
+    return !membersByAge.equals(before);
+  }
+
+  /**
+   * Returns the speakers to which this one sends heartbeats, and those among them that it watches
+   * for failure.
+   *
+   * <p>A cluster member without a report is on the other side of a partition, and gets heartbeats
+   * too. If both sides keep sending, they reconnect sooner after the partition, because each kernel
+   * tries to resolve an unreachable neighbor only once a second.
+   */
+  PeerSet peers() {
+    List<List<InetSocketAddress>> candidates =
+        candidateLists.stream()
+            .map(list -> list.stream().filter(reports::containsKey).map(this::addressOf).toList())
+            .collect(Collectors.toList());
+    candidates.add(membersByAge);
+    return WatchPlan.DEFAULTS.peersOf(local, nodesByAddress.keySet(), membersByAge, candidates);
+  }
+
+  /**
+   * Returns the names of the other nodes that are an owner, a standby or a backend of any address,
+   * and whose IP address matches {@code isLost}.
+   */
+  Set<String> lostCandidates(Predicate<String> isLost) {
+    return candidateLists.stream()
+        .flatMap(List::stream)
+        .distinct()
+        .filter(node -> reports.containsKey(node) && !addressOf(node).equals(local))
+        .filter(node -> isLost.test(addressOf(node).getAddress().getHostAddress()))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the name of the node with this heartbeat address, if a speaker's report names it. */
+  Optional<String> nodeAt(InetSocketAddress peer) {
+    return Optional.ofNullable(nodesByAddress.get(peer));
+  }
+
+  Map<String, InetSocketAddress> addressesByNode() {
+    Map<String, InetSocketAddress> addresses = new HashMap<>();
+    nodesByAddress.forEach((address, node) -> addresses.put(node, address));
+    return addresses;
+  }
+
+  NodeIdentity identityOf(String node) {
+    return NodeIdentity.of(reports.get(node), reports.values());
+  }
+
+  private InetSocketAddress addressOf(String node) {
+    return addressOfHost(reports.get(node).lane().host());
+  }
+
+  private InetSocketAddress addressOfHost(String host) {
+    return new InetSocketAddress(host, local.getPort());
+  }
+}
