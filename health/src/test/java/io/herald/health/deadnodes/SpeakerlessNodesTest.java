@@ -10,6 +10,7 @@ import io.herald.model.nodes.NodeView;
 import io.herald.model.nodes.SpeakerlessNode;
 import io.herald.model.plan.Lane;
 import io.herald.model.report.SpeakerReport;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,8 +24,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SpeakerlessNodesTest {
+  /** Each round adds this many nodes that have never been probed. */
+  private static final int FIRST_PROBES_PER_ROUND = 3;
 
-  /** One of several speakers, together with the nodes that have no speaker. */
+  /** This many speakers keep probing each node. */
+  private static final int WATCHERS = 3;
+
+  /**
+   * The speaker with the index {@code self}, in a cluster that has {@code speakers} nodes with a
+   * speaker and {@code others} without one.
+   */
   private static final class Speaker {
     final SpeakerlessNodes nodes = new SpeakerlessNodes();
     final Map<String, IpAddress> found = new HashMap<>();
@@ -41,7 +50,7 @@ class SpeakerlessNodesTest {
       }
     }
 
-    /** Returns the nodes that were probed in the last round. */
+    /** Runs rounds of probes, 400 ms apart, and returns the nodes probed in the last one. */
     Set<String> run(int rounds) {
       Set<String> due = Set.of();
       for (int i = 0; i < rounds; i++) {
@@ -51,6 +60,16 @@ class SpeakerlessNodesTest {
         due.forEach(name -> nodes.recordProbe(name, !off.contains(name), now));
       }
       return due;
+    }
+
+    /** Runs the rounds that fit into {@code time}, and returns the nodes probed in the last. */
+    Set<String> runFor(Duration time) {
+      return run((int) time.dividedBy(SpeakerlessNodes.INTERVAL));
+    }
+
+    /** Runs until every node has had its first probe, provided that this is speaker 0. */
+    void probeAllOnce() {
+      run(found.size() / FIRST_PROBES_PER_ROUND + 1);
     }
 
     Set<String> names(Predicate<SpeakerlessNode> wanted) {
@@ -88,19 +107,21 @@ class SpeakerlessNodesTest {
     Map<String, Integer> watchers = new HashMap<>();
     for (int self = 0; self < speakers; self++) {
       Speaker speaker = new Speaker(self, speakers, others);
-      Set<String> watched = speaker.run(100);
+      // This covers the latest start (5.8 s) and the first probes of 200 nodes (27 s).
+      Set<String> watched = speaker.runFor(Duration.ofSeconds(40));
       watched.forEach(name -> watchers.merge(name, 1, Integer::sum));
       assertThat(speaker.names(SpeakerlessNode::wasReached)).hasSize(others);
-      assertThat(watched.size()).isLessThanOrEqualTo(4 * others / speakers + 1);
+      // An even share would be WATCHERS * others / speakers. Hashing may add a third to that.
+      assertThat(watched.size()).isLessThanOrEqualTo((WATCHERS + 1) * others / speakers + 1);
     }
     assertThat(watchers).hasSize(others);
-    assertThat(watchers.values()).containsOnly(Math.min(speakers, 3));
+    assertThat(watchers.values()).containsOnly(Math.min(speakers, WATCHERS));
   }
 
   @Test
   void oneLostProbe_doesNotCountAsSilence_butTwoDo() {
     Speaker speaker = new Speaker(0, 3, 5);
-    speaker.run(5);
+    speaker.probeAllOnce();
     speaker.powerOff(1);
     speaker.run(1);
     assertThat(speaker.names(SpeakerlessNode::isSilent)).isEmpty();
@@ -110,23 +131,28 @@ class SpeakerlessNodesTest {
 
   @Test
   void newAndLongDeadNodes_areProbedFewAtATime_andFoundWhenTheyReturn() {
-    Speaker speaker = new Speaker(0, 3, 50);
-    assertThat(speaker.run(1)).hasSize(3);
-    speaker.run(20);
-    speaker.powerOff(50);
-    assertThat(speaker.run(50)).hasSize(1);
+    int nodes = 50;
+    Speaker speaker = new Speaker(0, 3, nodes);
+    assertThat(speaker.run(1)).hasSize(FIRST_PROBES_PER_ROUND);
+    speaker.probeAllOnce();
 
+    speaker.powerOff(nodes);
+    Duration longSilence = SpeakerlessNodes.BRIEF_SILENCE.plusSeconds(5);
+    assertThat(speaker.runFor(longSilence)).as("long-dead nodes probed in a round").hasSize(1);
+
+    // With one retry in each round, finding all nodes again takes a round for each.
     speaker.off.clear();
-    speaker.run(50);
-    assertThat(speaker.names(SpeakerlessNode::answers)).hasSize(50);
+    speaker.run(nodes);
+    assertThat(speaker.names(SpeakerlessNode::answers)).hasSize(nodes);
   }
 
   @Test
   void nodeWhoseSpeakerHasJustEnded_isLeftToTheHeartbeatAtFirst() {
     Speaker speaker = new Speaker(0, 3, 1);
     speaker.hadSpeakers = true;
-    assertThat(speaker.run(20)).isEmpty();
-    assertThat(speaker.run(10)).hasSize(1);
+    // The first probe waits 10 s, in case the node's speaker is only restarting.
+    assertThat(speaker.runFor(Duration.ofSeconds(8))).as("probed after 8 s").isEmpty();
+    assertThat(speaker.runFor(Duration.ofSeconds(4))).as("probed after 12 s").hasSize(1);
   }
 
   @Test
@@ -145,8 +171,8 @@ class SpeakerlessNodesTest {
 
   @ParameterizedTest
   @CsvSource({
-    // Columns: speakers, other nodes, how many of these become silent, whether this speaker may
-    // judge.
+    // Columns: nodes with a speaker, nodes without one, how many of the latter lose power, and
+    // whether this speaker still reaches more than half of all nodes.
     "3, 47, 1, true",
     "3, 47, 20, true",
     "3, 47, 25, false",
@@ -161,7 +187,7 @@ class SpeakerlessNodesTest {
   })
   void hearsMajority(int speakers, int others, int silent, boolean expected) {
     Speaker speaker = new Speaker(0, speakers, others);
-    speaker.run(50);
+    speaker.probeAllOnce();
     speaker.powerOff(silent);
     speaker.run(1);
     assertThat(speaker.voters.hearsMajority(speaker.nodes.states().values(), speaker.now))

@@ -84,13 +84,13 @@ class HeartbeatCodecTest {
   }
 
   @Property(tries = 500)
-  void decode_whatWasEncoded_isTheSame(@ForAll("hellos") Heartbeat heartbeat) {
+  void decode_whatWasEncoded_isTheSame(@ForAll("heartbeats") Heartbeat heartbeat) {
     assertThat(decode(Heartbeats.KEYS, bytes(heartbeat))).isEqualTo(heartbeat);
   }
 
   @Property(tries = 500)
   void decode_oneBitFlipped_isNeverAccepted(
-      @ForAll("hellos") Heartbeat heartbeat, @ForAll @IntRange(max = 92 * 8 - 1) int bit) {
+      @ForAll("heartbeats") Heartbeat heartbeat, @ForAll @IntRange(max = 92 * 8 - 1) int bit) {
     byte[] bytes = bytes(heartbeat);
     bytes[bit / 8] ^= (byte) (1 << bit % 8);
 
@@ -104,7 +104,7 @@ class HeartbeatCodecTest {
 
   @Property(tries = 300)
   void decode_truncated_isRejected(
-      @ForAll("hellos") Heartbeat heartbeat, @ForAll @IntRange(max = 91) int length) {
+      @ForAll("heartbeats") Heartbeat heartbeat, @ForAll @IntRange(max = 91) int length) {
     assertThat(decode(Heartbeats.KEYS, Arrays.copyOf(bytes(heartbeat), length)))
         .isEqualTo(Rejection.LENGTH);
   }
