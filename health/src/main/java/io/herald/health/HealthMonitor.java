@@ -331,7 +331,10 @@ public final class HealthMonitor {
     try {
       listener.onClaims().accept(setup.claimSender().receive(peer, message));
     } catch (IllegalArgumentException e) {
-      log.atDebug().addKeyValue("peer", peer).setCause(e).log("ignoring an invalid note");
+      log.atDebug()
+          .addKeyValue("peer", peer)
+          .setCause(e)
+          .log("ignoring an invalid message on the heartbeat port");
     }
   }
 
@@ -340,7 +343,7 @@ public final class HealthMonitor {
     Optional<String> node = directory.nodeAt(peer);
     if (node.isPresent() && !tracker.needsLanCheck()) {
       log.info(
-          "no speaker is heard: takeovers wait until another host shows that this node is not cut off");
+          "no heartbeats arrive from any speaker: takeovers wait until another host shows that this node is not cut off");
       NodeIdentity silent = directory.identityOf(node.get());
       lanCheck =
           Optional.of(new LanCheck(setup.lan(), setup.heartbeat(), silent, System.nanoTime()));

@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Turns evidence into views of the other nodes, and sends the kubelet probes that are due. Not
- * thread-safe.
+ * Applies {@link NodeEvidence} to {@link NodeStates}, publishes the health of the other nodes
+ * whenever it changes, and starts the kubelet probes that are due. Not thread-safe.
  */
 public final class HealthTracker {
 
-  /** The time between two calls of {@link #tick}. */
+  /** The interval at which the caller must call {@link #tick}. */
   public static final Duration TICK = Duration.ofMillis(500);
 
   private final NodeStates nodes;
@@ -23,10 +23,11 @@ public final class HealthTracker {
   private NodeHealthView published = NodeHealthView.EMPTY;
 
   /**
-   * Starts without a view.
+   * Creates a tracker that has published nothing yet.
    *
-   * @param results passes the result of a probe, from any thread, to {@link #record}
-   * @param publish receives each view that differs from the last
+   * @param results receives the result of each kubelet probe, on any thread. It must pass the
+   *     result to {@link #record} on the tracker's thread
+   * @param publish receives the health of the other nodes after each change
    */
   public HealthTracker(
       NodeStates nodes,
@@ -52,7 +53,10 @@ public final class HealthTracker {
     refresh();
   }
 
-  /** Ends the states that have timed out, and sends the probes that are due. */
+  /**
+   * Publishes the changes that result from the passing of time alone, such as the end of a takeover
+   * delay, and starts the kubelet probes that are due.
+   */
   public void tick() {
     refresh();
     sendDueProbes();
@@ -78,7 +82,8 @@ public final class HealthTracker {
               });
     }
     for (SpeakerReport report : nodes.kubeletsToProbe()) {
-      // A probe that could not be sent proves nothing against the node.
+      // Treat a kubelet probe that fails with a local error, such as a lack of sockets, as
+      // answered. Such an error must not count against the probed node.
       probes
           .probe(report)
           .exceptionally(failure -> Kubelet.ANSWERS)

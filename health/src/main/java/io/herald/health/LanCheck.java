@@ -13,17 +13,25 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Checks whether this node still has a network after the other speakers have fallen silent. It
- * probes the router, but that may have failed too, so a client's request also counts. Thread-safe.
+ * Checks whether this node still has a network after the heartbeats of all other speakers have
+ * stopped. If it has none, it must not take their addresses over.
  *
- * @param silent a node that has fallen silent
- * @param since when that was noticed, as {@link System#nanoTime}
+ * <p>The check probes the router by ARP or NDP, and {@link HealthMonitor} repeats it twice a
+ * second. The router may have failed together with the other nodes, so any captured frame, such as
+ * a client's ARP request, and any heartbeat also count as success. Thread-safe.
+ *
+ * @param silent a node whose heartbeats have stopped. The check uses the interfaces that lead to it
+ * @param since when the loss of the heartbeats was noticed, as {@link System#nanoTime}
  */
 record LanCheck(LanProbes lan, HeartbeatPort heartbeat, NodeIdentity silent, long since) {
 
   private static final Duration TIMEOUT = Duration.ofMillis(250);
 
-  /** Passes the result to {@code receiver}, on the hello's thread. */
+  /**
+   * Probes the LAN once without blocking, and passes the result to {@code receiver}. The receiver
+   * runs on the heartbeat service's thread, so the result is in order with the heartbeat
+   * observations.
+   */
   void run(Consumer<Lan> receiver) {
     IpAddress self = IpAddress.of(heartbeat.local().getAddress());
     List<Link> links = lan.links();

@@ -31,13 +31,15 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The actor, one per speaker, that runs the forwarding check. */
+/**
+ * The actor that runs the {@link ForwardingCheck} and polls the health port of this node's
+ * kube-proxy every 3 s. Each speaker runs one.
+ */
 public final class NodeChecks {
 
   private static final Logger log = LoggerFactory.getLogger(NodeChecks.class);
   private static final Duration KUBE_PROXY_INTERVAL = Duration.ofSeconds(3);
 
-  /** Messages to this actor. */
   public sealed interface Command {}
 
   public record PlanChanged(Plan plan) implements Command {}
@@ -53,7 +55,13 @@ public final class NodeChecks {
     CHECK_KUBE_PROXY
   }
 
-  /** The parts of this speaker's report that come from the check. */
+  /**
+   * The results of the forwarding check that this speaker publishes in its report to the other
+   * speakers.
+   *
+   * @param failure present if this speaker's own node fails the check
+   * @param report the remaining results, such as the nodes through which probes get no answer
+   */
   public record Outcome(Optional<NodeFailure> failure, CheckReport report) {
     public static final Outcome NONE = new Outcome(Optional.empty(), CheckReport.NONE);
   }
@@ -66,7 +74,10 @@ public final class NodeChecks {
   private final Consumer<List<PodProbe>> podProbes;
   private final ForwardingCheck check;
 
-  /** Replies wait for the next tick, which saves waking this actor for each of them. */
+  /**
+   * The replies to forwarding probes that the packet capture threads have received. The actor reads
+   * the queue at each tick, which saves waking it for every reply.
+   */
   private final Queue<ProbeWire.Reply> replies = new ConcurrentLinkedQueue<>();
 
   private Topology topology;
@@ -105,11 +116,14 @@ public final class NodeChecks {
   }
 
   /**
-   * Creates the actor.
+   * Creates the actor that runs the forwarding check for the speaker on {@code node}.
    *
    * @param kubeProxyHealth asks this node's kube-proxy whether it is healthy, without blocking
-   * @param report is called on the actor's thread whenever the outcome changes
-   * @param podProbes is called on the actor's thread with the current results
+   * @param health receives the results for the probed nodes whose speakers are down
+   * @param report receives the results for this speaker's report whenever they change, on the
+   *     actor's thread
+   * @param podProbes receives at each tick, on the actor's thread, which pods answer through each
+   *     probed node
    */
   public static Behavior<Command> create(
       String node,
@@ -149,7 +163,10 @@ public final class NodeChecks {
     return publish();
   }
 
-  /** Periodic timers share their wake-ups with other actors, which single timers do not. */
+  /**
+   * Restarts the tick timer if its interval has to change. The timer is periodic because periodic
+   * timers share their wake-ups with those of other actors, which single-shot timers do not.
+   */
   private void tickEvery(Duration interval) {
     if (!interval.equals(tickInterval)) {
       tickInterval = interval;

@@ -11,13 +11,19 @@ import io.herald.model.report.SpeakerReport;
 import java.util.Map;
 import java.util.Set;
 
-/** An observation of another node's health, on its way to the {@link HealthMonitor}. */
+/**
+ * A fact that bears on the health of other nodes, such as a probe result. Any part of the speaker
+ * can send one to the {@link HealthMonitor}.
+ */
 public sealed interface NodeEvidence {
 
-  /** Records the observation. It runs on the monitor's thread. */
+  /**
+   * Records this evidence in {@code nodes}. The method runs on the thread of the {@link
+   * HealthMonitor}.
+   */
   void addTo(NodeStates nodes);
 
-  /** The speakers' reports have changed. */
+  /** The latest report that each speaker has published about itself, by node name. */
   record Reports(Map<String, SpeakerReport> reports) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
@@ -25,7 +31,7 @@ public sealed interface NodeEvidence {
     }
   }
 
-  /** The state of the nodes that run no speaker. */
+  /** The results of probing the nodes that run no speaker, by node name. */
   record Speakerless(Map<String, SpeakerlessNode> states) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
@@ -33,7 +39,7 @@ public sealed interface NodeEvidence {
     }
   }
 
-  /** The allocator has published the cluster's Nodes. */
+  /** The list of the cluster's Nodes that the allocator has published. */
   record Listed(NodeList list) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
@@ -41,7 +47,7 @@ public sealed interface NodeEvidence {
     }
   }
 
-  /** The nodes whose heartbeats this speaker watches. */
+  /** The names of the nodes whose heartbeats this speaker watches for a missed deadline. */
   record Watched(Set<String> names) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
@@ -49,7 +55,12 @@ public sealed interface NodeEvidence {
     }
   }
 
-  /** What the heartbeats say about a node's speaker. */
+  /**
+   * The status of a node's speaker according to its heartbeats, such as alive, leaving or silent.
+   *
+   * @param process the random ID of the speaker process that sends the heartbeats, or 0 if none
+   *     arrive
+   */
   record Heartbeat(String node, HeartbeatStatus status, long process) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
@@ -57,7 +68,7 @@ public sealed interface NodeEvidence {
     }
   }
 
-  /** No speaker is heard any more. */
+  /** Evidence that heartbeats no longer arrive from any speaker, so this node may be cut off. */
   record ContactLost() implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
@@ -65,7 +76,10 @@ public sealed interface NodeEvidence {
     }
   }
 
-  /** Whether this node still reaches the LAN. */
+  /**
+   * The result of a {@link LanCheck}, which tests whether this node still reaches any host on the
+   * LAN.
+   */
   record LanChecked(OwnConnectivity.Lan result) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
@@ -73,7 +87,10 @@ public sealed interface NodeEvidence {
     }
   }
 
-  /** The nodes that the cluster's failure detector misses. */
+  /**
+   * The names of the nodes that Akka's failure detector cannot reach, or that are not cluster
+   * members.
+   */
   record Unreachable(Set<String> names) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
@@ -81,7 +98,10 @@ public sealed interface NodeEvidence {
     }
   }
 
-  /** Whether a node answered ARP or NDP for its own address. */
+  /**
+   * The result of a stand-in's ARP or NDP probes for the own address of a node whose speaker is
+   * down.
+   */
   record NeighborProbed(String node, boolean answered) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
@@ -89,7 +109,10 @@ public sealed interface NodeEvidence {
     }
   }
 
-  /** Another speaker, or the node's kubelet, shows that a node is up. */
+  /**
+   * Evidence that a node works although this speaker has never received its heartbeats: another
+   * speaker has said so, or the node's kubelet accepts connections.
+   */
   record ConfirmedUp(String node) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
@@ -97,7 +120,10 @@ public sealed interface NodeEvidence {
     }
   }
 
-  /** The results of the forwarding check. */
+  /**
+   * The results of this speaker's forwarding check for the nodes whose speakers are down, by node
+   * name.
+   */
   record ForwardingChecked(Map<String, Forwarding> results) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
@@ -105,7 +131,7 @@ public sealed interface NodeEvidence {
     }
   }
 
-  /** The result of a probe of a node's kubelet. */
+  /** The result of a TLS handshake with a node's kubelet. */
   record KubeletProbed(String node, Kubelet result) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {

@@ -5,9 +5,11 @@ import io.herald.model.nodes.NodeView;
 import java.util.Map;
 
 /**
- * The view of the other nodes, and the states from which it was derived.
+ * The health of the other nodes, as the {@link HealthMonitor} publishes it to its listener.
  *
- * @param states says, by node name, for which nodes this speaker may stand in
+ * @param view the summary that all parts of the speaker read
+ * @param states the detailed state of each node by name, which also says whether this speaker may
+ *     act as the node's stand-in
  */
 public record NodeHealthView(NodeView view, Map<String, NodeState> states) {
   public static final NodeHealthView EMPTY = new NodeHealthView(NodeView.EMPTY, Map.of());

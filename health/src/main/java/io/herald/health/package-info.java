@@ -1,6 +1,7 @@
 /**
- * Decides whether the other nodes are healthy. {@link io.herald.health.HealthMonitor} collects all
- * evidence and publishes the result. {@code DESIGN.md} explains the design.
+ * Decides whether the other nodes are healthy. {@link io.herald.health.HealthMonitor} collects
+ * heartbeats and probe results, and publishes the status of each node. The module's {@code
+ * DESIGN.md} gives an overview.
  */
 @NullMarked
 package io.herald.health;

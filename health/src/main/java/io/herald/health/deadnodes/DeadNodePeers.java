@@ -10,14 +10,20 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The {@link DeadNodes} actors of the other speakers. */
+/**
+ * Keeps track of the {@link DeadNodes} actors of the other speakers through Akka's receptionist,
+ * and sends messages to them.
+ */
 final class DeadNodePeers {
   private static final ServiceKey<DeadNodeCommand> KEY =
       ServiceKey.create(DeadNodeCommand.class, "dead-nodes");
 
   private Set<ActorRef<DeadNodeCommand>> actors = Set.of();
 
-  /** Registers this speaker, and subscribes to the list of speakers. */
+  /**
+   * Registers this speaker's {@link DeadNodes} actor with Akka's receptionist, and subscribes
+   * {@code subscriber} to the list of all such actors.
+   */
   void join(ActorContext<DeadNodeCommand> context, ActorRef<Receptionist.Listing> subscriber) {
     var receptionist = context.getSystem().receptionist();
     receptionist.tell(Receptionist.register(KEY, context.getSelf()));
@@ -29,14 +35,14 @@ final class DeadNodePeers {
     actors.remove(own);
   }
 
-  /** Returns the addresses of the reachable speakers. */
+  /** Returns the IP addresses of the other speakers that are reachable in the Akka cluster. */
   Set<String> hosts() {
     return actors.stream()
         .map(actor -> Members.host(actor.path().address()))
         .collect(Collectors.toSet());
   }
 
-  /** Sends a message to the speakers at these addresses. */
+  /** Sends a message to the {@link DeadNodes} actors of the speakers at these IP addresses. */
   void tell(Set<String> hosts, DeadNodeCommand message) {
     actors.stream()
         .filter(actor -> hosts.contains(Members.host(actor.path().address())))

@@ -58,23 +58,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor that runs {@link Verdicts}: it turns messages into events, and carries out the
- * resulting actions. {@code DESIGN.md} has the rules.
+ * The actor that takes part in the speakers' votes on whether a silent node is dead, and marks a
+ * dead node's pods not ready. Each speaker runs one.
+ *
+ * <p>{@link Verdicts} makes the decisions. This actor turns messages into its events, and carries
+ * out the resulting actions: timers, probes, messages to other speakers, and calls to the API
+ * server.
  */
 public final class DeadNodes {
   private static final Logger log = LoggerFactory.getLogger(DeadNodes.class);
   private static final int THREADS = 8;
 
-  /** A running kubelet corrects the status of its pods within this time. */
+  /**
+   * The time within which a running kubelet corrects the status of its pods. If a node has returned
+   * and this speaker could not mark all its pods ready again, it waits this long before it asks
+   * that node's speaker to do so.
+   */
   private static final Duration KUBELET_SYNC = Duration.ofSeconds(15);
 
   /**
-   * The actor's place in its speaker.
+   * The inputs and outputs that connect the {@link DeadNodes} actor to the rest of its speaker.
    *
    * @param self the name of this speaker's node
-   * @param onDeclaredDead receives the nodes that any speaker has condemned, at the start and after
-   *     each change. It must not block
-   * @param health receives the list of Nodes, and the state of the nodes without a speaker
+   * @param onDeclaredDead receives the names of the nodes that any speaker has declared dead, at
+   *     the start and after each change. It must not block
+   * @param health receives the list of the cluster's Nodes, and the probe results of the nodes
+   *     without a speaker
    */
   public record Setup(
       String self,
@@ -84,7 +93,7 @@ public final class DeadNodes {
       Consumer<Set<String>> onDeclaredDead,
       Consumer<NodeEvidence> health) {}
 
-  /** The allocator has published the cluster's Nodes. */
+  /** Delivers the list of the cluster's Nodes that the allocator has published. */
   record NodesListed(NodeList list) implements DeadNodeCommand {}
 
   private record ViewPublished(NodeView view) implements DeadNodeCommand {}
@@ -116,10 +125,11 @@ public final class DeadNodes {
   private NodeList list = NodeList.NONE;
 
   /**
-   * Creates the actor with real probes.
+   * Creates the actor with probes that use the real network.
    *
-   * @param local this node's mesh address
-   * @param kubernetes marks the pods, if they are marked
+   * @param local this node's address, with the port on which the speakers communicate
+   * @param kubernetes marks the pods of dead nodes through the API server; empty if that is turned
+   *     off
    */
   public static Behavior<DeadNodeCommand> create(
       Setup setup, InetSocketAddress local, LanProbes lan, Optional<PodWithdrawal> kubernetes) {
@@ -250,7 +260,10 @@ public final class DeadNodes {
     marker.orElseThrow().complete(completion, System.nanoTime()).ifPresent(this::apply);
   }
 
-  /** The node's kubelet normally marks its pods ready again, but it may not be running. */
+  /**
+   * Asks the speaker of a node that has returned to mark the node's pods ready again, unless the
+   * node has gone silent again. The node's kubelet normally does that, but it may not be running.
+   */
   private void onTakeBackDue(TakeBackDue due) {
     if (!verdicts.isSuspected(due.node())) {
       facts()
@@ -326,7 +339,8 @@ public final class DeadNodes {
   }
 
   private Facts facts() {
-    // An allocator of an earlier release does not update the list.
+    // Ignore the list of Nodes if it was written by an older allocator than the plan. An allocator
+    // of an earlier release does not update the list, so it may be outdated.
     boolean current = list.term() >= setup.cluster().plan().version().term();
     return new Facts(
         setup.self(), setup.cluster().speakers(), current ? list : NodeList.NONE, view);

@@ -26,20 +26,31 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Probes whether a node's kernel is alive. It is if it accepts or refuses a connection, or if one
- * of its own MAC addresses answers ARP or NDP, which a firewall does not block. ARP comes second,
- * because switches limit the replies that the node may send.
+ * Probes whether a silent node's kernel is alive. The kernel is alive if it accepts or refuses a
+ * TCP connection to the speaker's or the kubelet's port. It is also alive if one of the node's own
+ * MAC addresses answers ARP or NDP, which a firewall does not block. TCP is tried first, because
+ * switches limit the rate of ARP replies that the node may send.
  */
 class KernelProber {
-  /** If only the speaker has crashed, the kernel refuses at once. */
+  /**
+   * The timeout of the quick probe that precedes a vote. It can be short because, if only the
+   * speaker has crashed, the node's kernel refuses the connection at once.
+   */
   private static final Duration QUICK_TIMEOUT = Duration.ofMillis(50);
 
   private static final Duration TIMEOUT = Duration.ofMillis(250);
 
-  /** A node that responds only to ARP is not probed again for this time per node in the cluster. */
+  /**
+   * After a node has answered only ARP or NDP, it counts as alive without a further such probe for
+   * this time multiplied by the number of speakers. All speakers together then cause about two
+   * replies a second.
+   */
   private static final Duration COOLDOWN_PER_NODE = Duration.ofMillis(500);
 
-  /** Blocks until one of the ports answers, or for the timeout. */
+  /**
+   * Connects to several TCP ports at once, and blocks until one accepts or refuses the connection
+   * or the timeout expires.
+   */
   interface Tcp {
     TcpProbe.Result connect(List<InetSocketAddress> ports, Duration timeout) throws IOException;
   }
@@ -52,7 +63,12 @@ class KernelProber {
   private final Map<String, Long> cooldownUntil = new ConcurrentHashMap<>();
   private final Executor executor;
 
-  /** {@code local} is this node's mesh address, and {@code executor} runs the blocking calls. */
+  /**
+   * Creates a prober.
+   *
+   * @param local this node's address, with the port on which the speakers communicate
+   * @param executor runs the blocking TCP probes
+   */
   KernelProber(
       InetSocketAddress local,
       Tcp tcp,
@@ -68,7 +84,10 @@ class KernelProber {
     this.executor = executor;
   }
 
-  /** Returns whether the node's kernel responds immediately. */
+  /**
+   * Returns whether the node's kernel answers TCP within 50 ms or, failing that, ARP or NDP within
+   * another 50 ms.
+   */
   CompletionStage<Boolean> respondsQuickly(SilentNode node) {
     return connect(node, QUICK_TIMEOUT)
         .thenCompose(
@@ -78,7 +97,10 @@ class KernelProber {
                     : probeLan(node, QUICK_TIMEOUT).thenApply(Result.ANSWERED::equals));
   }
 
-  /** Probes the node by all means, for a quarter of a second. */
+  /**
+   * Probes the node's kernel for a vote, for up to 250 ms. The probe starts with TCP, and adds ARP
+   * or NDP if there is no answer after 50 ms.
+   */
   CompletionStage<Result> of(SilentNode node) {
     CompletionStage<Boolean> byTcp = connect(node, TIMEOUT);
     CompletionStage<Result> byLan =
@@ -100,7 +122,10 @@ class KernelProber {
     return kubelets.apply(node.host()).thenApply(Kubelet.ANSWERS::equals);
   }
 
-  /** Returns whether another host responds on the network that leads to the node. */
+  /**
+   * Returns whether another host, preferably the router, answers ARP or NDP on the network that
+   * leads to the silent node. An answer shows that this node is not the one that is cut off.
+   */
   CompletionStage<Boolean> otherHostResponds(SilentNode node) {
     List<NeighborPath> paths =
         LanReference.paths(
@@ -125,14 +150,18 @@ class KernelProber {
             }
             return answers;
           } catch (IOException e) {
-            // Without a socket there is no proof that the node is silent.
+            // Report the node as alive if no local socket can be opened. A probe that was never
+            // sent must not help to declare a node dead.
             return true;
           }
         },
         executor);
   }
 
-  /** Probes the node's own interfaces by ARP or NDP. */
+  /**
+   * Probes the node's own interfaces by ARP or NDP. A node that has answered such a probe recently
+   * counts as answering, and is not probed again.
+   */
   private CompletionStage<Result> probeLan(SilentNode node, Duration timeout) {
     long now = System.nanoTime();
     cooldownUntil.values().removeIf(end -> now - end >= 0);

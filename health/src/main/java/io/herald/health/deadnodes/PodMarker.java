@@ -32,32 +32,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Acts on verdicts: marks the pods of a condemned node not ready, and ready again when it returns.
- * Only one of the two is in progress for a node at a time. It runs on its owner's thread.
+ * Marks the pods of a node not ready when the node has been declared dead, and ready again when it
+ * returns. For each node, only one of these operations is in progress at a time. All methods run on
+ * the thread of the {@link DeadNodes} actor.
+ *
+ * <p>A node's pods are marked only once until its heartbeats return. If they become ready before
+ * that, a kubelet has written their status, so the node is alive. When the node returns, its pods
+ * are marked ready at once only if it cannot have rebooted.
  */
 final class PodMarker {
   private static final Logger log = LoggerFactory.getLogger(PodMarker.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-  /** What the marker needs from the actor that runs it. */
+  /** The services that a {@link PodMarker} needs from the actor that runs it. */
   interface Owner {
     /**
-     * Passes a result to {@link PodMarker#complete} on the owner's thread. Any thread may call it.
+     * Passes the result of a call to the API server to {@link PodMarker#complete}, on the actor's
+     * thread. Any thread may call this method.
      */
     void post(Completion completion);
 
-    /** Returns the Services whose pods come first. */
+    /**
+     * Returns the Services that have an address in the plan. Their pods are marked not ready before
+     * the other pods of a dead node.
+     */
     Set<ServiceKey> announced();
 
     CompletionStage<Boolean> kubeletResponds(String node);
 
     void tellOthers(Withdrawn result);
 
-    /** Has the node's own speaker remove the marks that may be left. */
+    /**
+     * Schedules a request to the speaker on {@code node} to mark that node's pods ready again. This
+     * is needed if the node has returned and this speaker could not restore all of them.
+     */
     void scheduleTakeBack(String node);
   }
 
-  /** The result of a call to the API server. */
+  /** The result of marking a node's pods not ready, or ready again, through the API server. */
   sealed interface Completion extends DeadNodeCommand {}
 
   private record Marked(DeclareDead verdict, Outcome outcome) implements Completion {}
@@ -65,12 +77,18 @@ final class PodMarker {
   private record Released(String node, boolean completely) implements Completion {}
 
   private enum State {
-    /** Nothing has been written. */
+    /** No attempt has been made to mark the node's pods not ready. */
     UNMARKED,
     MARKING,
-    /** An attempt has ended. Even one that failed may have written something. */
+    /**
+     * An attempt to mark the node's pods not ready has ended. Even a failed attempt may have marked
+     * some.
+     */
     MARKED,
-    /** The node has returned while its pods were being marked. */
+    /**
+     * The node has returned while its pods were being marked not ready, so that is undone as soon
+     * as it ends.
+     */
     RELEASE_PENDING,
     RELEASING
   }
@@ -118,14 +136,20 @@ final class PodMarker {
     }
   }
 
-  /** Records a result, and returns what it means for the decision about the node. */
+  /**
+   * Records the result of marking a node's pods. Returns the event to pass to the voting state
+   * machine, if there is one: either the node has been handled, or it needs a new vote.
+   */
   Optional<VerdictEvent> complete(Completion completion, long now) {
     return completion instanceof Marked marked
         ? onMarked(marked.verdict(), marked.outcome(), now)
         : Optional.of(onReleased((Released) completion));
   }
 
-  /** Reverts the marks that other speakers have put on the pods of this speaker's node. */
+  /**
+   * Marks those pods on this speaker's own node ready again that other speakers have marked not
+   * ready.
+   */
   void takeBack() {
     api.takeBack(self).whenComplete((pods, failure) -> logRelease(self, pods, failure));
   }
@@ -180,7 +204,8 @@ final class PodMarker {
   }
 
   private void onAcquit(Acquit acquit, Marks marks) {
-    // After a second silence, the evidence against a reboot covers only a part of the time.
+    // Assume that the node may have rebooted if it returns for a second time while its pods are
+    // still being marked. The new evidence against a reboot covers only its second outage.
     marks.reboot = marks.state == State.RELEASE_PENDING ? Reboot.POSSIBLE : acquit.reboot();
     switch (marks.state) {
       case UNMARKED -> nodes.remove(acquit.node()).disconnect(Optional.empty());
@@ -214,7 +239,8 @@ final class PodMarker {
     if (!released.completely()) {
       owner.scheduleTakeBack(released.node());
     }
-    // If the node was condemned again in the meantime, that verdict was not acted on.
+    // Request a new vote, in case the node was declared dead again while its pods were being marked
+    // ready. That verdict was not acted on. Without such a verdict, the request is ignored.
     return new VoteAgain(released.node(), Duration.ZERO);
   }
 

@@ -10,13 +10,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * One round of probes of nodes without a speaker. Nothing blocks: the results stay in the kernel
- * until the next round, so a busy speaker cannot miss one. Not thread-safe.
+ * Sends TCP probes to the nodes that run no speaker, one round at a time. No method blocks: the
+ * results stay in the kernel until the round is finished, so a busy speaker cannot miss one. Not
+ * thread-safe.
  */
 final class SpeakerlessProbeRound {
   /**
-   * A node that accepts the connection has a speaker that is about to join. Each connection costs
-   * that speaker CPU time, so it is left out of this many rounds.
+   * The number of rounds (about 5 s) for which a node is not probed after it has accepted a
+   * connection on the speakers' port. Such a node has a speaker that is about to join, and each
+   * connection would cost that speaker CPU time.
    */
   private static final int SKIPPED_ROUNDS = 12;
 
@@ -28,7 +30,11 @@ final class SpeakerlessProbeRound {
     this.prober = prober;
   }
 
-  /** Probes the mesh port, which such a node refuses. A kubelet would log probes of its port. */
+  /**
+   * Creates an instance that probes {@code port}, the port on which speakers communicate. A live
+   * node without a speaker refuses the connection, which counts as an answer. The kubelet's port is
+   * not used, because the kubelet would log each probe.
+   */
   static SpeakerlessProbeRound toPort(int port) {
     return new SpeakerlessProbeRound(
         address -> TcpProbe.start(new InetSocketAddress(address.toInetAddress(), port)));
@@ -45,7 +51,10 @@ final class SpeakerlessProbeRound {
     roundsToSkip.values().removeIf(rounds -> rounds == 0);
   }
 
-  /** Ends the round, and reports for each node whether it responded. */
+  /**
+   * Ends the current round of probes, and passes each probed node's name to {@code results}, with
+   * whether the node accepted or refused the connection.
+   */
   void finish(BiConsumer<String, Boolean> results) {
     pending.forEach(
         (name, probe) -> {

@@ -17,11 +17,16 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Probes the nodes without a speaker in rounds, and reports their state. Not thread-safe. */
+/**
+ * Runs the periodic rounds of TCP probes to the nodes that have no speaker, and publishes which of
+ * them answer. {@link SpeakerlessNodes} selects the nodes for each round. Not thread-safe.
+ */
 final class SpeakerlessRounds {
   private static final Logger log = LoggerFactory.getLogger(SpeakerlessRounds.class);
 
-  /** The interval between rounds while every node has a speaker. */
+  /**
+   * The interval between rounds while every node has a speaker, so that there is nothing to probe.
+   */
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
 
   private record Coverage(int reached, Set<String> neverReached) {}
@@ -38,10 +43,12 @@ final class SpeakerlessRounds {
   }
 
   /**
-   * Ends one round, starts the next, and returns its duration.
+   * Collects the results of the current round of probes, starts the next round, and returns how
+   * long to wait before the next call.
    *
-   * @param list the latest list of Nodes, even if it is too old to judge by
-   * @param members the addresses of the speakers that the cluster reaches
+   * @param list the latest list of Nodes. Unlike the list in {@code facts}, it may come from a
+   *     previous allocator
+   * @param members the IP addresses of the other speakers that are reachable in the Akka cluster
    */
   Duration advance(Facts facts, NodeList list, Set<String> members, Voters voters, long now) {
     heartbeats.finish((name, answered) -> nodes.recordProbe(name, answered, now));

@@ -12,8 +12,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Exchanges verdicts with the other speakers, so that all of them skip a dead node's pods. It runs
- * on its owner's thread.
+ * Exchanges the names of the nodes that have been declared dead with the other speakers, so that
+ * the node rules on every node stop sending traffic to a dead node's pods. All methods run on the
+ * thread of the {@link DeadNodes} actor.
  */
 final class VerdictExchange {
   private final String self;
@@ -35,7 +36,11 @@ final class VerdictExchange {
     onDeclaredDead.accept(published);
   }
 
-  /** Sends this speaker's verdicts. Only speakers that skip dead pods know the message. */
+  /**
+   * Sends the names of the nodes that this speaker holds to be dead to the other speakers. Only
+   * speakers whose reports show support for skipping dead pods get the message, because older
+   * releases cannot decode it.
+   */
   void send(Facts facts) {
     Set<String> hosts =
         facts.reports().values().stream()
@@ -46,7 +51,10 @@ final class VerdictExchange {
     otherSpeakers.tell(hosts, new DeclaredDead(self, own.declaredDead()));
   }
 
-  /** Sends the verdicts again, unless all their nodes have been deleted. */
+  /**
+   * Sends the names of the nodes that this speaker holds to be dead again, so that they do not
+   * expire at the receivers. Nothing is sent if all of those nodes have been deleted.
+   */
   void repeat(Facts facts) {
     if (own.declaredDead().stream().anyMatch(node -> facts.target(node).isPresent())) {
       send(facts);
@@ -57,7 +65,10 @@ final class VerdictExchange {
     received.record(message.by(), message.nodes(), now);
   }
 
-  /** Publishes the nodes that any speaker has condemned, if they have changed. */
+  /**
+   * Passes the names of the nodes that this or any other speaker has declared dead to the listener,
+   * if they have changed.
+   */
   void publish(NodeView view, long now) {
     Set<String> all = new HashSet<>(own.declaredDead());
     all.addAll(received.declaredDead(self, view, now));
@@ -67,7 +78,10 @@ final class VerdictExchange {
     }
   }
 
-  /** Returns whether any verdict stands, which has to be repeated or can expire. */
+  /**
+   * Returns whether any node is currently declared dead. The caller then needs a timer, to repeat
+   * this speaker's verdicts and to let those of other speakers expire.
+   */
   boolean hasVerdicts() {
     return !published.isEmpty();
   }

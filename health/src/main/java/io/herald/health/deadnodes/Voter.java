@@ -10,9 +10,15 @@ import io.herald.health.neighbor.LanProbes.Result;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Casts this speaker's votes. It abstains if its ARP rate limit leaves no room for a probe. */
+/**
+ * Casts this speaker's vote on whether a silent node is alive, by probing the node. The speaker
+ * abstains if its ARP rate limit prevents the probe.
+ */
 record Voter(String self, KernelProber prober) {
-  /** Votes at another speaker's request. */
+  /**
+   * Probes a node at another speaker's request, and replies with this speaker's vote. There is no
+   * reply if this speaker knows no address for the node.
+   */
   void answer(Examine request, Facts facts) {
     facts
         .target(request.node())
@@ -20,7 +26,10 @@ record Voter(String self, KernelProber prober) {
         .ifPresent(probe -> cast(request.node(), probe, request.replyTo()));
   }
 
-  /** Takes part in this speaker's own vote, which a probe that fails with an error ends. */
+  /**
+   * Probes the node and casts this speaker's vote, in a vote that this speaker has started itself.
+   * A probe that fails with an error counts as an answer from the node, which ends the vote.
+   */
   void vote(SilentNode target, ActorRef<DeadNodeCommand> replyTo) {
     cast(target.node(), prober.of(target).exceptionally(failure -> Result.ANSWERED), replyTo);
   }

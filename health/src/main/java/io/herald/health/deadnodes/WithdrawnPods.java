@@ -12,14 +12,15 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
- * Records the withdrawn pods of dead nodes, for {@code /state} and metrics. A result can arrive
- * after its node has returned, so each one is listed only while this speaker's own facts do not
- * contradict it. Thread-safe.
+ * Records which dead nodes have had their pods marked not ready, for {@code /state} and metrics.
+ * Another speaker's message about that can arrive after the node has returned. A node is therefore
+ * listed only while its Node exists and this speaker sees no sign of life from it. Thread-safe.
  */
 public final class WithdrawnPods {
   /**
-   * A result about a node that seems alive is kept this long, because a speaker that does not watch
-   * the node needs about six seconds to miss its heartbeats.
+   * How long the record of a node's withdrawn pods is kept while the node still seems alive to this
+   * speaker. A speaker that does not watch the node needs about six seconds to notice that its
+   * heartbeats have stopped.
    */
   private static final Duration UNCONFIRMED_LIFETIME = Duration.ofSeconds(15);
 
@@ -38,7 +39,10 @@ public final class WithdrawnPods {
     this.nanoTime = nanoTime;
   }
 
-  /** Records a withdrawal. A result without pods does not replace one with pods. */
+  /**
+   * Records that a speaker has marked a dead node's pods not ready. A result with no marked pods
+   * does not replace an earlier one that has some.
+   */
   public synchronized void withdrawn(Withdrawn result) {
     entries.merge(
         result.node(),
@@ -49,7 +53,11 @@ public final class WithdrawnPods {
                 : next);
   }
 
-  /** Sets the current facts. The results that the previous facts have disproved are forgotten. */
+  /**
+   * Replaces this speaker's knowledge of the cluster. Before that, it drops the records of the
+   * nodes that were deleted according to the previous facts, and the records older than 15 s of the
+   * nodes that were alive.
+   */
   synchronized void update(Facts next) {
     long now = nanoTime.getAsLong();
     entries.keySet().removeIf(facts::isDeleted);
@@ -62,7 +70,7 @@ public final class WithdrawnPods {
     facts = next;
   }
 
-  /** Counts pods that this speaker has marked not ready. */
+  /** Adds to the total number of pods that this speaker has marked not ready. */
   public void count(int pods) {
     withdrawn.add(pods);
   }
@@ -71,7 +79,10 @@ public final class WithdrawnPods {
     entries.remove(node);
   }
 
-  /** Returns one entry for each node that still exists and is still silent, sorted by name. */
+  /**
+   * Returns the record of withdrawn pods for each dead node that still exists and is still silent,
+   * sorted by node name.
+   */
   public synchronized Collection<Withdrawn> dead() {
     return entries.values().stream()
         .map(Entry::result)

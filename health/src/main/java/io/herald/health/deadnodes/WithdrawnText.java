@@ -5,13 +5,16 @@ import io.herald.model.api.Event;
 import io.herald.model.meta.ObjectRef;
 import java.util.Optional;
 
-/** Describes the withdrawal of a dead node's pods to users. */
+/** Builds the messages that tell users whether a dead node's pods have been marked not ready. */
 public final class WithdrawnText {
   private WithdrawnText() {}
 
-  /** Returns one sentence for {@code /state} and for events. */
+  /**
+   * Returns one sentence, for {@code /state} and for events, that says how many of a dead node's
+   * pods were marked not ready, or why that failed.
+   */
   public static String of(Withdrawn result) {
-    String silence = "no speaker hears the node, and its kubelet does not answer: ";
+    String silence = "no heartbeats arrive from the node, and its kubelet does not answer: ";
     if (!result.problem().isEmpty()) {
       return silence
           + "Services go on sending connections to its pods until Kubernetes notices, because "
@@ -20,7 +23,9 @@ public final class WithdrawnText {
     String left =
         result.kept() == 0
             ? ""
-            : "; " + pods(result.kept()) + " left alone, as the last of a Service";
+            : "; "
+                + pods(result.kept())
+                + " left ready, because a Service would otherwise have no ready pod";
     return silence
         + pods(result.pods())
         + " declared not ready, so that Services send no connections there"
@@ -31,7 +36,10 @@ public final class WithdrawnText {
     return number == 1 ? "1 pod was" : number + " pods were";
   }
 
-  /** Returns the event for the Node, or nothing if there were no pods and no problem. */
+  /**
+   * Returns the Kubernetes event to record on the dead Node, or nothing if no pods were marked and
+   * no problem occurred.
+   */
   public static Optional<Event> event(Withdrawn result) {
     if (result.pods() == 0 && result.problem().isEmpty()) {
       return Optional.empty();

@@ -1,7 +1,8 @@
 /**
- * Withdraws the endpoints of dead nodes, as {@code DESIGN.md} describes. {@code Verdicts} decides,
- * {@link PodMarker} acts through the API server, and the actor {@link DeadNodes} connects them to
- * timers, probes and the other speakers.
+ * Marks the pods of dead nodes not ready, so that Services stop sending connections to them before
+ * Kubernetes notices the failure. {@code Verdicts} decides which nodes are dead, {@link PodMarker}
+ * acts through the API server, and the actor {@link DeadNodes} connects both to timers, probes and
+ * the other speakers.
  */
 @NullMarked
 package io.herald.health.deadnodes;

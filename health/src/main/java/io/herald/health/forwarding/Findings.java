@@ -20,23 +20,42 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The history of this speaker's probes, and what it says about the probed nodes. Not thread-safe.
+ * Stores the results of this speaker's forwarding probes, and derives from them through which nodes
+ * a Service has stopped answering. Not thread-safe.
+ *
+ * <p>Each {@link ProbeRoute}, one Service probed through one node, has its own {@link
+ * ProbeHistory}. A route's silence is a <i>regression</i> if the route has answered before. A
+ * silence of the API server's Service is no regression if the node forwards another Service of the
+ * same IP family meanwhile. A <i>reference</i> is another node through which the same Service keeps
+ * answering, which shows that the Service itself works.
  */
 final class Findings {
 
-  /** With the last probe's timeout, this makes two seconds without an answer. */
+  /**
+   * How long the probes of the API server's Service through a node must go unanswered before that
+   * is reported. With the last probe's timeout of 500 ms, this makes two seconds.
+   */
   private static final Duration NODE_SILENCE = Duration.ofMillis(1500);
 
-  /** A move cuts the Service's connections, so its pod gets time to recover from a stall. */
+  /**
+   * How long the probes of any Service but the API server's must go unanswered or be refused before
+   * that is reported. Moving the Service's address cuts its connections, so its pod first gets time
+   * to recover from a stall.
+   */
   private static final Duration SERVICE_SILENCE = Duration.ofSeconds(15);
 
   /**
-   * After an outage of the API server, each kube-proxy backs off for up to a minute before it
-   * learns the server's endpoints again. So one node may answer long before another.
+   * How long a node through which a Service has just begun to answer again is not used for
+   * comparison with other nodes. After an outage of the API server, each kube-proxy backs off for
+   * up to a minute before it reads the server's endpoints again. So one healthy node may answer
+   * long before another.
    */
   private static final Duration STAGGERED_RECOVERY = Duration.ofSeconds(90);
 
-  /** An older answer says nothing about the present. */
+  /**
+   * A node whose speaker is down passes the forwarding check only if a probe through it was
+   * answered within this time.
+   */
   private static final Duration RECENT = Duration.ofSeconds(10);
 
   private record NodeLink(String node, String link) {
@@ -47,7 +66,10 @@ final class Findings {
 
   private final Map<ProbeRoute, ProbeHistory> histories = new LinkedHashMap<>();
 
-  /** Where the API server's Service has answered before. This outlasts a reboot of that node. */
+  /**
+   * The interfaces of other nodes through which the API server's Service has answered before. Only
+   * there does a silence count against the node. An entry remains when that node reboots.
+   */
   private final Set<NodeLink> proven = new HashSet<>();
 
   private Topology topology;
@@ -56,7 +78,10 @@ final class Findings {
     this.topology = topology;
   }
 
-  /** Sets the current nodes, targets and reports. */
+  /**
+   * Recomputes which Services this speaker probes through which nodes, and drops the probe
+   * histories that are no longer needed.
+   */
   void update(Topology next) {
     List<ProbeRoute> routes = next.routes();
     histories.keySet().retainAll(Set.copyOf(routes));
@@ -69,7 +94,9 @@ final class Findings {
     }
     topology = next;
     proven.removeIf(link -> !next.reports().containsKey(link.node()));
-    // A speaker that has just begun to probe a node has no history, so it relies on the others'.
+    // Copy from the speakers' reports through which interfaces the API server's Service has
+    // answered before. A speaker that has just begun to probe a node has no such history of its
+    // own.
     next.findings()
         .filter(path -> path.reference().isPresent() && isApiServer(path.address()))
         .forEach(path -> proven.add(new NodeLink(path.node(), path.link())));
@@ -87,7 +114,14 @@ final class Findings {
     return histories.keySet().stream();
   }
 
-  /** Records an answer; {@code forwarded} is whether the probed node provably passed it on. */
+  /**
+   * Records the answer to a probe that was sent at {@code sentAt}.
+   *
+   * @param forwarded whether the answer shows that the probed node passed the probe on, rather than
+   *     answering it itself
+   * @param remote whether the answer comes from a pod on another node than the probed one
+   * @param accepted whether the answer is a SYN-ACK rather than a reset
+   */
   void answered(
       ProbeRoute route, long sentAt, boolean forwarded, boolean remote, boolean accepted) {
     if (histories.containsKey(route)) {
@@ -105,12 +139,20 @@ final class Findings {
     }
   }
 
-  /** Whether the route has begun to miss probes, and more are needed to tell why. */
+  /**
+   * Returns whether a route that is expected to answer has missed its latest probe, but has not
+   * been silent for long enough to be reported. More probes are needed to tell packet loss from a
+   * failure.
+   */
   boolean isInDoubt(ProbeRoute route) {
     return histories.get(route).hasJustMissed() && shouldAnswer(route) && !isSilent(route);
   }
 
-  /** Whether faster probes could lead to a verdict, which needs a steady route as a reference. */
+  /**
+   * Returns whether to raise the probe rate because the API server's Service has begun to miss
+   * probes on this route. A route that keeps losing half of its probes qualifies only if the
+   * Service answers steadily on another route, because no node can fail without that comparison.
+   */
   boolean deservesFastProbes(ProbeRoute route) {
     return route.apiServer()
         && isInDoubt(route)
@@ -118,7 +160,11 @@ final class Findings {
             || apiServerHistories().anyMatch(ProbeHistory::isSteady));
   }
 
-  /** Whether none of the probed nodes answers well enough to be a reference for another node. */
+  /**
+   * Returns whether the API server's Service answers reliably through none of the nodes that this
+   * speaker probes: each route has either never answered, or keeps losing half of its probes. The
+   * forwarding check then has no working node to compare a failing one with.
+   */
   boolean lacksReference() {
     return apiServerHistories().findAny().isPresent()
         && apiServerHistories()
@@ -132,7 +178,11 @@ final class Findings {
     return routes().filter(ProbeRoute::apiServer).map(histories::get);
   }
 
-  /** A route that never answered may be filtered. A Service matters only where it is announced. */
+  /**
+   * Returns whether a silence on this route would count against the probed node. The route must
+   * have answered before, because a firewall may otherwise be dropping the probes. For any Service
+   * but the API server's, the node must also be the owner of the Service's address.
+   */
   private boolean shouldAnswer(ProbeRoute route) {
     return route.apiServer()
         ? proven.contains(NodeLink.of(route))
@@ -144,16 +194,18 @@ final class Findings {
     return histories.get(route).isSilentFor(route.apiServer() ? NODE_SILENCE : SERVICE_SILENCE);
   }
 
-  // ---- for this speaker's report
-
-  /** The findings about other nodes. There are none while all is well. */
+  /**
+   * Returns the routes on which probes have stopped being answered, for this speaker's report to
+   * the other speakers. The list is empty while all probes are answered.
+   */
   List<SilentPath> silentPaths(long now) {
     return routes().flatMap(route -> finding(route, now).stream()).toList();
   }
 
   /**
-   * Returns the ports whose pods keep refusing the probes. If an address has an owner, only the
-   * probes through that node count, because clients reach no other.
+   * Returns the Service ports whose pods have answered the probes only with resets for 15 s, which
+   * raises the warning {@code WrongTargetPort}. If an address has an owner, only the probes through
+   * that node count, because clients reach no other node.
    */
   List<ProbeTarget> refused() {
     return routes()
@@ -196,9 +248,12 @@ final class Findings {
   }
 
   /**
-   * The IP families in which the node has forwarded a Service during the route's silence. One
-   * answer is enough for good, or a tenant could fail the node later by no longer answering.
-   * Answers during an outage of the API server do not count beyond it.
+   * Returns the IP families in which a node has forwarded any other Service since the API server's
+   * Service went silent on the route {@code silent}. The node does not fail in those families.
+   *
+   * <p>One answer counts for the rest of the silence, because the user who controls that Service
+   * could otherwise fail the node later by no longer answering. If the API server itself was down,
+   * only answers since its recovery count.
    */
   private Set<IpFamily> servedFamilies(ProbeRoute silent) {
     long begun = histories.get(silent).silentSince() + Prober.TIMEOUT.toNanos();
@@ -214,8 +269,10 @@ final class Findings {
   }
 
   /**
-   * The nodes through which a target has answered steadily during a silence elsewhere. They are
-   * probed from the same interface, so they also prove that this end works.
+   * Returns the routes through live nodes on which the Service at {@code address} has answered
+   * steadily since {@code silentSince}, when it went silent through another node. These routes show
+   * that the Service works. They start at the same local interface {@code ownLink}, so they also
+   * show that this interface works.
    */
   private Stream<ProbeRoute> references(
       String ownLink, IpAddress address, long silentSince, long now) {
@@ -225,9 +282,13 @@ final class Findings {
   }
 
   /**
-   * The references for a silence that another speaker reports. The two speakers probe a tenant's
-   * Service at different times, so this one may have missed an outage on all nodes. Its answers
-   * then count only after the other speaker has had time to probe the Service again.
+   * Returns the nodes through which the Service at {@code address} has answered this speaker
+   * steadily since {@code since}, for comparison with a silence that another speaker reports.
+   *
+   * <p>Two speakers probe any Service but the API server's at different times, so this one may have
+   * missed an outage of the Service on all nodes. If it had no answer from the Service for 10 s,
+   * its answers therefore count only 10 s after they resume. By then the other speaker has probed
+   * the Service again.
    */
   Stream<String> referencesForReport(String ownLink, IpAddress address, long since, long now) {
     return references(ownLink, address, since, now)
@@ -235,7 +296,12 @@ final class Findings {
         .map(ProbeRoute::node);
   }
 
-  /** A route that began to answer only during the silence may have shared its cause. */
+  /**
+   * Returns whether the route with this history shows that a Service has worked since {@code
+   * silentSince}, when it went silent on another route. A route that began or resumed answering
+   * only after that time counts only 90 s later, because both routes may have been silent for the
+   * same reason.
+   */
   private static boolean isReference(ProbeHistory history, long silentSince, long now) {
     return history.isSteady()
         && history.wasAnsweredAfter(silentSince + Prober.TIMEOUT.toNanos())
@@ -251,9 +317,11 @@ final class Findings {
         .filter(route -> route.address().equals(address) && route.path().ownLink().equals(ownLink));
   }
 
-  // ---- for the commands
-
-  /** Which pods answer through each probed node, for the Services with policy Cluster. */
+  /**
+   * Returns which of a Service's pods answer through each probed node, such as only the node's
+   * local ones. It covers the Services with {@code externalTrafficPolicy: Cluster}, and lets the
+   * {@code doctor} command detect a broken pod network.
+   */
   List<PodProbe> podProbes() {
     return routes()
         .filter(route -> !route.apiServer() && topology.isForwardedByAll(route.address()))
@@ -266,9 +334,10 @@ final class Findings {
         .toList();
   }
 
-  // ---- for nodes whose speaker is down
-
-  /** The result for each probed node that has no speaker to give a verdict. */
+  /**
+   * Returns the result of the forwarding check for each probed node whose speaker is down, by node
+   * name. A running speaker decides about its own node instead.
+   */
   Map<String, Forwarding> results(long now) {
     Map<String, Forwarding> results = new HashMap<>();
     routes()
@@ -303,7 +372,11 @@ final class Findings {
         .isPresent();
   }
 
-  /** If so, only the way to the API server is at fault, which clients do not notice. */
+  /**
+   * Returns whether the node forwards the Services other than the API server's without recent loss.
+   * At least one of them must have answered. If so, lost probes to the API server's Service concern
+   * only the path to the API server, which clients do not use.
+   */
   private boolean servesWithoutLoss(List<ProbeRoute> routes) {
     List<ProbeHistory> services =
         routes.stream()

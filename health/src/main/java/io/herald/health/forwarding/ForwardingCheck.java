@@ -14,15 +14,19 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One speaker's part in the forwarding check: it probes other nodes, and gives the verdict on its
- * own. Not thread-safe; times are those of {@link System#nanoTime}.
+ * One speaker's share of the forwarding check. It sends TCP SYNs for Services through other nodes
+ * and reports which go unanswered. From the other speakers' reports, it decides whether its own
+ * node fails the check. Not thread-safe. Times are those of {@link System#nanoTime}.
  */
 public final class ForwardingCheck {
 
-  /** The time between ticks while no node is in doubt. */
+  /** The time between calls of {@link #tick} while no node needs faster probes. */
   public static final Duration RESTING_TICK = Prober.TIMEOUT;
 
-  /** A kube-proxy that has run may be restarting for this long, before it counts as removed. */
+  /**
+   * How long the ports of a kube-proxy that has been running must stay closed before it counts as
+   * replaced by Cilium. Until then it may only be restarting.
+   */
   private static final Duration RESTART_TIME = Duration.ofMinutes(10);
 
   private final Findings findings;
@@ -30,7 +34,10 @@ public final class ForwardingCheck {
   private final OwnVerdict verdict;
   private Topology topology;
 
-  /** The topology from which the routes were computed. */
+  /**
+   * The topology from which the current probe routes were computed. It lags behind {@link
+   * #topology} until the next tick.
+   */
   private Topology probed;
 
   private KubeProxy kubeProxy = KubeProxy.UNKNOWN;
@@ -39,11 +46,11 @@ public final class ForwardingCheck {
   private Optional<Long> kubeProxyRanAt = Optional.empty();
 
   /**
-   * Starts without any result.
+   * Creates a forwarding check that has no results yet.
    *
    * @param send sends a probe
-   * @param cancel resets a probe that got no reply
-   * @param firstId a random number
+   * @param cancel sends a TCP reset for a probe that got no reply
+   * @param firstId a random number, which becomes the TCP sequence number of the first probe
    */
   public ForwardingCheck(
       Topology topology, Consumer<Syn> send, Consumer<Syn> cancel, int firstId, long now) {
@@ -55,8 +62,9 @@ public final class ForwardingCheck {
   }
 
   /**
-   * Sets the current nodes, targets and reports. The routes follow at the next tick, so that a
-   * burst of changes costs no more than one.
+   * Applies new speaker reports, node health or a new plan, and updates the verdict on this node.
+   * What to probe is recomputed only at the next {@link #tick}, so that a burst of changes costs no
+   * more than one.
    */
   public void update(Topology next, long now) {
     topology = next.withCalicoEbpf(calicoEbpf);
@@ -64,12 +72,16 @@ public final class ForwardingCheck {
     verdict.conclude(now);
   }
 
-  /** Records a reply from the wire. */
+  /** Records a SYN-ACK or a reset that has arrived in reply to a probe. */
   public void replied(Reply reply) {
     prober.replied(topology, reply);
   }
 
-  /** Records a health check of this node's kube-proxy. One failure may be a restart. */
+  /**
+   * Records the result of a health check of this node's kube-proxy. It counts as down only after
+   * two failed checks in a row, because a single failure may be a restart. A node whose kube-proxy
+   * is down while others are healthy ranks last for addresses that it does not own yet.
+   */
   public void kubeProxyChecked(ProxyAnswer answer, long now) {
     calicoEbpf = answer == ProxyAnswer.CALICO_HEALTHY || answer == ProxyAnswer.CALICO_NOT_HEALTHY;
     if (calicoEbpf != topology.calicoEbpf()) {
@@ -89,7 +101,7 @@ public final class ForwardingCheck {
   }
 
   /** Sends the probes that are due, and returns the time until the next tick. */
-  @SuppressWarnings("ReferenceEquality") // Comparing two plans would cost as much as the update.
+  @SuppressWarnings("ReferenceEquality") // Topology.equals costs as much as an update.
   public Duration tick(long now) {
     if (probed != topology) {
       probed = topology;
@@ -100,12 +112,18 @@ public final class ForwardingCheck {
     return fast ? Prober.FAST_INTERVAL : RESTING_TICK;
   }
 
-  /** The verdict on this node. */
+  /**
+   * Returns the failure of this speaker's own node, if the other speakers' probes show that it does
+   * not forward traffic.
+   */
   public Optional<NodeFailure> failure() {
     return verdict.failure();
   }
 
-  /** Everything else that the other speakers and the allocator need to know. */
+  /**
+   * Returns the results of the forwarding check for this speaker's report: the status of its node
+   * and its kube-proxy, and the probes through other nodes that go unanswered or are refused.
+   */
   public CheckReport report(long now) {
     return new CheckReport(
         verdict.result(now),
@@ -115,12 +133,18 @@ public final class ForwardingCheck {
         findings.refused());
   }
 
-  /** The result for each probed node whose speaker is down. */
+  /**
+   * Returns the result of the forwarding check for each probed node whose speaker is down, by node
+   * name.
+   */
   public Map<String, Forwarding> results(long now) {
     return findings.results(now);
   }
 
-  /** Which pods answer through the probed nodes. Only {@code doctor} draws conclusions from it. */
+  /**
+   * Returns which of a Service's pods answer through each probed node. No address moves because of
+   * this; only the {@code doctor} command uses it, to detect a broken pod network.
+   */
   public List<PodProbe> podProbes() {
     return findings.podProbes();
   }

@@ -17,21 +17,35 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Concludes from the findings of other speakers what this node does not forward.
+ * Decides from the other speakers' reports whether this speaker's own node has stopped forwarding a
+ * Service. Not thread-safe.
  *
- * <p>A verdict needs a regression from all of the node's probers, and another node through which
- * the same target answers. If the target is the API server's Service, the node fails. Otherwise the
- * verdict concerns only that target's address. Not thread-safe.
+ * <p>A verdict against the node needs two things. All speakers that probe the node must report a
+ * regression, which means that the Service used to answer through the node and has stopped. And the
+ * same Service must still answer through another node. In any other case nothing moves.
+ *
+ * <p>Only the API server's Service, {@code default/kubernetes}, can fail the whole node, because no
+ * user of the cluster controls it. For any other Service, at most its own address moves, and the
+ * allocator moves it only once. A verdict ends with the first answers, or 6 s after its evidence.
  */
 final class OwnVerdict {
 
-  /** A verdict outlasts its evidence by this time at most, which a new prober needs to agree. */
+  /**
+   * How long a verdict against this node remains after the probing speakers have last confirmed it.
+   * A speaker that newly starts to probe this node needs that time to report the same failure.
+   */
   private static final Duration GRACE = Duration.ofSeconds(6);
 
-  /** By then a new prober has reported it if it gets no answer. */
+  /**
+   * How long this node must have been probed without a reported failure before its result changes
+   * from pending to working. A speaker whose probes get no answer reports that within this time.
+   */
   private static final Duration FIRST_RESULT = Duration.ofSeconds(8);
 
-  /** A target, as it is probed through one interface of this node. */
+  /**
+   * A Service address, together with the interface of this node through which other speakers probe
+   * it.
+   */
   private record Subject(String link, IpAddress address) {
     static Subject of(SilentPath path) {
       return new Subject(path.link(), path.address());
@@ -45,12 +59,15 @@ final class OwnVerdict {
   private final Map<Subject, Verdict> verdicts = new HashMap<>();
 
   /**
-   * The subjects of the API server's Service that have a prober, and since when they are not
-   * silent.
+   * The interfaces of this node through which other speakers probe the API server's Service. Each
+   * maps to the time when the probing began, or when all of those speakers last reported no answer.
    */
   private final Map<Subject, Long> probedSince = new HashMap<>();
 
-  /** Those of them for which no prober gets an answer. */
+  /**
+   * The interfaces of this node through which none of the probing speakers gets an answer from the
+   * API server's Service.
+   */
   private List<Subject> silent = List.of();
 
   private Map<Subject, List<SilentPath>> regressions = Map.of();
@@ -61,7 +78,10 @@ final class OwnVerdict {
     this.ownProbes = ownProbes;
   }
 
-  /** Reads the findings in the speakers' reports. */
+  /**
+   * Reads from the speakers' reports which Services have stopped answering through this node, and
+   * whether all speakers that probe it agree.
+   */
   void update(Topology next, long now) {
     topology = next;
     regressions =
@@ -83,7 +103,10 @@ final class OwnVerdict {
     silent = probed.stream().filter(subject -> allProbersReport(subject, false)).toList();
   }
 
-  /** Gives, renews and ends verdicts. Call it regularly. */
+  /**
+   * Creates or renews a verdict for each Service that has stopped answering through this node but
+   * answers through another, and removes expired verdicts. Call this method regularly.
+   */
   void conclude(long now) {
     silent.forEach(subject -> probedSince.put(subject, now));
     unanimousSince.forEach(
@@ -101,8 +124,9 @@ final class OwnVerdict {
   }
 
   /**
-   * A single prober may have no third node to compare with. This node's own probes through that
-   * prober serve instead, and also prove that the prober's port works.
+   * Returns the only speaker that probes this node, if the Service answers this speaker's own
+   * probes through that speaker's node. In a cluster of two there is no third node to compare with,
+   * so these probes show instead that the Service and the other node's network port work.
    */
   private Optional<String> onlyProberAsReference(Subject subject, long since, long now) {
     List<String> probers = probers(subject);
@@ -148,7 +172,10 @@ final class OwnVerdict {
                     .map(link -> new Subject(link.name(), target.address())));
   }
 
-  /** The failure of this node, in the IP families in which it has not been seen to forward. */
+  /**
+   * Returns the failure of this node if the API server's Service has stopped answering through it.
+   * The failure excludes the IP families in which the node still forwards another Service.
+   */
   Optional<NodeFailure> failure() {
     Set<IpFamily> families = EnumSet.noneOf(IpFamily.class);
     verdicts.forEach(
@@ -165,7 +192,8 @@ final class OwnVerdict {
   }
 
   /**
-   * This node's addresses that do not answer through it, each with a node through which they do.
+   * Returns the addresses that this node owns and whose Services have stopped answering through it.
+   * Each maps to another node through which the Service does answer.
    */
   Map<IpAddress, String> servedElsewhere() {
     Map<IpAddress, String> nodes = new HashMap<>();

@@ -5,32 +5,50 @@ import io.herald.model.report.ReachHistory;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The recent probes of one route. All times are those of sending. Not thread-safe. */
+/**
+ * The results of the recent forwarding probes on one route, that is, to one Service through one
+ * node. A miss is a probe that got no answer. All times are those at which the probes were sent.
+ * Not thread-safe.
+ */
 final class ProbeHistory {
 
   /**
-   * With a third of the endpoints broken, this many misses in a row have odds of 2 in a million.
+   * The number of recent probes over which loss is measured, and the number that must all go
+   * unanswered before a route counts as silent. If a third of a Service's endpoints are broken,
+   * that happens by chance about 2 times in a million.
    */
   private static final int WINDOW = 12;
 
-  /** Fewer misses than this in the window are ordinary packet loss. */
+  /**
+   * The number of unanswered probes, among the last {@link #WINDOW}, from which a route counts as
+   * lossy. Fewer are ordinary packet loss.
+   */
   private static final int MANY_MISSES = 3;
 
-  /** An outage is one run of misses. This many separate runs show continuous loss. */
+  /**
+   * The number of separate runs of unanswered probes that indicates continuous loss. A single
+   * outage causes only one such run.
+   */
   private static final int MANY_GAPS = 3;
 
   /**
-   * An answer after a longer time says nothing about that time. The Services take turns, and each
-   * normally gets a probe more often.
+   * The longest time between two answers for which a Service is assumed to have worked in between.
+   * The Services are probed in turn, and each normally gets a probe more often than this.
    */
   private static final Duration MAX_GAP = Duration.ofSeconds(10);
 
-  /** Fewer resets in a row than this can come from one pod among several. */
+  /**
+   * The number of resets in a row from which a Service's port counts as refused. Fewer can come
+   * from one broken pod among several.
+   */
   private static final int MANY_REFUSALS = 5;
 
   private final ReachHistory pods = new ReachHistory();
 
-  /** One bit for each probe, the latest one lowest. A set bit is a miss. */
+  /**
+   * The results of the last 32 probes, one bit each, with the latest in the lowest bit. A set bit
+   * is a probe that got no answer.
+   */
   private int outcomes;
 
   private int count;
@@ -41,7 +59,7 @@ final class ProbeHistory {
   private int refusalsInARow;
   private long refusedSince;
 
-  /** The first answer after the last gap. */
+  /** The time of the first answer that followed more than {@link #MAX_GAP} without any answer. */
   private long answeringSince;
 
   private Optional<Long> answeredAt = Optional.empty();
@@ -50,10 +68,11 @@ final class ProbeHistory {
   private Optional<Long> recoveredAt = Optional.empty();
 
   /**
-   * Records an answer.
+   * Records the answer to the probe that was sent at the time {@code at}.
    *
-   * @param forwarded whether it proves that the probed node passed the probe on
-   * @param remote whether it comes from a pod on another node
+   * @param forwarded whether the answer shows that the probed node passed the probe on, rather than
+   *     answering it itself
+   * @param remote whether the answer comes from a pod on another node than the probed one
    */
   void answered(long at, boolean forwarded, boolean remote) {
     pods.answered(remote);
@@ -75,13 +94,16 @@ final class ProbeHistory {
     forwardedAt = forwarded ? answeredAt : forwardedAt;
   }
 
-  /** Records whether an answer was a SYN-ACK or a reset. */
+  /** Records whether the answer to a probe was a SYN-ACK ({@code accepted}) or a reset. */
   void recordAcceptance(long at, boolean accepted) {
     refusedSince = refusalsInARow == 0 ? at : refusedSince;
     refusalsInARow = accepted ? 0 : Math.min(refusalsInARow + 1, MANY_REFUSALS);
   }
 
-  /** Whether the route still answers, and all answers for at least this time were resets. */
+  /**
+   * Returns whether the probes are still answered, but only with resets, and have been for at least
+   * {@code time}.
+   */
   boolean isRefusedFor(Duration time) {
     return refusalsInARow == MANY_REFUSALS
         && wasAnsweredAfter(refusedSince + time.toNanos())
@@ -91,7 +113,8 @@ final class ProbeHistory {
   void missed(long at) {
     pods.missed();
     add(1);
-    // A timeout is noticed later than the answer to a newer probe.
+    // Count the miss toward a silence only if no newer probe has been answered. A probe times out
+    // after 500 ms, by which time the answers to later probes may have arrived.
     if (!wasAnsweredAfter(at)) {
       silentSince = missesInARow++ == 0 ? at : silentSince;
       missedAt = at;
@@ -103,7 +126,10 @@ final class ProbeHistory {
     count = Math.min(count + 1, Integer.SIZE);
   }
 
-  /** Makes the next miss the beginning of a silence. */
+  /**
+   * Resets the count of consecutive unanswered probes, so that the duration of a silence is
+   * measured anew from the next one.
+   */
   void restartSilence() {
     missesInARow = 0;
   }
@@ -116,7 +142,10 @@ final class ProbeHistory {
     return missesInARow >= MANY_MISSES;
   }
 
-  /** Whether a whole window of probes, sent over at least this time, got no answer. */
+  /**
+   * Returns whether at least {@link #WINDOW} probes in a row, sent over at least {@code time}, got
+   * no answer.
+   */
   boolean isSilentFor(Duration time) {
     return missesInARow >= WINDOW && missedAt - silentSince >= time.toNanos();
   }
@@ -133,12 +162,19 @@ final class ProbeHistory {
     return recentMisses() >= MANY_MISSES;
   }
 
-  /** Whether the route answers well enough to serve as a reference. */
+  /**
+   * Returns whether at least 10 of the last 12 probes were answered. Only such a route can show
+   * that a Service works while it is silent through another node.
+   */
   boolean isSteady() {
     return Math.min(count, WINDOW) - recentMisses() > WINDOW - MANY_MISSES;
   }
 
-  /** Whether the route keeps losing half of its probes or more, as it does without masquerading. */
+  /**
+   * Returns whether the route keeps losing half of its probes or more. That happens, for example,
+   * if the probed node does not masquerade the connections, so that replies from remote pods bypass
+   * it.
+   */
   boolean isErratic() {
     return erratic;
   }
@@ -155,7 +191,10 @@ final class ProbeHistory {
     return answeredAt.filter(at -> at - time > 0).isPresent();
   }
 
-  /** Whether the answers have only just resumed after a gap, with or without probes in it. */
+  /**
+   * Returns whether the answers resumed less than 10 s ago, after more than 10 s without an answer.
+   * It does not matter whether any probes were sent during that gap.
+   */
   boolean hasJustResumed(long now) {
     return now - answeringSince < MAX_GAP.toNanos();
   }
@@ -164,12 +203,15 @@ final class ProbeHistory {
     return forwardedAt.filter(at -> at - time > 0).isPresent();
   }
 
-  /** When the route first answered, if that was after this time. */
+  /** Returns the time of the very first answer on this route, if that was after {@code time}. */
   Optional<Long> firstAnswerAfter(long time) {
     return firstAnsweredAt.filter(at -> at - time > 0);
   }
 
-  /** When the route answered again, if it had stopped and that was after this time. */
+  /**
+   * Returns when the route last resumed answering after three or more unanswered probes in a row,
+   * if that was after {@code time}.
+   */
   Optional<Long> recoveryAfter(long time) {
     return recoveredAt.filter(at -> at - time > 0);
   }

@@ -9,7 +9,8 @@ import io.herald.model.report.SpeakerReport;
 import java.util.Optional;
 
 /**
- * The path from this node to one interface of another node, for one IP family.
+ * The layer 2 path on which forwarding probes travel from this node to one interface of another
+ * node, for one IP family.
  *
  * @param link the other node's interface, which has the MAC address {@code via}
  * @param ownLink this node's interface on the same subnet, which has the address {@code source}
@@ -20,7 +21,11 @@ record ProbePath(String node, String link, MacAddress via, String ownLink, IpAdd
     return source.family();
   }
 
-  /** Returns a path if both nodes share a subnet. An address that both have does not count. */
+  /**
+   * Returns a path from the speaker {@code from} to the interface {@code link} of {@code node}, if
+   * they share a subnet of this IP family. An address that both nodes have, as on a private bridge
+   * that exists on every node, is not used as the source.
+   */
   static Optional<ProbePath> between(SpeakerReport from, String node, Link link, IpFamily family) {
     for (Link own : from.links()) {
       for (Cidr subnet : own.subnets()) {

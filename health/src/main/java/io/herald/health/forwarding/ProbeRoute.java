@@ -3,7 +3,13 @@ package io.herald.health.forwarding;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.ProbeTarget;
 
-/** One target, probed on one path. It has no list of nodes, so it outlasts changes of the pods. */
+/**
+ * One Service address and port, probed through one interface of another node. This is the key of a
+ * probe history. It omits the nodes that run the Service's pods, so the history survives when the
+ * pods move.
+ *
+ * @param apiServer whether the Service is {@code default/kubernetes}
+ */
 record ProbeRoute(ProbePath path, IpAddress address, int port, boolean apiServer) {
 
   static ProbeRoute of(ProbePath path, ProbeTarget target) {

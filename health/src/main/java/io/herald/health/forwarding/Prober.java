@@ -15,23 +15,34 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Sends TCP SYNs through other nodes, and records their outcomes in {@link Findings}.
+ * Sends the TCP SYNs of the forwarding check through other nodes, and records in {@link Findings}
+ * which are answered. Not thread-safe.
  *
- * <p>Each second, every probed node gets one probe of the API server's Service, and one of a
- * tenant's Service for each IP family. Only a miss of the former raises the rate, so no tenant can.
- * Not thread-safe.
+ * <p>Each second, every probed node gets one probe of the API server's Service, and one probe of
+ * another Service for each IP family. The rate rises to ten a second when the API server's Service
+ * misses a probe, or when a node's speaker has just gone down. Misses of other Services never raise
+ * it, so no user of the cluster can.
  */
 final class Prober {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** The tick and probe interval while a node is in doubt. */
+  /**
+   * The interval between probes while a node may have stopped forwarding, because it has just
+   * missed a probe or lost its speaker.
+   */
   static final Duration FAST_INTERVAL = Duration.ofMillis(100);
 
-  /** The timeout of a probe, and the tick interval while no node is in doubt. */
+  /**
+   * The time after which a probe counts as unanswered. It is also the interval between ticks at the
+   * normal probe rate.
+   */
   static final Duration TIMEOUT = Duration.ofMillis(500);
 
-  /** A reply that a congested link has delayed this long still shows that the node forwards. */
+  /**
+   * How long after a probe a reply still counts, even though the probe has timed out. A congested
+   * link or a pause of this process may delay a reply, which still shows that the node forwards.
+   */
   private static final Duration MAX_DELAY = Duration.ofSeconds(3);
 
   private record Sent(Syn syn, ProbeRoute route, long at) {}
@@ -42,7 +53,10 @@ final class Prober {
   private final Map<Integer, Sent> pending = new LinkedHashMap<>();
   private final Map<Integer, Sent> overdue = new HashMap<>();
 
-  /** The Service that was probed last in each IP family. */
+  /**
+   * The address of the Service that was probed last in each IP family. The Services are probed in
+   * turn.
+   */
   private final Map<IpFamily, IpAddress> turn = new EnumMap<>(IpFamily.class);
 
   private int nextId;
@@ -57,7 +71,10 @@ final class Prober {
     nextRound = now;
   }
 
-  /** Records a reply from the wire. */
+  /**
+   * Matches a SYN-ACK or a reset with its probe, and records it as an answer if it shows that the
+   * probed node forwards the Service.
+   */
   void replied(Topology topology, Reply reply) {
     Sent sent = pending.getOrDefault(reply.id(), overdue.get(reply.id()));
     if (sent != null
@@ -71,17 +88,23 @@ final class Prober {
   }
 
   /**
-   * A reset counts only from a pod, since a node without rules may send one too. The node that runs
-   * a stopped API server would then look worse than the others, so there no reset counts.
+   * Returns whether a reply shows that the probed node forwards the Service. A SYN-ACK always does.
+   * A reset does only if it comes from a pod, because a node without kube-proxy's rules may send
+   * one itself.
+   *
+   * <p>For the API server's Service, no reset counts. If the API server is stopped, the resets
+   * through its own node come from that node's kernel, so that node would look worse than the
+   * others.
    */
   private static boolean counts(Reply reply, ProbeRoute route) {
     return reply.accepted() || (reply.forwarded() && !route.apiServer());
   }
 
   /**
-   * Counts the probes that have timed out, and sends those that are due.
+   * Records the probes that have timed out as unanswered, and sends the probes that are due.
    *
-   * @return whether the next tick is due after {@link #FAST_INTERVAL}
+   * @return whether the caller should call again after {@link #FAST_INTERVAL} rather than {@link
+   *     #TIMEOUT}
    */
   boolean tick(Topology topology, long now) {
     expire(now);
@@ -94,14 +117,16 @@ final class Prober {
                         || hasJustLostSpeaker(topology, route.node(), now))
             .map(ProbeRoute::node)
             .collect(Collectors.toSet());
-    // A timer may fire slightly early.
+    // Send the regular probes once a second. They may be up to 90 ms early, because the timer may
+    // fire slightly early.
     boolean round = now - nextRound > -FAST_INTERVAL.toNanos() * 9 / 10;
     if (round) {
       nextRound = now + INTERVAL.toNanos();
       List.of(IpFamily.values()).forEach(family -> probeNextService(family, now));
     }
     if (round || !inDoubt.isEmpty()) {
-      // The other nodes are probed as often as the one in doubt, because they are its reference.
+      // Probe the API server's Service through all probed nodes, even if only one has missed
+      // probes. That node can fail only in comparison with nodes that answer at the same time.
       findings.routes().filter(ProbeRoute::apiServer).forEach(route -> probe(route, now));
     }
     if (!inDoubt.isEmpty()) {
@@ -127,7 +152,11 @@ final class Prober {
     }
   }
 
-  /** The Services take turns. One that is in doubt keeps its turn until that is settled. */
+  /**
+   * Probes the next Service of this IP family, other than the API server's, through all probed
+   * nodes. The Services take turns, but one that has just missed a probe is probed again until it
+   * answers or counts as silent.
+   */
   private void probeNextService(IpFamily family, long now) {
     List<ProbeRoute> routes =
         findings
@@ -149,7 +178,11 @@ final class Prober {
         .forEach(probeRoute -> probe(probeRoute, now));
   }
 
-  /** Gives every Service the chance to clear a node before the verdict is due. */
+  /**
+   * Probes one Service other than the API server's through each of these nodes, a different one at
+   * each call. A single forwarded answer keeps a node from failing the check, so every Service
+   * should be tried before the node's two seconds are up.
+   */
   private void probeServicesThrough(Set<String> nodes, long now) {
     fastTicks++;
     findings

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which speaker probes which node, and through which interface. All speakers compute the same.
+ * Determines which speaker sends forwarding probes through which node and interface. All speakers
+ * compute the same assignment from the speakers' reports and the plan, so they need not coordinate.
  *
  * @param self this node's name
  * @param calicoEbpf whether this node has Calico's eBPF data plane
@@ -32,7 +33,10 @@ public record Topology(
     Plan plan,
     boolean calicoEbpf) {
 
-  /** Each node is probed by this many others, so the cost does not grow with the cluster. */
+  /**
+   * The number of other speakers that probe each node. It is fixed, so that the cost for each node
+   * does not grow with the cluster.
+   */
   private static final int PROBERS = 2;
 
   public Topology(
@@ -57,8 +61,9 @@ public record Topology(
   }
 
   /**
-   * An eBPF data plane does not forward packets of other hosts to a cluster IP. Cilium drops and
-   * reports each one, and Calico routes them in a loop until their TTL ends.
+   * Returns the Services to probe. With an eBPF data plane, the API server's Service is left out,
+   * because such a data plane does not forward packets from other hosts to a cluster IP. Cilium
+   * drops and reports each of them, and Calico routes them in a loop until their TTL expires.
    */
   private List<ProbeTarget> targets() {
     return calicoEbpf || CheckReport.KubeProxy.isReplaced(self, reports)
@@ -75,25 +80,35 @@ public record Topology(
         .anyMatch(target -> target.address().equals(address) && target.nodes().isEmpty());
   }
 
-  /** The last result that a node's speaker has reported for it. */
+  /**
+   * Returns the result of the forwarding check that a node's speaker has last reported for its own
+   * node.
+   */
   CheckReport.Result result(String node) {
     SpeakerReport report = reports.get(node);
     return report == null ? CheckReport.Result.NOT_RUN : report.checks().result();
   }
 
-  /** The current findings of a speaker. Those of a speaker that is down are outdated. */
+  /**
+   * Returns the unanswered probe paths that the speaker on the node {@code speaker} reports.
+   * Returns none if that speaker is down, because its report is then outdated.
+   */
   Stream<SilentPath> findingsOf(String speaker) {
     return Stream.ofNullable(reports.get(speaker))
         .filter(report -> isUp(speaker))
         .flatMap(report -> report.checks().silentPaths().stream());
   }
 
-  /** The current findings of all speakers. */
+  /** Returns the unanswered probe paths that all running speakers report. */
   Stream<SilentPath> findings() {
     return reports.keySet().stream().flatMap(this::findingsOf);
   }
 
-  /** The next speakers by name that run the check and share a subnet with this interface. */
+  /**
+   * Returns the speakers that probe an interface of {@code node}. These are the next two after the
+   * node, in the order of their names, that are up, run the forwarding check and share a subnet
+   * with the interface.
+   */
   List<String> probers(String node, Link link, IpFamily family) {
     return after(node)
         .filter(other -> isUp(other.node()))
@@ -110,7 +125,7 @@ public record Topology(
         .filter(other -> !other.node().equals(node));
   }
 
-  /** Everything that this speaker probes. */
+  /** Returns every combination of Service, node and interface that this speaker has to probe. */
   List<ProbeRoute> routes() {
     Stream<ProbeRoute> regular =
         after(self)
@@ -130,8 +145,9 @@ public record Topology(
   }
 
   /**
-   * While a node's speaker is down, every speaker that may have to take over or stand in probes the
-   * node itself.
+   * Returns whether this speaker probes an interface of another node. Normally only the node's two
+   * {@link #probers} do. While the node's speaker is down and its kernel answers, every speaker
+   * that watches the node probes it, because each may have to take over or stand in.
    */
   private boolean probes(String node, String link, IpFamily family) {
     NodeView.Entry entry = nodes.entry(node);
@@ -143,7 +159,9 @@ public record Topology(
   }
 
   /**
-   * If all nodes that this speaker probes are silent, it needs another one to compare them with.
+   * Returns the routes for probing the API server's Service through one additional node, if that
+   * Service is silent through both nodes that this speaker normally probes. Those nodes can fail
+   * the check only in comparison with a node through which the Service answers.
    */
   private Stream<ProbeRoute> extraReference(ProbeTarget apiServer) {
     List<SilentPath> own =
@@ -175,8 +193,9 @@ public record Topology(
   }
 
   /**
-   * The interfaces through which a node is probed for a target. The API server's Service stands for
-   * all pools, so it is probed wherever their traffic arrives.
+   * Returns the interfaces of a node through which a Service is probed, preferring those on the
+   * subnet of the Service's address. The API server's Service represents all pools, so it is probed
+   * on one interface for each pool's subnet.
    */
   List<Link> links(SpeakerReport node, ProbeTarget target) {
     Stream<IpAddress> addresses =
@@ -215,9 +234,10 @@ public record Topology(
   }
 
   /**
-   * Whether a reply from this MAC address counts as an answer through the route's node. A node
-   * without rules routes the probe on to another node, which then replies. The announcing node
-   * cannot do that, so there another sender is a backend with direct server return.
+   * Returns whether a reply from the MAC address {@code from} counts as an answer through the
+   * probed node. A reply from another node normally does not, because a node without kube-proxy's
+   * rules routes the probe on to the address's owner, which then replies. The owner itself cannot
+   * do that, so if it is the probed node, another sender is a backend with direct server return.
    */
   boolean isAnswer(ProbeRoute route, MacAddress from) {
     return hasMac(route.node(), from)

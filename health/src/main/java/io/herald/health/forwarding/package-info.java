@@ -1,10 +1,10 @@
 /**
- * Checks that nodes really forward the traffic of Services. The package is pure; {@link
- * io.herald.health.NodeChecks} runs it, and health/DESIGN.md has the reasons.
+ * Checks that nodes really forward the traffic of Services. The package does no I/O; the actor
+ * {@link io.herald.health.NodeChecks} runs it.
  *
- * <p>{@link io.herald.health.forwarding.Topology} says who probes which node, {@code Prober} sends
- * the probes, {@code Findings} interprets their history, and {@code OwnVerdict} concludes from the
- * findings of other speakers whether this node fails. {@link
+ * <p>{@link io.herald.health.forwarding.Topology} says which speaker probes which node, {@code
+ * Prober} sends the probes, {@code Findings} interprets their results, and {@code OwnVerdict}
+ * decides from the other speakers' findings whether this node fails. {@link
  * io.herald.health.forwarding.ForwardingCheck} connects them.
  */
 @NullMarked

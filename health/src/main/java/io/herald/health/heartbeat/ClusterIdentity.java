@@ -3,11 +3,14 @@ package io.herald.health.heartbeat;
 import java.util.UUID;
 
 /**
- * Identifies a speaker's cluster, so that two clusters on one network notice each other. All
- * members agree on these 128 bits.
+ * The 128-bit ID of a speaker's Akka cluster, on which all members agree. Heartbeats carry it, so
+ * that two clusters on one network notice each other.
  */
 public record ClusterIdentity(long high, long low) {
-  /** The identity of a speaker that has not joined a cluster. It is never foreign. */
+  /**
+   * The identity of a speaker that has not joined a cluster. Such a speaker never counts as
+   * belonging to another cluster.
+   */
   public static final ClusterIdentity NONE = new ClusterIdentity(0, 0);
 
   public static ClusterIdentity of(UUID id) {
@@ -19,7 +22,10 @@ public record ClusterIdentity(long high, long low) {
     return !equals(NONE) && !other.equals(NONE) && !equals(other);
   }
 
-  /** Written out, because a record's own method is slow under C1 and each hello calls it. */
+  /**
+   * Compares the two identities field by field. The method is written by hand because it runs for
+   * every heartbeat, and a record's generated method is slow under the JVM's C1 compiler.
+   */
   @Override
   public boolean equals(Object other) {
     return other instanceof ClusterIdentity that && high == that.high && low == that.low;

@@ -1,6 +1,7 @@
 package io.herald.health.heartbeat;
 
 /**
- * The result of decoding a datagram: a {@link Heartbeat}, a {@link Note} or a {@link Rejection}.
+ * The result of decoding a datagram from the heartbeat port: a {@link Heartbeat}, a {@link Note}
+ * from a peer, or the {@link Rejection} that says why the datagram was dropped.
  */
 public sealed interface Decoded permits Heartbeat, Note, Rejection {}

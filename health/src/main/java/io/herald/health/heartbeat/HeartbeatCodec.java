@@ -7,12 +7,13 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 
 /**
- * {@link Heartbeat} to bytes and back. All numbers big-endian.
+ * Encodes and decodes {@link Heartbeat} datagrams. All numbers are big-endian. The first two
+ * columns are the offset and the length in bytes:
  *
  * <pre>
  *  0  2  magic "HD"
  *  2  1  version, 1
- *  3  1  flags: 1 leaving, 2 subscribe, 4 answer; others sent as 0, ignored on receipt
+ *  3  1  flags: 1 leaving, 2 subscribe, 4 answer; others are sent as 0 and ignored
  *  4  4  key id
  *  8 16  cluster identity, 0 for none
  * 24  8  incarnation, not 0
@@ -22,19 +23,24 @@ import java.nio.ByteBuffer;
  * 56 16  sender's address, IPv4 as ::ffff:a.b.c.d (RFC 4291 section 2.5.5.2)
  * 72  2  sender's port, not 0
  * 74  2  interval in ms, not 0
- * 76 16  HMAC-SHA256 (RFC 2104) over all before, the leftmost 16 bytes
+ * 76 16  the leftmost 16 bytes of the HMAC-SHA256 (RFC 2104) of all preceding bytes
  * </pre>
  *
- * A later version keeps these fields in their places and puts new ones before the HMAC, which stays
- * at the end, so that the releases of a rolling update understand each other.
+ * <p>A later version must keep these fields in their places and put new ones before the HMAC, which
+ * stays at the end. Old and new releases then accept each other's heartbeats during a rolling
+ * update.
  *
- * <p>Not thread-safe; keeps its buffers, so that the steady state makes no garbage but the records.
+ * <p>Not thread-safe. The codec reuses its buffers, so that it allocates little besides the decoded
+ * records.
  */
 final class HeartbeatCodec {
   static final int VERSION = 1;
   static final int LENGTH = 92;
 
-  /** Room for the fields of later versions. */
+  /**
+   * The length of the longest heartbeat that is accepted, which leaves room for the fields of later
+   * versions.
+   */
   static final int MAX_LENGTH = 256;
 
   private static final short MAGIC = 0x4844;
@@ -49,7 +55,10 @@ final class HeartbeatCodec {
     signatures = new Signatures(keys);
   }
 
-  /** Writes {@code heartbeat} at the buffer's position; the buffer needs {@link #LENGTH} bytes. */
+  /**
+   * Writes and signs {@code heartbeat} at the buffer's position. The buffer must have room for
+   * {@link #LENGTH} bytes.
+   */
   void encode(Heartbeat heartbeat, ByteBuffer out) {
     int start = out.position();
     out.putShort(MAGIC).put((byte) VERSION).put((byte) flags(heartbeat)).putInt(signatures.id());
@@ -61,7 +70,10 @@ final class HeartbeatCodec {
     signatures.sign(out, start);
   }
 
-  /** Reads the datagram between the buffer's position and limit. Never throws. */
+  /**
+   * Verifies and decodes the datagram between the buffer's position and limit. An invalid datagram
+   * yields a {@link Rejection}, never an exception.
+   */
   Decoded decode(ByteBuffer in) {
     int start = in.position();
     int length = in.remaining();
@@ -75,7 +87,10 @@ final class HeartbeatCodec {
     return refused == null ? fields(in, start) : refused;
   }
 
-  /** Version 1 has a fixed length; later versions may be longer. */
+  /**
+   * Returns whether a heartbeat of this version can have this length. Version 1 has a fixed length,
+   * and later versions may be longer.
+   */
   private static boolean plausible(byte version, int length) {
     return version == VERSION ? length == LENGTH : version > VERSION;
   }
@@ -116,7 +131,10 @@ final class HeartbeatCodec {
     out.put(address.getAddress()).putShort((short) sender.getPort());
   }
 
-  /** Java turns an IPv4-mapped address back into an IPv4 address. */
+  /**
+   * Reads the 16-byte IP address at the offset {@code at}. An IPv4-mapped address ({@code
+   * ::ffff:a.b.c.d}) is returned as an IPv4 address.
+   */
   private InetAddress getAddress(ByteBuffer in, int at) {
     in.get(at, address);
     try {

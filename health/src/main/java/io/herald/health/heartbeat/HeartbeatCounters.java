@@ -23,7 +23,10 @@ final class HeartbeatCounters {
     rejected.get(reason).increment();
   }
 
-  /** Returns a snapshot that includes the counters of {@code probes}. */
+  /**
+   * Returns a snapshot of these counters, together with the counts of TCP probes from {@code
+   * probes}.
+   */
   HeartbeatStats stats(HostProbes probes) {
     Map<Rejection, Long> reasons = new EnumMap<>(Rejection.class);
     rejected.forEach((reason, count) -> reasons.put(reason, count.sum()));

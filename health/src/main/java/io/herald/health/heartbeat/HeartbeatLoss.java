@@ -1,18 +1,27 @@
 package io.herald.health.heartbeat;
 
 /**
- * Measures the loss of one peer's hellos. Their sequence numbers are times, whose gaps a pause of
- * the sender explains just as well, so the lowest bits also count the hellos that were sent to each
- * peer. Not thread-safe.
+ * Measures what share of one peer's heartbeats is lost, and numbers the heartbeats to that peer so
+ * that it can do the same. Not thread-safe.
+ *
+ * <p>Sequence numbers are timestamps, so a gap between two of them could also mean that the sender
+ * was paused. The lowest four bits of each number are therefore a counter of the heartbeats sent to
+ * this peer, and a skipped count means a loss.
  */
 final class HeartbeatLoss {
 
   private static final int COUNTER_RANGE = 16;
 
-  /** This takes 15 s at the default interval. */
+  /**
+   * The number of received heartbeats over which the loss is measured. They take 15 s at the
+   * default interval.
+   */
   static final int WINDOW = 300;
 
-  /** An earlier release does not count, so nearly all of its hellos seem to follow a gap. */
+  /**
+   * A measured loss above this percentage is reported as 0. Earlier releases put no counter into
+   * their sequence numbers, so nearly all of their heartbeats seem to follow a lost one.
+   */
   private static final int MAX_PERCENT = 75;
 
   private long lastSent;
@@ -22,7 +31,10 @@ final class HeartbeatLoss {
   private int gaps;
   private int percent;
 
-  /** Returns the sequence number for the next hello to the peer, which is at least {@code time}. */
+  /**
+   * Returns the sequence number for the next heartbeat to the peer. It is at least {@code time}, in
+   * microseconds, and its lowest four bits count up by one with each heartbeat.
+   */
   long nextSequence(long time) {
     long next = lastSent + 1;
     lastSent = next >= time ? next : time + Math.floorMod(next - time, COUNTER_RANGE);
@@ -30,9 +42,9 @@ final class HeartbeatLoss {
   }
 
   /**
-   * Counts a heartbeat. A run of lost ones counts once, so that one interruption does not look like
-   * a bad link. Each process of the peer is measured separately, because the previous one may have
-   * been of a release that does not count.
+   * Counts a heartbeat from the peer. A run of lost heartbeats before it counts as one loss, so
+   * that a single interruption does not look like a bad link. The measurement starts again when the
+   * peer restarts, because its previous process may have run a release without the loss counter.
    */
   void received(long incarnation, long sequence) {
     if (incarnation != sender) {
@@ -51,7 +63,10 @@ final class HeartbeatLoss {
     }
   }
 
-  /** Returns the loss in the last window, or 0 if it is unknown. */
+  /**
+   * Returns the percentage of the peer's heartbeats that were lost in the last complete {@link
+   * #WINDOW}, or 0 if that is unknown.
+   */
   int percent() {
     return percent > MAX_PERCENT ? 0 : percent;
   }

@@ -23,25 +23,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the heartbeat (hello) protocol: an I/O loop around {@link PeerTable}. A single thread
- * receives, sends and checks deadlines, so no peer is suspected while its datagrams are unread.
+ * Runs the heartbeat protocol: an I/O loop around {@link PeerTable}. A single thread receives,
+ * sends and checks deadlines, so no peer is suspected while its datagrams are unread. One iteration
+ * of that loop is called a round.
  *
- * <p>All methods may be called from any thread, and only {@link #close} blocks. They take effect in
- * order on the service's thread. The listener is called on that thread and must not block.
+ * <p>All methods but {@link #hearsAnyPeer} may be called from any thread, and only {@link #close}
+ * blocks. They take effect in order on the service's thread. The listener is called on that thread
+ * and must not block.
  */
 public final class HeartbeatService implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HeartbeatService.class);
 
-  /** The maximum size of a note's content. */
+  /** The maximum size of the content of one message that {@link #tell} sends to a peer. */
   public static final int MAX_NOTE_BYTES = NoteCodec.MAX_CONTENT;
 
-  /** The most datagrams read from one socket per round, so that a flood starves no other socket. */
+  /**
+   * The most datagrams that one iteration of the I/O loop reads from one socket, so that a flood on
+   * that socket does not starve the others.
+   */
   private static final int MAX_READS_PER_ROUND = 64;
 
-  /** The pause after a failed round, which keeps a persistent fault from spinning the thread. */
+  /**
+   * The pause after a failed iteration of the I/O loop, which keeps a persistent fault from
+   * spinning the thread.
+   */
   private static final long PAUSE_NANOS = 10_000_000;
 
-  /** Far longer than a round, which takes at most one interval of up to five seconds. */
+  /**
+   * The time without progress after which the heartbeat thread counts as stuck. This is far longer
+   * than an iteration of its I/O loop, which waits for at most one heartbeat interval of up to 5 s.
+   */
   private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(30);
 
   private static final long MAX_BACKOFF_NANOS = 5_000_000_000L;
@@ -88,7 +99,8 @@ public final class HeartbeatService implements AutoCloseable {
   }
 
   /**
-   * Binds the port and starts the thread. There are no peers until {@link #updatePeers} is called.
+   * Binds the UDP port and starts the heartbeat thread. There are no peers until {@link
+   * #updatePeers} is called.
    *
    * @param local this node's address and port as the peers know them, not a wildcard address
    * @param incarnation a random number, not 0, that identifies this process
@@ -104,7 +116,7 @@ public final class HeartbeatService implements AutoCloseable {
       throws IOException {
     if (local.isUnresolved() || local.getAddress().isAnyLocalAddress() || local.getPort() == 0) {
       throw new IllegalArgumentException(
-          "hello address %s must be one address of this node, with a port".formatted(local));
+          "heartbeat address %s must be one address of this node, with a port".formatted(local));
     }
     return start(new HeartbeatSockets(local), local, incarnation, keys, settings, listener);
   }
@@ -148,31 +160,35 @@ public final class HeartbeatService implements AutoCloseable {
     command(() -> table.cluster(cluster, now()));
   }
 
-  /** Tells all peers, now and in every later hello, whether this node is about to stop. */
+  /**
+   * Tells all peers, at once and in every later heartbeat, whether this speaker is about to stop.
+   */
   public void setLeaving(boolean leaving) {
     command(() -> table.setLeaving(leaving, now()));
   }
 
   /**
-   * Runs {@code beat} on the service's thread at the start of each round, at least once an
-   * interval. If it runs on time, hellos are sent on time. It is skipped after a failed round, when
-   * the peers may not hear this node. It must not block.
+   * Sets a callback that the heartbeat thread runs before each iteration of its I/O loop, and so at
+   * least once per heartbeat interval. As long as the callback runs on time, heartbeats are sent on
+   * time. It is skipped after a failed iteration, because the peers may then receive no heartbeats.
+   * It must not block.
    */
   public void everyRound(Runnable beat) {
     everyRound = beat;
   }
 
   /**
-   * Sends an authenticated, replay-protected note, which the peer reports as {@link
-   * Observation.Noted}. The note is dropped silently if no process has been verified at {@code
-   * peer}, and the network may lose it, so a sender that needs an answer must repeat it.
+   * Sends a signed, replay-protected message, which the peer's service reports as {@link
+   * Observation.Noted}. The message is dropped silently if no valid heartbeat has arrived from
+   * {@code peer} yet, and the network may lose it. A caller that needs an answer must therefore
+   * repeat it.
    *
    * @param content at most {@link #MAX_NOTE_BYTES} bytes, which must not be changed afterwards
    */
   public void tell(InetSocketAddress peer, byte[] content) {
     if (content.length > MAX_NOTE_BYTES) {
       throw new IllegalArgumentException(
-          "a note of %d bytes is too long".formatted(content.length));
+          "a message of %d bytes is too long".formatted(content.length));
     }
     command(() -> table.noteFor(peer, content, now()).ifPresent(note -> send(peer, note)));
   }
@@ -191,12 +207,19 @@ public final class HeartbeatService implements AutoCloseable {
     return answer;
   }
 
-  /** Passes all peers to {@code viewer} on the service's thread, in order with observations. */
+  /**
+   * Passes a snapshot of all peers to {@code viewer}. The viewer runs on the heartbeat thread, so
+   * the snapshot is in order with the observations that the listener receives.
+   */
   public void show(Consumer<List<PeerView>> viewer) {
     command(() -> viewer.accept(table.peers(now())));
   }
 
-  /** Returns whether hellos still arrive. Only a listener or a viewer may call this. */
+  /**
+   * Returns whether a heartbeat from any peer has arrived within the last two intervals. This
+   * method may be called only on the heartbeat thread, that is, from the listener or from a
+   * callback of {@link #show}.
+   */
   public boolean hearsAnyPeer() {
     return table.hearsAnyPeer(now());
   }
@@ -205,12 +228,15 @@ public final class HeartbeatService implements AutoCloseable {
     return counters.stats(probes);
   }
 
-  /** Returns why the thread has stopped working, or an empty string while it works. */
+  /** Returns why the heartbeat thread has stopped working, or an empty string while it works. */
   public String stuck() {
     return progress.problem(STUCK_TIMEOUT);
   }
 
-  /** Stops the thread and waits until the sockets are closed. Peers then get ICMP errors. */
+  /**
+   * Stops the heartbeat thread and waits until the sockets are closed. The peers' heartbeats then
+   * cause ICMP port-unreachable errors, which tell them that this speaker is gone.
+   */
   @Override
   public void close() {
     running = false;
@@ -247,7 +273,10 @@ public final class HeartbeatService implements AutoCloseable {
     }
   }
 
-  /** A failure in one round must not prevent the next. */
+  /**
+   * Runs one iteration of the I/O loop, and recovers from any failure so that the loop continues.
+   * After an I/O error, the sockets are reopened.
+   */
   private void attemptRound() {
     try {
       progress.markBusy();
@@ -257,12 +286,12 @@ public final class HeartbeatService implements AutoCloseable {
     } catch (IOException | ClosedSelectorException e) {
       failed = true;
       progress.recordFailure(e);
-      errorLog.error("hello lost its sockets, reopening them", e, now());
+      errorLog.error("the heartbeat sockets failed, reopening them", e, now());
       reopen();
     } catch (RuntimeException e) {
       failed = true;
       progress.recordFailure(e);
-      errorLog.error("hello round failed", e, now());
+      errorLog.error("an iteration of the heartbeat loop failed", e, now());
       pause(PAUSE_NANOS);
     }
   }
@@ -276,7 +305,10 @@ public final class HeartbeatService implements AutoCloseable {
         connect();
         return;
       } catch (IOException | RuntimeException e) {
-        errorLog.error("hello cannot open its sockets: nobody hears this node", e, now());
+        errorLog.error(
+            "cannot open the heartbeat sockets: the other speakers receive no heartbeats from this node",
+            e,
+            now());
       }
     }
   }
@@ -288,8 +320,10 @@ public final class HeartbeatService implements AutoCloseable {
   }
 
   /**
-   * Waits until something is due, reads all pending datagrams, and then checks the deadlines
-   * against the time from before the reads.
+   * Runs one iteration of the I/O loop. If no timer or command is due, it only waits for datagrams
+   * and reads them. Otherwise it reads the pending datagrams, runs the queued commands, and checks
+   * the peers' deadlines. That check uses the time from before the reads, so a heartbeat that
+   * arrived in time is never missed.
    */
   private void round() throws IOException {
     if (!failed) {
@@ -322,16 +356,19 @@ public final class HeartbeatService implements AutoCloseable {
     try {
       command.run();
     } catch (RuntimeException e) {
-      errorLog.error("hello command failed", e, now());
+      errorLog.error("a task on the heartbeat thread failed", e, now());
     }
   }
 
-  /** A failure on one socket must not stop the other reads, or the sending. */
+  /**
+   * Reads from a socket that is ready. Exceptions are only logged, so that a failure on one socket
+   * stops neither the other reads nor the sending.
+   */
   private void read(SelectionKey key) {
     try {
       readAll(key);
     } catch (RuntimeException e) {
-      errorLog.error("hello could not read", e, now());
+      errorLog.error("could not read from a heartbeat socket", e, now());
     }
   }
 
@@ -357,7 +394,12 @@ public final class HeartbeatService implements AutoCloseable {
     }
   }
 
-  /** Returns whether there may be more to read. */
+  /**
+   * Reads and handles one datagram or ICMP error, and returns whether the socket may have more.
+   *
+   * @param peer the peer to which the socket is connected, or {@code null} for the unconnected
+   *     socket
+   */
   private boolean readOne(DatagramChannel channel, InetSocketAddress peer) {
     in.clear();
     try {
@@ -378,7 +420,7 @@ public final class HeartbeatService implements AutoCloseable {
       table.unreachable(peer, now());
       return true;
     } catch (IOException e) {
-      log.debug("hello could not read from {}", peer, e);
+      log.debug("could not read heartbeats from {}", peer, e);
       return false;
     }
   }
@@ -397,23 +439,28 @@ public final class HeartbeatService implements AutoCloseable {
     }
   }
 
-  /** Sends what is in {@link #out}. */
+  /** Sends the datagram that has been encoded into the buffer {@link #out} to {@code peer}. */
   private void transmit(InetSocketAddress peer) {
     DatagramChannel channel = sockets.channelTo(peer);
     try {
       int bytes = sockets.isOpen(channel) ? channel.send(out, peer) : channel.write(out);
       (bytes > 0 ? counters.sent : counters.sendErrors).increment();
     } catch (PortUnreachableException e) {
-      // The error belongs to the previous datagram. This one was not sent.
+      // Queue the ICMP error for the next iteration of the I/O loop. It answers the previous
+      // datagram to this peer, and the kernel has reported it instead of sending the current one.
       counters.refusals.increment();
       refusedOnSend.add(peer);
     } catch (IOException e) {
-      // A missing route or an interface that is down is this node's fault, not the peer's.
+      // Only count the error. A missing route or an interface that is down is this node's fault,
+      // and says nothing about the peer.
       counters.sendErrors.increment();
     }
   }
 
-  /** Carries out the table's output. */
+  /**
+   * Sends the heartbeats, starts the TCP probes and delivers the observations that the {@link
+   * PeerTable} produces.
+   */
   private final class TableOutput implements PeerTable.Output {
     @Override
     public void send(InetSocketAddress peer, Heartbeat heartbeat) {
@@ -436,7 +483,7 @@ public final class HeartbeatService implements AutoCloseable {
       try {
         listener.accept(observation);
       } catch (RuntimeException e) {
-        errorLog.error("hello listener failed on " + observation, e, now());
+        errorLog.error("the heartbeat listener failed on " + observation, e, now());
       }
     }
   }

@@ -14,17 +14,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The heartbeat sockets of one speaker, all on one port: an unconnected socket that receives from
- * anyone, and a connected socket for each watched peer. The kernel delivers a datagram to the best
- * match, so a watched peer's hellos and ICMP errors arrive at its own socket. An unconnected socket
- * gets no ICMP errors.
+ * The heartbeat sockets of one speaker, all on one UDP port: an unconnected socket that receives
+ * from anyone, and a connected socket for each watched peer. Only a connected socket gets ICMP
+ * errors (RFC 1122, 4.1.3.3), which show at once that a peer's process is gone. The kernel delivers
+ * each datagram to the best match, so a watched peer's heartbeats also arrive at that peer's
+ * socket.
  *
- * <p>SO_REUSEADDR lets them share the port. The unconnected socket gets the option only after it is
- * bound, so that the bind fails if another process has the port. SO_REUSEPORT would also work, but
- * older kernels misdeliver datagrams when some sockets of a group are connected. Between bind and
- * connect a new socket may receive another peer's hello, which is then lost.
+ * <p>SO_REUSEADDR lets the sockets share the port. The unconnected socket gets the option only
+ * after it is bound, so that the bind fails if another process has the port. SO_REUSEPORT would
+ * also work, but older kernels misdeliver datagrams when some sockets of a group are connected.
+ * Between bind and connect, a new socket may receive another peer's heartbeat, which is then lost.
  *
- * <p>Only {@link #selector} may be called from other threads than the service's.
+ * <p>Only {@link #selector} may be called from other threads than the heartbeat service's.
  */
 class HeartbeatSockets implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HeartbeatSockets.class);
@@ -41,7 +42,10 @@ class HeartbeatSockets implements AutoCloseable {
     bind();
   }
 
-  /** Closes every socket and reopens the unconnected one; {@link #connectTo} opens the others. */
+  /**
+   * Closes every socket, and opens a new selector and a new unconnected socket. Call {@link
+   * #connectTo} afterwards to restore the sockets of the watched peers.
+   */
   void reopen() throws IOException {
     close();
     connected.clear();
@@ -63,14 +67,15 @@ class HeartbeatSockets implements AutoCloseable {
 
   private IOException explained(IOException e) {
     String address = local.getAddress().getHostAddress();
-    // The JDK has one type for EADDRINUSE and EADDRNOTAVAIL, so only the text tells them apart.
+    // Choose the advice by the exception's text. The JDK throws BindException both for a port that
+    // is in use (EADDRINUSE) and for an address that is not local (EADDRNOTAVAIL).
     String fix =
         e instanceof BindException && String.valueOf(e.getMessage()).contains("in use")
             ? "another process (a second speaker, or MetalLB) has UDP port %d; stop it"
                 .formatted(local.getPort())
             : "%s must be an address of this node".formatted(address);
     return new IOException(
-        "hello cannot bind UDP %s:%d: %s".formatted(address, local.getPort(), fix), e);
+        "cannot bind UDP %s:%d for heartbeats: %s".formatted(address, local.getPort(), fix), e);
   }
 
   /** Returns the current selector, which {@link #reopen} replaces. */
@@ -87,10 +92,11 @@ class HeartbeatSockets implements AutoCloseable {
   }
 
   /**
-   * Gives exactly these peers a socket of their own. A peer that cannot have one, for example
-   * because there is no route, is reached through the unconnected socket, without ICMP errors.
+   * Opens a connected socket for each of these peers, and closes those of all other peers. If a
+   * socket cannot be connected, for example because there is no route, that peer is reached through
+   * the unconnected socket, which gets no ICMP errors.
    *
-   * @return whether every peer has one
+   * @return whether every peer has a connected socket
    */
   boolean connectTo(Set<InetSocketAddress> peers) {
     connected
@@ -116,7 +122,7 @@ class HeartbeatSockets implements AutoCloseable {
       channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, peer);
       connected.put(peer, channel);
     } catch (IOException | RuntimeException e) {
-      log.debug("hello cannot connect to {}", peer, e);
+      log.debug("cannot connect a heartbeat socket to {}", peer, e);
       if (channel != null) {
         closeQuietly(channel);
       }

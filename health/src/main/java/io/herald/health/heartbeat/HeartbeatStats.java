@@ -3,16 +3,16 @@ package io.herald.health.heartbeat;
 import java.util.Map;
 
 /**
- * Counters since the service started, for metrics.
+ * The counters of the heartbeat service since it started, for metrics.
  *
  * @param sent datagrams passed to the kernel
  * @param sendErrors datagrams that the kernel refused (no route, interface down, firewall)
- * @param received authentic hellos
+ * @param received heartbeats and peer messages that were accepted
  * @param rejected dropped datagrams, by reason
  * @param refusals ICMP port-unreachable errors and refused TCP connections
- * @param probes TCP connection attempts to the nodes of silent peers
+ * @param probes TCP connection attempts to the nodes of peers whose heartbeats were overdue
  * @param probesAnswered the attempts that succeeded, which means that the peer was only paused
- * @param stalls how often this node's own tick was too late to check the deadlines
+ * @param stalls how often this process was paused for so long that it extended the peers' deadlines
  */
 public record HeartbeatStats(
     long sent,

@@ -1,33 +1,44 @@
 package io.herald.health.heartbeat;
 
 /**
- * The TCP probes of a silent peer's node. The kernel completes a connection to the peer's port even
- * while the process is paused, which distinguishes a stalled process from a dead node.
+ * The times of the TCP probes that are sent to a peer's node while the peer's heartbeat is overdue.
+ * The node's kernel completes a connection to the peer's port even while the process is paused,
+ * which distinguishes a stalled process from a dead node.
  *
- * <p>A refused connection counts like an ICMP port-unreachable error: the process is gone. It
- * arrives sooner if ICMP is filtered or rate-limited, or the kernel is slow to close the UDP
- * socket.
+ * <p>A refused connection counts like an ICMP port-unreachable error: the process is gone. The
+ * refusal arrives first if ICMP is filtered or rate-limited, or if the kernel is slow to close the
+ * UDP socket.
  *
- * @param firstAt when the first probe of this silence was sent, or {@link PeerState#NEVER}
+ * @param firstAt when the first probe since the last heartbeat was sent, or {@link PeerState#NEVER}
  * @param lastAt when the latest probe was sent
  * @param answeredAt when the node last completed a connection, or {@link PeerState#NEVER}
  */
 record HostProbe(long firstAt, long lastAt, long answeredAt) {
-  /** The first probe is sent this many intervals before the deadline. */
+  /**
+   * The first TCP probe of a silent peer's node is sent this many heartbeat intervals before the
+   * peer's deadline, but not before half of the deadline has passed.
+   */
   private static final int LEAD_INTERVALS = 3;
 
-  /** Intervals to wait for an answer if the first probe was late: busy kernels are slow. */
+  /**
+   * The minimum number of heartbeat intervals between the first TCP probe and suspecting the peer,
+   * even if the probe was sent late. A busy kernel needs that time to answer.
+   */
   private static final int ANSWER_INTERVALS = 2;
 
   static final HostProbe NONE = new HostProbe(PeerState.NEVER, PeerState.NEVER, PeerState.NEVER);
 
-  /** Returns whether the next probe is due. {@code heardAt} is the time of the last hello. */
+  /**
+   * Returns whether the next TCP probe of the peer's node is due.
+   *
+   * @param heardAt when the peer's last heartbeat arrived
+   */
   boolean isDue(long now, long heardAt, long deadlineNanos, long intervalNanos) {
     if (now < beginAt(heardAt, deadlineNanos, intervalNanos)) {
       return false;
     }
-    // Probe on each tick until the node answers, then less often: every connection stays in the
-    // accept queue of a paused process.
+    // Probe in every heartbeat interval until the node answers, and then only twice per deadline. A
+    // paused process accepts no connections, so each one may stay in its accept queue.
     return answeredAt == PeerState.NEVER
         ? now - lastAt >= intervalNanos / 2
         : now - answeredAt >= deadlineNanos / 2 && now - lastAt >= intervalNanos / 2;
@@ -45,7 +56,11 @@ record HostProbe(long firstAt, long lastAt, long answeredAt) {
     return new HostProbe(firstAt, lastAt, now);
   }
 
-  /** Leaves a pause of this process out of both waits. The next probe is not delayed. */
+  /**
+   * Returns these probe times adjusted for a pause of this process that lasted {@code nanos}. The
+   * pause then counts neither toward the wait for an answer nor toward the age of the last answer.
+   * The next probe is not delayed.
+   */
   HostProbe postponed(long nanos, long now) {
     return new HostProbe(later(firstAt, nanos, now), lastAt, later(answeredAt, nanos, now));
   }
@@ -55,10 +70,16 @@ record HostProbe(long firstAt, long lastAt, long answeredAt) {
   }
 
   /**
-   * Returns when to check the peer again. Before the first probe, that is the time to send it,
-   * since waiting for the next tick would delay the verdict. Afterwards it is the time to suspect
-   * the peer: after the deadline and two intervals without an answer to a probe or, while the node
-   * answers, after the longer deadline for a stalled process.
+   * Returns when a peer that sends no further heartbeat has to be checked again.
+   *
+   * <ul>
+   *   <li>Before the first TCP probe, this is the time to send that probe, because waiting for the
+   *       next regular tick would delay the detection.
+   *   <li>If no probe has been answered, it is the time to suspect the peer: the deadline, but at
+   *       least two intervals after the first probe.
+   *   <li>While the node answers, the suspicion is postponed, at most until the longer deadline for
+   *       a stalled process.
+   * </ul>
    */
   long checkAt(long heardAt, long deadlineNanos, long stalledNanos, long intervalNanos) {
     if (firstAt == PeerState.NEVER) {
@@ -68,7 +89,8 @@ record HostProbe(long firstAt, long lastAt, long answeredAt) {
     if (answeredAt == PeerState.NEVER) {
       return Math.max(due, firstAt + ANSWER_INTERVALS * intervalNanos);
     }
-    // An answer of the kernel is valid for as long as a hello.
+    // Let an answered TCP probe postpone the suspicion by one deadline, as a heartbeat would, but
+    // not beyond the deadline for a stalled process.
     long answerEnds = answeredAt + deadlineNanos;
     return Math.max(due, Math.min(answerEnds, heardAt + stalledNanos));
   }

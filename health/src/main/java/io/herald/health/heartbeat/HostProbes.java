@@ -11,9 +11,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * Connects to the TCP port of silent peers, which is open between nodes anyway. This needs no
- * privileges and no help from the process: the kernel answers for it. Each connection is reset at
- * once. Not thread-safe; never blocks.
+ * Opens TCP connections to the nodes of peers whose heartbeats are overdue, to find out whether
+ * their kernels still run. It uses the speakers' own port, which firewalls between the nodes allow
+ * anyway. The probe needs no privileges and no help from the peer's process, because the kernel
+ * answers. Each connection is reset at once. No method blocks. Not thread-safe.
  */
 final class HostProbes implements AutoCloseable {
   private static final long CONNECT_TIMEOUT_NANOS = 500_000_000;
@@ -34,7 +35,10 @@ final class HostProbes implements AutoCloseable {
     this.selector = selector;
   }
 
-  /** Starts to connect, and returns the result if it is already known. */
+  /**
+   * Starts a TCP connection to the peer, and returns the result if it is already known. Otherwise
+   * it returns {@code NONE}, and the selector reports the {@link Attempt} when it ends.
+   */
   Result begin(InetSocketAddress peer, long now) {
     forgetOlderThan(now - CONNECT_TIMEOUT_NANOS);
     if (attempts.size() >= MAX_ATTEMPTS) {
@@ -56,7 +60,9 @@ final class HostProbes implements AutoCloseable {
     }
   }
 
-  /** Ends an attempt that the selector has reported as ready. */
+  /**
+   * Closes a connection attempt that the selector has reported as ready, and returns its result.
+   */
   Result end(Attempt attempt) {
     attempts.remove(attempt);
     return finish(attempt.probe(), attempt.probe().result());
@@ -70,12 +76,12 @@ final class HostProbes implements AutoCloseable {
     return answer;
   }
 
-  /** Returns the number of attempts. Thread-safe. */
+  /** Returns the number of connection attempts so far. Thread-safe. */
   long tried() {
     return tried.sum();
   }
 
-  /** Returns the number of completed connections. Thread-safe. */
+  /** Returns the number of connections that a peer's kernel has accepted so far. Thread-safe. */
   long answered() {
     return answered.sum();
   }
@@ -88,7 +94,7 @@ final class HostProbes implements AutoCloseable {
     }
   }
 
-  /** Abandons all attempts in progress. New ones may still be started. */
+  /** Abandons all connection attempts in progress. New ones may still be started afterwards. */
   @Override
   public void close() {
     forgetOlderThan(Long.MAX_VALUE / 2);

@@ -8,8 +8,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A heartbeat key, derived from the mesh secret so that other protocols can use the secret too.
- * Each datagram carries the {@link #id}, which selects the key and reveals nothing about it.
+ * A key that signs heartbeats. It is derived from the secret that the speakers share, so that other
+ * protocols can safely use the same secret. Each datagram carries the key's {@link #id}, which
+ * tells the receiver which key to verify with and reveals nothing about the key.
  */
 public final class MeshKey {
   public static final int MINIMUM_SECRET_BYTES = 16;
@@ -25,10 +26,11 @@ public final class MeshKey {
   }
 
   /**
-   * Derives the hello key.
+   * Derives the heartbeat key from a secret.
    *
-   * @param secret the mesh's secret, {@value #MINIMUM_SECRET_BYTES} random bytes or more
-   * @throws IllegalArgumentException if it is shorter
+   * @param secret the secret that the speakers share, {@value #MINIMUM_SECRET_BYTES} random bytes
+   *     or more
+   * @throws IllegalArgumentException if the secret is shorter
    */
   public static MeshKey derive(byte[] secret) {
     if (secret.length < MINIMUM_SECRET_BYTES) {
@@ -36,6 +38,7 @@ public final class MeshKey {
           "mesh secret has %d bytes; give it at least %d random bytes"
               .formatted(secret.length, MINIMUM_SECRET_BYTES));
     }
+    // Derive the key and its ID. The two labels are part of the protocol and must not change.
     byte[] key = hmac(secret, "herald hello v1 key");
     int id = ByteBuffer.wrap(hmac(secret, "herald hello v1 id")).getInt();
     return new MeshKey(new SecretKeySpec(key, ALGORITHM), id);
@@ -46,7 +49,10 @@ public final class MeshKey {
     return id;
   }
 
-  /** Creates a MAC with this key. The MAC is not thread-safe. */
+  /**
+   * Creates an HMAC-SHA256 instance that is initialized with this key. The instance is not
+   * thread-safe.
+   */
   Mac mac() {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
@@ -72,7 +78,7 @@ public final class MeshKey {
     return Objects.hash(id);
   }
 
-  /** Never shows the key. */
+  /** Returns only the key's ID, so that the key itself never reaches a log. */
   @Override
   public String toString() {
     return "MeshKey[id=%08x]".formatted(id);

@@ -3,24 +3,29 @@ package io.herald.health.heartbeat;
 import java.nio.ByteBuffer;
 
 /**
- * {@link Note} to bytes and back. All numbers big-endian.
+ * Encodes and decodes the datagram of a {@link Note}, a message between two speakers on the
+ * heartbeat port. All numbers are big-endian. The first two columns are the offset and the length
+ * in bytes:
  *
  * <pre>
  *  0  2  magic "HN"
  *  2  1  version, 1
- *  3  1  0, ignored on receipt
+ *  3  1  sent as 0 and ignored
  *  4  4  key id
  *  8  8  sender's incarnation
  * 16  8  receiver's incarnation
  * 24  8  sequence, not negative
  * 32  n  content
- *    16  HMAC-SHA256 (RFC 2104) over all before, the leftmost 16 bytes
+ *    16  the leftmost 16 bytes of the HMAC-SHA256 (RFC 2104) of all preceding bytes
  * </pre>
  *
- * Not thread-safe.
+ * <p>Not thread-safe.
  */
 final class NoteCodec {
-  /** Fits into IPv6's smallest MTU (RFC 8200, section 5) with its header and UDP's. */
+  /**
+   * The maximum length of a datagram. With the IPv6 and UDP headers, it fits into IPv6's minimum
+   * MTU of 1,280 bytes (RFC 8200, section 5).
+   */
   static final int MAX_LENGTH = 1232;
 
   private static final int HEADER = 32;
@@ -34,12 +39,15 @@ final class NoteCodec {
     signatures = new Signatures(keys);
   }
 
-  /** Returns whether the datagram in the buffer starts like a note. */
+  /**
+   * Returns whether the datagram in the buffer has the magic number and the minimum length of a
+   * {@link Note}. Its signature is not checked.
+   */
   static boolean isNote(ByteBuffer in) {
     return in.remaining() >= HEADER + Signatures.BYTES && in.getShort(in.position()) == MAGIC;
   }
 
-  /** Writes {@code note} at the buffer's position. */
+  /** Writes and signs the message at the buffer's position. */
   void encode(Note note, ByteBuffer out) {
     int start = out.position();
     out.putShort(MAGIC).put(VERSION).put((byte) 0).putInt(signatures.id());
@@ -48,7 +56,10 @@ final class NoteCodec {
     signatures.sign(out, start);
   }
 
-  /** Reads the datagram between the buffer's position and limit. Never throws. */
+  /**
+   * Verifies and decodes the datagram between the buffer's position and limit. An invalid datagram
+   * yields a {@link Rejection}, never an exception.
+   */
   Decoded decode(ByteBuffer in) {
     int start = in.position();
     int length = in.remaining();

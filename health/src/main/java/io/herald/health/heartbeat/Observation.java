@@ -2,33 +2,46 @@ package io.herald.health.heartbeat;
 
 import java.net.InetSocketAddress;
 
-/** A change in a peer's state. Each change is reported once, in order. */
+/**
+ * An event that the heartbeat service reports to its listener: a change in a peer's status, or a
+ * message from a peer. Each one is reported once, in order.
+ */
 public sealed interface Observation {
-  /** Address and port of the peer's hello. */
+  /** Returns the address and port from which the peer sends its heartbeats. */
   InetSocketAddress peer();
 
   /**
-   * The peer is alive: it is new, no longer suspected, no longer leaving, or restarted. A restart
-   * is preceded by {@link Suspected} with {@link Suspicion#NEW_INCARNATION}.
+   * Reports that a peer is alive: its first heartbeat has arrived, it is no longer suspected or
+   * leaving, or it has restarted. For a restart, {@link Suspected} with {@link
+   * Suspicion#NEW_INCARNATION} is reported first.
    */
   record Alive(InetSocketAddress peer, long incarnation) implements Observation {}
 
-  /** The peer's process with this incarnation is considered dead. */
+  /**
+   * Reports that the peer's process is considered dead. The {@code incarnation} is that process's
+   * random ID.
+   */
   record Suspected(InetSocketAddress peer, long incarnation, Suspicion reason)
       implements Observation {}
 
-  /** The peer says that it is about to stop. */
+  /** Reports that the peer's heartbeats say that it is about to stop. */
   record Leaving(InetSocketAddress peer, long incarnation) implements Observation {}
 
-  /** A peer that is not watched was not heard for a while, and may be dead. */
+  /**
+   * Reports that no heartbeat has arrived for about 6 s from a peer that this speaker does not
+   * watch. The peer may be dead, but its node has not been probed, so its status is unknown again.
+   */
   record Forgotten(InetSocketAddress peer) implements Observation {}
 
-  /** A speaker that has the mesh key but is not a listed peer sends hellos. */
+  /** Reports valid heartbeats from a speaker that is not in this speaker's {@link PeerSet}. */
   record Unknown(InetSocketAddress peer, long incarnation) implements Observation {}
 
-  /** A speaker that has the mesh key belongs to another cluster. */
+  /** Reports valid heartbeats from a speaker that belongs to another Akka cluster. */
   record ForeignCluster(InetSocketAddress peer, ClusterIdentity identity) implements Observation {}
 
-  /** A verified peer has sent a note. The content is not copied. */
+  /**
+   * Delivers a message that a peer has sent with {@link HeartbeatService#tell}. The content is not
+   * copied.
+   */
   record Noted(InetSocketAddress peer, byte[] content) implements Observation {}
 }

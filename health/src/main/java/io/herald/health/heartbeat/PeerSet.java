@@ -8,14 +8,18 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The peers of a node.
+ * The other speakers with which one speaker exchanges heartbeats.
  *
- * @param listed all other known speakers, whether cluster members or only discovered; each gets at
- *     least an occasional hello
- * @param watched the peers whose deadlines this node checks; they are also listed
+ * @param listed all other known speakers, whether they are cluster members or only discovered. Each
+ *     gets a heartbeat at least every 2 s
+ * @param watched the peers that this speaker suspects when their heartbeats miss the deadline. They
+ *     are also listed
  */
 public record PeerSet(Set<InetSocketAddress> listed, Set<InetSocketAddress> watched) {
-  /** Orders by address and then by port, so that every process iterates in the same order. */
+  /**
+   * Orders peers by IP address and then by port, so that every speaker iterates over them in the
+   * same order.
+   */
   static final Comparator<InetSocketAddress> ORDER =
       Comparator.comparing(
               (InetSocketAddress peer) -> peer.getAddress().getAddress(), Arrays::compareUnsigned)
@@ -23,7 +27,7 @@ public record PeerSet(Set<InetSocketAddress> listed, Set<InetSocketAddress> watc
 
   public static final PeerSet EMPTY = new PeerSet(Set.of(), Set.of());
 
-  /** Adds the watched peers to the listed ones. */
+  /** Sorts both sets, and adds the watched peers to the listed ones. */
   public PeerSet {
     Set<InetSocketAddress> all = sorted(listed);
     Set<InetSocketAddress> some = sorted(watched);
@@ -32,7 +36,7 @@ public record PeerSet(Set<InetSocketAddress> listed, Set<InetSocketAddress> watc
     watched = Collections.unmodifiableSet(some);
   }
 
-  /** Watches every peer. */
+  /** Returns a peer set in which all of {@code peers} are both listed and watched. */
   public static PeerSet watchAll(Set<InetSocketAddress> peers) {
     return new PeerSet(peers, peers);
   }
@@ -41,7 +45,7 @@ public record PeerSet(Set<InetSocketAddress> listed, Set<InetSocketAddress> watc
     for (InetSocketAddress peer : peers) {
       if (peer.isUnresolved() || peer.getPort() == 0) {
         throw new IllegalArgumentException(
-            "hello peer %s needs an IP address and a port".formatted(peer));
+            "heartbeat peer %s needs an IP address and a port".formatted(peer));
       }
     }
     Set<InetSocketAddress> sorted = new TreeSet<>(ORDER);

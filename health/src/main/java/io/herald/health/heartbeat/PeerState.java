@@ -11,14 +11,40 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The state of one peer, changed by the pure function {@link #step}. Times are nanoseconds since
- * this process started.
+ * The failure detector for one peer. It is an immutable state machine: {@link #step} takes an event
+ * and returns the next state and what to send and report. Times are nanoseconds since this process
+ * started.
  *
- * @param listed whether it is a known peer, rather than an unknown sender that has the key
- * @param watched whether this node checks its deadline
- * @param sender the process at this address, and what it said last
- * @param echo the peer's incarnation and sequence number to echo in the next hello
- * @param silence what has happened since its last hello
+ * <p>Each process has a random ID, its <i>incarnation</i>. A watched peer that has been alive is
+ * suspected on any of four signs, listed fastest first with the default times:
+ *
+ * <ol>
+ *   <li><b>A new incarnation.</b> Heartbeats from a new process show that the old one is dead.
+ *   <li><b>A closed port.</b> An ICMP error or a refused connection arrives. Neither is
+ *       authenticated, so another heartbeat is sent at once. The peer is suspected after a second
+ *       error, or after 20 ms without a reply.
+ *   <li><b>Silence.</b> After about 100 ms without a heartbeat, the peer's node is probed by TCP.
+ *       If neither the peer nor its kernel answers by 208 ms, the node has lost its power or its
+ *       link.
+ *   <li><b>A stall.</b> The kernel accepts the TCP probes, but the process stays silent for 1.5 s,
+ *       as in a long garbage collection.
+ * </ol>
+ *
+ * <p>The next valid heartbeat clears a suspicion, so forged ICMP has no lasting effect. A peer from
+ * which no heartbeat has ever arrived stays unknown, because a firewall looks the same.
+ *
+ * <p>A replayed heartbeat cannot keep a dead peer alive. Each heartbeat must echo this process's
+ * incarnation and have a higher sequence number than the last. A new incarnation is <i>verified</i>
+ * only when it also echoes a sequence number that this process sent within the last second, and the
+ * incarnation that it replaces is never accepted again. An attacker who can hold datagrams back can
+ * deliver them late, but controls the network anyway.
+ *
+ * @param listed whether the peer is in this speaker's {@link PeerSet}, rather than an unknown
+ *     sender that has the key
+ * @param watched whether this speaker checks the deadline for the peer's heartbeats
+ * @param sender the verified process at this address, as its newest heartbeat describes it
+ * @param echo the peer's incarnation and sequence number, to echo in the next heartbeat to it
+ * @param silence what has happened since the peer's last heartbeat
  */
 record PeerState(
     InetSocketAddress address,
@@ -29,28 +55,42 @@ record PeerState(
     Echo echo,
     Silence silence) {
 
-  /** A time in the distant past that can be subtracted from any time without overflow. */
+  /**
+   * The time of an event that has not happened. It lies in the distant past, and can be subtracted
+   * from any time without overflow.
+   */
   static final long NEVER = Long.MIN_VALUE / 2;
 
-  /** The maximum age of an echo that proves that a process is running now. */
+  /**
+   * The maximum age of the sequence number that a new peer process must echo to be accepted.
+   * Echoing such a recent number shows that the heartbeat is not a replay.
+   */
   static final long FRESH_MICROS = 1_000_000;
 
-  /** How long a subscription lasts without being repeated. */
+  /**
+   * How long this speaker keeps sending a heartbeat in every interval to a peer that has asked for
+   * that with the {@code subscribe} flag, if the peer does not ask again.
+   */
   static final long SUBSCRIPTION_NANOS = 10_000_000_000L;
 
-  /** A process and one of its sequence numbers; both 0 for none. */
+  /**
+   * The incarnation (random process ID) and the sequence number of a datagram from a peer. Both are
+   * 0 if none has arrived.
+   */
   record Echo(long incarnation, long sequence) {
     static final Echo NONE = new Echo(0, 0);
   }
 
   /**
-   * The verified process at an address, as its newest hello describes it.
+   * The process that runs at a peer's address, as its newest verified heartbeat describes it.
    *
-   * @param retiredIncarnation the previous process, which is never accepted again
-   * @param sequence of the newest hello. Each hello carries the full state, so older ones are
-   *     ignored
-   * @param subscribedUntil when its subscription to this node's hellos expires
-   * @param foreignCluster the foreign cluster last reported for it, or {@link ClusterIdentity#NONE}
+   * @param retiredIncarnation the random ID of the previous process there, whose heartbeats are
+   *     never accepted again
+   * @param sequence the sequence number of the newest heartbeat. Each heartbeat carries the
+   *     sender's full state, so older ones are ignored
+   * @param subscribedUntil when the peer's request for a heartbeat in every interval expires
+   * @param foreignCluster the peer's Akka cluster if that has been reported as different from this
+   *     speaker's, otherwise {@link ClusterIdentity#NONE}
    */
   record Sender(
       long incarnation,
@@ -60,7 +100,7 @@ record PeerState(
       long subscribedUntil,
       ClusterIdentity foreignCluster) {
 
-    /** No process has been verified yet. */
+    /** The sender at an address from which no verified heartbeat has arrived yet. */
     static final Sender NONE = new Sender(0, 0, -1, 0, NEVER, ClusterIdentity.NONE);
 
     Sender after(Heartbeat heartbeat, ClusterIdentity foreign, long now) {
@@ -85,12 +125,12 @@ record PeerState(
   }
 
   /**
-   * The time since the last hello.
+   * What has happened since a peer's last heartbeat.
    *
-   * @param heardAt when that hello arrived, or later if the deadline was extended
-   * @param restarted whether a pause of this process has restarted the deadline
-   * @param host the TCP probes of the peer's node
-   * @param refusedAt when the peer's port was first reported closed
+   * @param heardAt when that heartbeat arrived, or a later time if the deadline has been extended
+   * @param restarted whether a pause of this process has already restarted the deadline once
+   * @param host the TCP probes that have been sent to the peer's node
+   * @param refusedAt when an ICMP error or a refused connection first showed the peer's port closed
    */
   record Silence(long heardAt, boolean restarted, HostProbe host, OptionalLong refusedAt) {
 
@@ -107,9 +147,10 @@ record PeerState(
     }
 
     /**
-     * The first pause restarts the deadline, because the whole machine may have stood still and
-     * lost packets. Further ones only postpone it, or a starved speaker would never reach a
-     * verdict.
+     * Extends the peer's deadline after this process was paused for {@code nanos}. The first pause
+     * since the peer's last heartbeat restarts the deadline, because the whole machine may have
+     * stood still and lost packets. Each further pause adds only its own length, because a speaker
+     * that is paused again and again would otherwise never detect a failure.
      */
     Silence afterOwnStall(long nanos, long now) {
       return restarted
@@ -123,12 +164,12 @@ record PeerState(
   }
 
   /**
-   * The result of a step.
+   * The result of applying one event to a peer's state.
    *
-   * @param next the new state; the same object if nothing changed
+   * @param next the new state, which is the same object if nothing changed
    * @param observations the changes to report, in order
-   * @param send whether to send the peer a hello now
-   * @param probe whether to probe its node now
+   * @param send whether to send the peer a heartbeat now
+   * @param probe whether to probe the peer's node by TCP now
    */
   record Step(PeerState next, List<Observation> observations, boolean send, boolean probe) {
     Step(PeerState next, List<Observation> observations, boolean send) {
@@ -141,7 +182,10 @@ record PeerState(
         address, listed, false, UNKNOWN, Sender.NONE, Echo.NONE, Silence.since(NEVER));
   }
 
-  /** Returns the number of the verified process, or 0 if there is none yet. */
+  /**
+   * Returns the random ID of the peer's current process, or 0 if no verified heartbeat has arrived
+   * yet.
+   */
   long incarnation() {
     return sender.incarnation();
   }
@@ -163,7 +207,10 @@ record PeerState(
     return tick(now, self);
   }
 
-  /** Returns when to probe the peer's node or suspect the peer, unless a hello arrives first. */
+  /**
+   * Returns when to probe the peer's node or to suspect the peer, unless a heartbeat arrives first.
+   * Returns {@code Long.MAX_VALUE} if the peer is not watched or not alive.
+   */
   long checkAt(Self self) {
     if (!watched || !isAlive()) {
       return Long.MAX_VALUE;
@@ -176,7 +223,10 @@ record PeerState(
                 silence.heardAt(), deadlineNanos(self), stalledNanos(self), self.intervalNanos());
   }
 
-  /** Returns whether its port was reported closed since its last hello. */
+  /**
+   * Returns whether an ICMP error or a refused connection has shown the peer's port closed since
+   * its last heartbeat.
+   */
   boolean isRefused() {
     return silence.refusedAt().isPresent();
   }
@@ -194,19 +244,29 @@ record PeerState(
     return status == ALIVE || status == LEAVING;
   }
 
-  /** Returns whether either side watches the other, so that hellos are sent every interval. */
+  /**
+   * Returns whether this speaker watches the peer or the peer watches this speaker. In both cases
+   * the peer gets a heartbeat in every interval rather than every 2 s.
+   */
   boolean linked(long now) {
     return watched || sender.subscribedUntil() > now;
   }
 
-  /** Returns whether to ask for a reply: the last hello was unverified, or the port is closed. */
+  /**
+   * Returns whether the next heartbeat should ask the peer for an immediate reply. A reply is
+   * needed if the peer's last heartbeat might have been a replay, or if its port has been reported
+   * closed.
+   */
   boolean wantsReply() {
     return echo.incarnation() != incarnation()
         || echo.sequence() != sender.sequence()
         || isRefused();
   }
 
-  /** Returns whether both states have seen the same newest hello, verified or not. */
+  /**
+   * Returns whether the newest heartbeat from the peer is the same in both states. If a heartbeat
+   * leaves it unchanged, that heartbeat was ignored as a duplicate or a replay.
+   */
   boolean hasSameHeartbeatsAs(PeerState other) {
     return sender.sequence() == other.sender.sequence()
         && incarnation() == other.incarnation()
@@ -221,7 +281,9 @@ record PeerState(
       return noOutput(this);
     }
     Echo nextEcho = new Echo(heartbeat.incarnation(), heartbeat.sequence());
-    // A hello that does not echo our incarnation may be a replay of one for another receiver.
+    // Reply to the heartbeat without accepting it if it may be a replay: it does not echo this
+    // process's random ID, or it comes from a new process and echoes no recent sequence number. The
+    // reply gives a live peer the values to echo.
     if (heartbeat.echoIncarnation() != self.incarnation() || !(known || isFresh(heartbeat, now))) {
       return new Step(
           new PeerState(address, listed, watched, status, sender, nextEcho, silence),
@@ -270,7 +332,10 @@ record PeerState(
         : new Observation.Unknown(address, incarnation());
   }
 
-  /** Only a process that received one of our hellos in the last second can echo its number. */
+  /**
+   * Returns whether the heartbeat echoes a sequence number that this process sent within the last
+   * second. Only a running peer can do that, so such a heartbeat is not an old one replayed.
+   */
   private static boolean isFresh(Heartbeat heartbeat, long now) {
     long age = now / 1000 - heartbeat.echoSequence();
     return age >= -1000 && age <= FRESH_MICROS;
@@ -285,7 +350,10 @@ record PeerState(
         : new Step(with(silence.withRefusal(OptionalLong.of(now))), List.of(), true);
   }
 
-  /** The deadline of a peer starts when it begins to be watched. */
+  /**
+   * Starts or stops checking the peer's deadline. The deadline starts from now when watching
+   * begins, because an unwatched peer may have sent heartbeats only every 2 s.
+   */
   private Step watch(boolean watch, long now) {
     Silence next =
         watch && !watched && isAlive()
@@ -300,7 +368,8 @@ record PeerState(
     }
     long silentFor = now - silence.heardAt();
     if (!watched) {
-      // An unwatched peer is never suspected, but it must not count as alive forever.
+      // Reset an unwatched peer to unknown after three of its slow heartbeats are missing. Such a
+      // peer is never suspected, but it must not count as alive forever.
       long limit =
           3 * HeartbeatSettings.IDLE_INTERVAL.toNanos() + self.settings().deadline().toNanos();
       return silentFor > limit
@@ -331,7 +400,10 @@ record PeerState(
     return new Step(next, List.of(), false);
   }
 
-  /** Causes the peer's foreign cluster to be reported again. */
+  /**
+   * Returns this state without the record that the peer belongs to another Akka cluster. If the
+   * peer still does, its next heartbeat reports that again.
+   */
   PeerState forgetForeign() {
     return new PeerState(
         address, listed, watched, status, sender.withoutForeignCluster(), echo, silence);

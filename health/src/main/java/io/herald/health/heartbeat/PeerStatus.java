@@ -2,18 +2,24 @@ package io.herald.health.heartbeat;
 
 import java.util.Locale;
 
-/** A peer's status according to its heartbeats (hellos). */
+/** A peer's status according to its heartbeats. */
 public enum PeerStatus {
-  /** Never heard, or no longer watched. */
+  /**
+   * No heartbeat has ever arrived from the peer, or its heartbeats stopped while it was not
+   * watched.
+   */
   UNKNOWN,
-  /** Heard within the deadline. */
+  /** The peer's last heartbeat arrived within the deadline. */
   ALIVE,
-  /** Missed its deadline, or its process is known to be gone. */
+  /** The peer has missed its deadline, or its process is known to be gone. */
   DEAD,
-  /** Alive, and about to stop. */
+  /** The peer is alive, and its heartbeats say that it is about to stop. */
   LEAVING;
 
-  /** Returns the value in metrics and {@code /state}, which must stay the same. */
+  /**
+   * Returns the name of this status in metrics and {@code /state}. Users depend on these names, so
+   * they must not change.
+   */
   public String label() {
     return this == DEAD ? "suspected" : name().toLowerCase(Locale.ROOT);
   }

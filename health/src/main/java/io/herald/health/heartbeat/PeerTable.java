@@ -9,23 +9,34 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs the heartbeat (hello) protocol for all peers: passes events to each {@link PeerState},
- * schedules the hellos, and detects stalls of this process. It has no I/O, clock or thread. The
- * caller supplies the {@link Output} and a monotonic time in nanoseconds since process start. Not
- * thread-safe.
+ * Runs the heartbeat protocol for all peers: it passes events to each {@link PeerState}, schedules
+ * the outgoing heartbeats, and detects pauses of this process. Once per heartbeat interval, a
+ * <i>tick</i> sends the heartbeats and checks the deadlines.
+ *
+ * <p>The table has no I/O, clock or thread. The caller supplies the {@link Output} and a monotonic
+ * time in nanoseconds since the process started. Not thread-safe.
  */
 public final class PeerTable {
-  /** Receives the results, before the method that caused them returns. */
+  /**
+   * Receives the heartbeats to send, the probes to start and the observations to report. The table
+   * calls it synchronously, before the method that caused them returns.
+   */
   public interface Output {
     void send(InetSocketAddress peer, Heartbeat heartbeat);
 
-    /** Probes the peer's node, and calls {@link #hostAnswered} later if its kernel answers. */
+    /**
+     * Starts a TCP probe of the peer's node. If the node accepts the connection, the implementation
+     * calls {@link PeerTable#hostAnswered} later.
+     */
     void probe(InetSocketAddress peer);
 
     void observed(Observation observation);
   }
 
-  /** The most unlisted peers that are tracked. Further ones are answered but not stored. */
+  /**
+   * The most peers that are tracked although they are not in the {@link PeerSet}. Heartbeats from
+   * further such senders are answered, but no state is kept for them.
+   */
   static final int MAX_UNLISTED = 256;
 
   private static final long IDLE_INTERVAL_NANOS = HeartbeatSettings.IDLE_INTERVAL.toNanos();
@@ -42,13 +53,19 @@ public final class PeerTable {
   private long stalls;
   private long heardAt = PeerState.NEVER;
 
-  /** A peer's state, and the time of the next hello if neither side watches the other. */
+  /**
+   * One peer's state, with the time of the next slow heartbeat, which the peer gets every 2 s if
+   * neither side watches the other.
+   */
   private static final class Entry {
     PeerState state;
     long idleHeartbeatAt;
     final HeartbeatLoss loss = new HeartbeatLoss();
 
-    /** The process that sent the newest note, and its sequence number. */
+    /**
+     * The sender's process ID and the sequence number of the newest {@link Note} from this peer,
+     * which are kept to reject replays.
+     */
     PeerState.Echo newestNote = PeerState.Echo.NONE;
 
     Entry(PeerState state, long idleHeartbeatAt) {
@@ -58,7 +75,7 @@ public final class PeerTable {
   }
 
   /**
-   * Creates a table without peers, whose first tick is due {@code now}.
+   * Creates a table without peers. The first call of {@link #wake} is due at {@code now}.
    *
    * @param address this node's address as the peers know it
    * @param incarnation a random number, not 0, that identifies this process
@@ -83,17 +100,25 @@ public final class PeerTable {
     return Math.min(nextTick, nextCheck);
   }
 
-  /** Returns how often a tick was so late that all deadlines were extended. */
+  /**
+   * Returns how often this process was paused for so long that the deadlines of all peers were
+   * extended.
+   */
   public long stalls() {
     return stalls;
   }
 
-  /** Returns whether any peer's hello has arrived within the last two intervals. */
+  /**
+   * Returns whether a heartbeat from any peer has arrived within the last two heartbeat intervals.
+   */
   boolean hearsAnyPeer(long now) {
     return now - heardAt < 2 * self.intervalNanos();
   }
 
-  /** Checks the deadlines and sends due hellos. Pass in all received datagrams first. */
+  /**
+   * Checks the peers' deadlines, and sends the heartbeats that are due. The caller must first pass
+   * in all datagrams that it has received, or a live peer may be suspected.
+   */
   public void wake(long now) {
     if (now < nextTick) {
       checkDeadlines(now);
@@ -110,9 +135,9 @@ public final class PeerTable {
   }
 
   /**
-   * Moves the next tick forward to now if it is due within half an interval. All speakers thus
-   * converge on the same moments, and each wakes up once per interval instead of once per peer.
-   * This never delays a hello.
+   * Sends this speaker's next heartbeats early, right after a peer's heartbeat has arrived, if they
+   * are due within half an interval anyway. All speakers thus converge on the same moments, and
+   * each wakes up once per interval instead of once per peer. This never delays a heartbeat.
    */
   private void alignTick(Heartbeat heartbeat, long now) {
     boolean samePace = heartbeat.intervalMillis() == intervalMillis();
@@ -121,7 +146,10 @@ public final class PeerTable {
     }
   }
 
-  /** Handles an authentic hello from {@code from}. */
+  /**
+   * Handles a heartbeat whose signature is valid. Returns the heartbeat, or the {@link Rejection}
+   * that says why it was dropped.
+   */
   public Decoded received(InetSocketAddress from, Heartbeat heartbeat, long now) {
     if (!heartbeat.sender().equals(from) || heartbeat.incarnation() == self.incarnation()) {
       return Rejection.WRONG_ADDRESS;
@@ -146,7 +174,10 @@ public final class PeerTable {
     return heartbeat;
   }
 
-  /** Creates a note for the process at {@code peer}, unless none has been verified there. */
+  /**
+   * Creates a message that is addressed to the process running at {@code peer}. Returns nothing if
+   * no verified heartbeat has identified that process yet.
+   */
   Optional<Note> noteFor(InetSocketAddress peer, byte[] content, long now) {
     return Optional.ofNullable(peers.get(peer))
         .map(entry -> entry.state.incarnation())
@@ -155,8 +186,10 @@ public final class PeerTable {
   }
 
   /**
-   * Handles an authentic note. It is reported only if it is new, addressed to this process, and
-   * from a verified peer that is alive. So {@link Observation.Alive} always precedes its notes.
+   * Handles a peer's message whose signature is valid, and returns it or the {@link Rejection} that
+   * says why it was dropped. The message is delivered only if it is new, addressed to this process,
+   * and from a peer process that counts as alive. The listener therefore always gets {@link
+   * Observation.Alive} before a peer's messages.
    */
   Decoded received(InetSocketAddress from, Note note) {
     Entry entry = peers.get(from);
@@ -177,7 +210,7 @@ public final class PeerTable {
     return note;
   }
 
-  /** Handles an ICMP port-unreachable error or a refused connection. */
+  /** Handles an ICMP port-unreachable error or a refused TCP connection from the peer's node. */
   public void unreachable(InetSocketAddress peer, long now) {
     Entry entry = peers.get(peer);
     if (entry != null) {
@@ -193,7 +226,10 @@ public final class PeerTable {
     }
   }
 
-  /** Sets the peers. One that is no longer listed is forgotten without an observation. */
+  /**
+   * Replaces the set of peers. The state of a peer that is no longer in the set is dropped, and the
+   * listener is not told.
+   */
   public void peersChanged(PeerSet set, long now) {
     peers
         .values()
@@ -214,7 +250,9 @@ public final class PeerTable {
     nextTick = Math.min(nextTick, now + self.intervalNanos());
   }
 
-  /** Tells all peers, now and in every later hello, whether this speaker is about to stop. */
+  /**
+   * Tells all peers, at once and in every later heartbeat, whether this speaker is about to stop.
+   */
   public void setLeaving(boolean leaving, long now) {
     this.leaving = leaving;
     for (Entry entry : peers.values()) {
@@ -224,13 +262,19 @@ public final class PeerTable {
     }
   }
 
-  /** Sets the cluster that this speaker belongs to. */
+  /**
+   * Sets the Akka cluster that this speaker belongs to. Each peer in another cluster is reported
+   * again with its next heartbeat.
+   */
   public void cluster(ClusterIdentity cluster, long now) {
     updateSelf(cluster, now);
     peers.values().forEach(entry -> entry.state = entry.state.forgetForeign());
   }
 
-  /** Returns all peers, including unlisted ones. */
+  /**
+   * Returns a snapshot of all peers, including those that send heartbeats without being in the
+   * {@link PeerSet}.
+   */
   public List<PeerView> peers(long now) {
     List<PeerView> views = new ArrayList<>(peers.size());
     for (Entry entry : peers.values()) {
@@ -267,7 +311,10 @@ public final class PeerTable {
     scheduleCheck();
   }
 
-  /** Checks between ticks whether a deadline has passed or an ICMP error is confirmed. */
+  /**
+   * Probes or suspects the peers whose time for that falls between two regular heartbeat ticks, so
+   * that the detection does not wait for the next tick.
+   */
   private void checkDeadlines(long now) {
     if (now >= nextCheck) {
       peers.values().forEach(entry -> apply(entry, PeerEvent.TICK, now));
@@ -275,7 +322,10 @@ public final class PeerTable {
     }
   }
 
-  /** Hellos only postpone deadlines, so the result stays valid until the next tick. */
+  /**
+   * Computes the earliest time at which any peer has to be probed or suspected. Arriving heartbeats
+   * only postpone that time, so it need not be computed again before the next regular tick.
+   */
   private void scheduleCheck() {
     nextCheck = Long.MAX_VALUE;
     for (Entry entry : peers.values()) {

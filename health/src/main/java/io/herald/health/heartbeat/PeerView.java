@@ -3,14 +3,16 @@ package io.herald.health.heartbeat;
 import java.net.InetSocketAddress;
 
 /**
- * One peer, as metrics and status routes show it.
+ * A snapshot of one heartbeat peer, as metrics and the status endpoints show it.
  *
- * @param listed whether it is a known peer, rather than an unknown sender that has the key
- * @param watched whether this node checks its deadline
- * @param watchesUs whether it has subscribed to this node's hellos
- * @param incarnation its verified process, or 0
- * @param cluster its cluster if that is foreign, otherwise {@link ClusterIdentity#NONE}
- * @param lossPercent the share of its recent hellos that were lost
+ * @param listed whether the peer is in this speaker's {@link PeerSet}, rather than an unknown
+ *     sender that has the key
+ * @param watched whether this speaker checks the deadline for the peer's heartbeats
+ * @param watchesUs whether the peer has asked this speaker for a heartbeat in every interval
+ * @param incarnation the random ID of the peer's process, or 0 if it is unknown
+ * @param cluster the peer's Akka cluster if it differs from this speaker's, otherwise {@link
+ *     ClusterIdentity#NONE}
+ * @param lossPercent the share of the peer's recent heartbeats that were lost
  */
 public record PeerView(
     InetSocketAddress peer,

@@ -1,21 +1,38 @@
 package io.herald.health.heartbeat;
 
-/** Why a datagram was dropped. Such datagrams are counted and never answered. */
+/**
+ * The reason why a datagram on the heartbeat port was dropped. Such datagrams are counted and never
+ * answered. The names of the constants are released as metric labels, and must not change.
+ */
 public enum Rejection implements Decoded {
-  /** Too short or too long to be a hello. */
+  /** The datagram is too short or too long to be a heartbeat or a peer's message. */
   LENGTH,
-  /** The magic number or the version is wrong. */
+  /**
+   * The datagram's magic number or version is wrong. "Hello" is the heartbeat's name in metrics.
+   */
   NOT_A_HELLO,
-  /** Signed with an unknown key: that of another mesh, or from a failed rotation. */
+  /**
+   * The datagram is signed with an unknown key, such as that of another Herald installation or one
+   * left from a failed key rotation.
+   */
   UNKNOWN_KEY,
-  /** The key is known, but the signature is wrong. */
+  /** The datagram names a known key, but its signature is wrong. */
   FORGED,
-  /** Authentic, with a field out of range. */
+  /** The datagram has a valid signature, but a field is out of range. */
   BAD_FIELD,
-  /** Authentic, but it did not come from the address that it names. */
+  /**
+   * The datagram has a valid signature, but the sender or receiver that it names is not the actual
+   * one.
+   */
   WRONG_ADDRESS,
-  /** An authentic note from a process that is considered dead: its hello has to come first. */
+  /**
+   * The datagram is a valid message from a peer that is considered dead. A heartbeat from that peer
+   * has to arrive first.
+   */
   UNHEARD,
-  /** Authentic, but a duplicate or older than one that was already received. */
+  /**
+   * The datagram has a valid signature, but it is a duplicate, or older than one that has already
+   * arrived.
+   */
   REPLAYED
 }

@@ -1,5 +1,10 @@
 package io.herald.health.heartbeat;
 
-/** The local state that a {@link PeerState} depends on: this process and its current interval. */
+/**
+ * The facts about this speaker's own process that a {@link PeerState} needs.
+ *
+ * @param incarnation the random ID of this process
+ * @param intervalNanos the current heartbeat interval, which may be longer than the configured one
+ */
 record Self(
     long incarnation, ClusterIdentity cluster, long intervalNanos, HeartbeatSettings settings) {}

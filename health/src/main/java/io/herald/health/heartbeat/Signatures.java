@@ -8,11 +8,12 @@ import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs and verifies datagrams. A datagram ends with the leftmost 16 bytes of the HMAC-SHA256 (RFC
- * 2104) of all preceding bytes, and has the key's id in bytes 4 to 7. Not thread-safe.
+ * Signs and verifies the datagrams on the heartbeat port. A datagram has the key's ID in bytes 4 to
+ * 7, and ends with the leftmost 16 bytes of the HMAC-SHA256 (RFC 2104) of all preceding bytes. Not
+ * thread-safe.
  */
 final class Signatures {
-  /** The length of a signature. */
+  /** The length of a signature in bytes. */
   static final int BYTES = 16;
 
   private static final int KEY_ID_AT = 4;
@@ -50,14 +51,17 @@ final class Signatures {
     int end = start + length - BYTES;
     in.get(end, received);
     digest(mac, in, start, end);
-    int difference = 0; // The comparison takes constant time.
+    int difference = 0; // Compare all bytes, so that the timing reveals nothing.
     for (int i = 0; i < BYTES; i++) {
       difference |= digest[i] ^ received[i];
     }
     return difference == 0 ? null : Rejection.FORGED;
   }
 
-  /** Leaves the HMAC of the bytes from {@code start} to {@code end} in {@link #digest}. */
+  /**
+   * Computes the HMAC of the bytes from {@code start} to {@code end}, and stores it in the field
+   * {@code digest}. The buffer's position and limit are preserved.
+   */
   private void digest(Mac mac, ByteBuffer bytes, int start, int end) {
     int position = bytes.position();
     int limit = bytes.limit();

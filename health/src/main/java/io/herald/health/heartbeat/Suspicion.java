@@ -1,13 +1,24 @@
 package io.herald.health.heartbeat;
 
-/** Why a peer is considered dead. */
+/** The reason why a peer is considered dead. */
 public enum Suspicion {
-  /** Neither the peer nor its node answered within the deadline, as after a power failure. */
+  /**
+   * Neither a heartbeat nor an answer to a TCP probe arrived within the deadline, as after a power
+   * failure.
+   */
   SILENT,
-  /** Its node answers, but the process has been paused for longer than the stalled deadline. */
+  /**
+   * The peer's node accepts TCP connections, but its process has sent no heartbeat for longer than
+   * the deadline for a stalled process.
+   */
   STALLED,
-  /** Its node answers that no process listens on the port. */
+  /**
+   * The peer's node reports, by ICMP or by refusing a TCP connection, that no process listens on
+   * the peer's port.
+   */
   PORT_UNREACHABLE,
-  /** A new process was verified at the address, so the previous one is gone. */
+  /**
+   * Heartbeats arrive from a new process at the peer's address, so the previous process is gone.
+   */
   NEW_INCARNATION
 }

@@ -8,32 +8,37 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides which peers a node watches.
+ * Decides which peers a speaker watches, that is, from which it requests a heartbeat in every
+ * interval in order to detect their failure.
  *
  * <p>With up to {@code everyoneUpTo} nodes, every node watches every other, which also works before
- * there is a plan. In larger clusters that would take N² links, and a node only needs to watch the
- * nodes that it would take over from. So for each address for which it has rank 1 to {@code depth},
- * it watches all candidates ahead of it. It also watches the next {@code ring} nodes in address
- * order, so that even a node that owns nothing is watched.
+ * there is a plan. In larger clusters the number of heartbeats would grow with N², and a node only
+ * needs to watch the nodes from which it would take over. So for each address for which it is among
+ * the first {@code depth} standbys, it watches the owner and the standbys ahead of it. It also
+ * watches the next {@code ring} nodes in the order of their IP addresses, so that even a node that
+ * owns nothing is watched.
  *
- * <p>If an owner's standbys come from a few nodes, each node has a handful of links whatever the
+ * <p>If an owner's standbys come from a few nodes, each node watches only a handful, whatever the
  * cluster's size. In the worst case each pair of nodes shares an address, and {@link
  * HeartbeatSettings#PACKETS_PER_SECOND} stretches the interval.
  *
  * @param everyoneUpTo the largest cluster, including this node, in which all nodes watch each other
- * @param depth how many standbys watch an address's owner; later ones wait for a new plan
- * @param ring how many successors to watch in addition
+ * @param depth how many standbys watch an address's owner. Later standbys wait for a new plan
+ * @param ring how many of the following nodes, in the order of their IP addresses, each node
+ *     watches in addition
  */
 public record WatchPlan(int everyoneUpTo, int depth, int ring) {
   public static final WatchPlan DEFAULTS = new WatchPlan(12, 2, 2);
 
   /**
-   * Returns the peers of {@code self}.
+   * Returns the peers to which the speaker at {@code self} sends heartbeats, and those that it
+   * watches.
    *
-   * @param self this node's hello address
-   * @param members the hello addresses of the cluster's members, with or without {@code self}
-   * @param discovered other addresses that may have a speaker; they are listed but not watched
-   * @param candidateLists the candidates of each address, owner first; duplicates may be omitted
+   * @param members the heartbeat addresses of the cluster's speakers, with or without {@code self}
+   * @param discovered other addresses that may have a speaker. They get heartbeats but are not
+   *     watched
+   * @param candidateLists the owner and then the standbys of each Service address. Duplicate lists
+   *     may be omitted
    */
   public PeerSet peersOf(
       InetSocketAddress self,

@@ -5,30 +5,62 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The results of the checks of a node whose speaker is down, and the verdict that follows.
+ * The results of the kubelet check and the forwarding check for a node whose speaker is down. Each
+ * watching speaker decides from its own results whether the node has failed.
  *
- * @param kubelet the latest result
+ * <p>How long the kubelet may stay unresponsive depends on the forwarding probes to the API
+ * server's Service through that node:
+ *
+ * <pre>
+ * the kubelet              probes lost   result unknown   probes answered
+ * refuses connections      2 s           5 s              30 s
+ * accepts, but is silent   7 s           7 s              7 s
+ * is unreachable           2 s           no limit         no limit
+ * </pre>
+ *
+ * <p>The last row separates a node that has lost the pods' network from one that has lost only a
+ * management network. The former may still answer ARP on the LAN while it receives no messages from
+ * the other speakers. Its standby therefore ignores those answers, and the node gives an address up
+ * when it has been isolated for 1.5 s and sees another node announce the address.
+ *
+ * @param kubelet the result of the latest kubelet probe
  * @param kubeletDownFor for how many nanoseconds no kubelet probe has been answered
- * @param kubeletSeen whether its port was ever open. If not, a firewall may block it
+ * @param kubeletSeen whether the kubelet's port has ever been open. If not, a firewall may block
+ *     the port, so the node cannot fail the kubelet check
  */
 record CheckResults(
     Kubelet kubelet, long kubeletDownFor, boolean kubeletSeen, Forwarding forwarding) {
 
   static final CheckResults NONE = new CheckResults(Kubelet.ANSWERS, 0, false, Forwarding.UNKNOWN);
 
-  /** Applies when lost probes confirm that something is wrong with the node. */
+  /**
+   * How long a node's kubelet may refuse connections or be unreachable before the node fails, if
+   * forwarding probes through that node are lost too.
+   */
   private static final Duration CONFIRMED_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Applies when there is nothing to probe. */
+  /**
+   * How long a node's kubelet may refuse connections before the node fails, if the forwarding check
+   * has no result for that node.
+   */
   private static final Duration UNCONFIRMED_TIMEOUT = Duration.ofSeconds(5);
 
-  /** An overloaded node answers late, so this is longer than for a closed port. */
+  /**
+   * How long a node's kubelet may accept connections without answering before the node fails. This
+   * is longer than the 2 to 5 s for a closed port, because an overloaded node answers late.
+   */
   private static final Duration HANG_TIMEOUT = Duration.ofSeconds(7);
 
-  /** A node that still forwards gets time to restart its kubelet. */
+  /**
+   * How long a node's kubelet may refuse connections before the node fails, if the node still
+   * forwards traffic. This leaves time to restart the kubelet.
+   */
   private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Adds a kubelet probe; {@code elapsed} is the time that it accounts for. */
+  /**
+   * Returns these results with one more kubelet probe. If the kubelet did not answer, its downtime
+   * grows by {@code elapsed} nanoseconds.
+   */
   CheckResults kubelet(Kubelet result, long elapsed) {
     boolean open = result == Kubelet.ANSWERS || result == Kubelet.HANGS;
     long down = result == Kubelet.ANSWERS ? 0 : kubeletDownFor + elapsed;
@@ -39,7 +71,9 @@ record CheckResults(
     return new CheckResults(kubelet, kubeletDownFor, kubeletSeen, result);
   }
 
-  /** Forgets that kubelet probes have failed. */
+  /**
+   * Returns these results with the kubelet's downtime set back to zero, as if it had just answered.
+   */
   CheckResults reset() {
     return new CheckResults(Kubelet.ANSWERS, 0, kubeletSeen, forwarding);
   }
@@ -59,7 +93,8 @@ record CheckResults(
       case ANSWERS -> Optional.empty();
       case HANGS -> Optional.of(HANG_TIMEOUT);
       case STOPPED -> Optional.of(lossy ? CONFIRMED_TIMEOUT : otherwise);
-      // Without lost probes, only a network that carries no Service traffic has failed.
+      // Fail a node with an unreachable kubelet only if forwarding probes are lost too. Otherwise
+      // only a management network, which carries no Service traffic, has failed.
       case UNREACHABLE -> lossy ? Optional.of(CONFIRMED_TIMEOUT) : Optional.empty();
     };
   }

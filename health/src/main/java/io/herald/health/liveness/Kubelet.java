@@ -3,9 +3,11 @@ package io.herald.health.liveness;
 /** The result of a TLS handshake with another node's kubelet. */
 public enum Kubelet {
   ANSWERS,
-  /** The kernel accepts the connection, but the kubelet does not answer. */
+  /**
+   * The node's kernel accepts the connection, but the kubelet does not answer the TLS handshake.
+   */
   HANGS,
-  /** Nothing listens on its port. */
+  /** The node refuses the connection, because no process listens on the kubelet's port. */
   STOPPED,
   UNREACHABLE
 }

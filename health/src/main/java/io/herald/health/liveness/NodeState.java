@@ -5,40 +5,60 @@ import io.herald.model.nodes.NodeStatus;
 import java.time.Duration;
 
 /**
- * The state of one other node. Each step returns a new state; times are those of {@link
+ * The state of one other node, from which this speaker decides whether to stand in for the node or
+ * to treat it as down. Each transition returns a new state. Times are those of {@link
  * System#nanoTime}.
  *
  * <p>A node that has just booted looks like one whose speaker is down: its kernel answers, but it
- * forwards nothing yet. So this speaker stands in only for a node whose uptime it knows to be
- * continuous. If it never heard the node's speaker, it accepts confirmation from another speaker or
- * from the node's kubelet, which starts long after the kernel. Otherwise speakers that crash one
- * after the other would take each other's addresses when they return.
+ * forwards nothing yet. So this speaker stands in only for a node that it knows to have run without
+ * interruption. If it has never received a heartbeat from the node, it accepts a confirmation from
+ * another speaker or from the node's kubelet, which starts long after the kernel. Without that,
+ * speakers that crash one after the other would take each other's addresses when they return.
  *
- * @param heartbeat what the hello says about the node's speaker
- * @param kernelAnswers whether it has answered on the speaker's port since the last hello
- * @param since when the speaker went down or came back
+ * @param heartbeat the status of the node's speaker according to its heartbeats
+ * @param kernelAnswers whether the node's kernel has accepted or refused a connection to the
+ *     speaker's port since the last heartbeat
+ * @param since when the node's speaker went down or came back
  */
 public record NodeState(
     HeartbeatStatus heartbeat, Uptime uptime, boolean kernelAnswers, long since) {
 
-  /** Whether the node has worked without interruption since its speaker was last heard. */
+  /**
+   * Says whether a node has worked without interruption since the last heartbeat from its speaker.
+   */
   public enum Uptime {
     UNKNOWN,
     CONTINUOUS,
-    /** Its kernel was silent, or it failed a check. */
+    /**
+     * The node has stopped answering ARP or NDP, or has failed a health check, since its last
+     * heartbeat.
+     */
     BROKEN
   }
 
-  /** After this time the addresses move. The speaker's report is forgotten after ten minutes. */
+  /**
+   * The longest time for which this speaker stands in for a node. After that the node counts as
+   * down and its addresses move, well before its speaker's report expires after ten minutes.
+   */
   static final Duration MAX_STAND_IN = Duration.ofMinutes(5);
 
-  /** Time for a returning speaker to read the plan and answer for its addresses again. */
+  /**
+   * How long this speaker keeps standing in after a node's speaker has returned. The returning
+   * speaker needs that time to read the plan and answer for its addresses again.
+   */
   static final Duration RETURN = Duration.ofSeconds(10);
 
-  /** After this time a speaker has the plan and watches its peers. */
+  /**
+   * How long a speaker must have been up before it can be assumed to have the plan and to watch its
+   * peers' heartbeats.
+   */
   static final Duration STEADY = Duration.ofSeconds(30);
 
-  /** Time for a starting speaker to learn from the others which speakers are down. */
+  /**
+   * How long a speaker waits for confirmation that a node is up, if it has never received that
+   * node's heartbeats. This lets a speaker that has just started find out which nodes lack only
+   * their speaker.
+   */
   public static final Duration STARTUP_GRACE = Duration.ofSeconds(2);
 
   static final NodeState UNKNOWN = new NodeState(HeartbeatStatus.UNKNOWN, Uptime.UNKNOWN, false, 0);
@@ -47,13 +67,16 @@ public record NodeState(
     return switch (next) {
       case UNKNOWN -> uptime == Uptime.CONTINUOUS && !heartbeat.isHeard() ? this : UNKNOWN;
       case HEARD -> {
-        // A speaker that is new to this one, or no longer leaving, needs no time to return.
+        // Start the RETURN period, in which this speaker keeps standing in, only if the node's
+        // speaker was down. Backdate the time to skip that period for a speaker that is seen for
+        // the first time or has cancelled its shutdown.
         long back = isSpeakerDown() ? now : now - RETURN.toNanos();
         yield new NodeState(next, Uptime.CONTINUOUS, true, heartbeat == next ? since : back);
       }
       case LEAVING -> new NodeState(next, Uptime.CONTINUOUS, true, heartbeat == next ? since : now);
       case NO_PROCESS, RESTARTED -> down(next, true, now);
-      // If the speaker was already down, only the ARP probe can declare the node dead.
+      // Keep counting the node's kernel as alive if its speaker was already down or leaving. From
+      // then on, only unanswered ARP or NDP probes show that the node itself has died.
       case SILENT ->
           down(
               next,
@@ -71,8 +94,9 @@ public record NodeState(
   }
 
   /**
-   * The node stopped answering ARP probes, or failed a check. If its speaker is heard, the fault is
-   * on this node, which then only stops standing in.
+   * Returns the state after the node has stopped answering ARP or NDP probes, or has failed a
+   * health check. The node then counts as down. If its heartbeats still arrive, the fault is more
+   * likely on this speaker's side, so this speaker only stops standing in for the node.
    */
   NodeState interrupted(long now) {
     return heartbeat == HeartbeatStatus.HEARD
@@ -80,19 +104,29 @@ public record NodeState(
         : new NodeState(heartbeat, uptime == Uptime.UNKNOWN ? uptime : Uptime.BROKEN, false, since);
   }
 
-  /** Another speaker or the kubelet confirms that the node is up. Own observations prevail. */
+  /**
+   * Returns the state after another speaker or the node's kubelet has confirmed that the node is
+   * up. The confirmation is ignored if this speaker knows the node's uptime from its own
+   * observations.
+   */
   NodeState confirmed(long now) {
     return uptime == Uptime.UNKNOWN
         ? new NodeState(heartbeat, Uptime.CONTINUOUS, true, isSpeakerDown() ? since : now)
         : this;
   }
 
-  /** Whether the process that joined the cluster is not heard. */
+  /**
+   * Returns whether the node's speaker is down: its heartbeats have stopped, or they come from a
+   * new process that has not joined the cluster yet.
+   */
   public boolean isSpeakerDown() {
     return heartbeat.isMissed() || heartbeat == HeartbeatStatus.RESTARTED;
   }
 
-  /** Whether the speaker has been up for a while and is not leaving. */
+  /**
+   * Returns whether the node's speaker has been up for long enough to have the plan, and is not
+   * shutting down.
+   */
   public boolean isSteady(long now) {
     return heartbeat == HeartbeatStatus.HEARD && now - since > STEADY.toNanos();
   }
@@ -101,7 +135,10 @@ public record NodeState(
     return isSpeakerDown() && uptime == Uptime.UNKNOWN && now - since < STARTUP_GRACE.toNanos();
   }
 
-  /** The node's status if this speaker can stand in for it. */
+  /**
+   * Returns the node's status, assuming that this speaker is able to stand in. A node that works
+   * without its speaker is then {@code SPEAKER_DOWN} rather than {@code NODE_DOWN}.
+   */
   public NodeStatus status(long now) {
     if (awaitsConfirmation(now)) {
       return NodeStatus.UNKNOWN;
@@ -122,8 +159,9 @@ public record NodeState(
   }
 
   /**
-   * Whether to answer for the node's addresses. That begins while its speaker is leaving and ends
-   * after it is back or another node announces, so that no request is lost in between.
+   * Returns whether this speaker should answer ARP and NDP for the node's addresses. So that no
+   * request goes unanswered, it begins while the node's speaker is still shutting down, and
+   * continues until 10 s after that speaker is back or until another node announces the addresses.
    */
   public boolean standsIn(long now) {
     boolean down = isSpeakerDown() || heartbeat == HeartbeatStatus.LEAVING;

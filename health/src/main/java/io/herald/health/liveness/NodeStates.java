@@ -19,16 +19,31 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/** Collects the evidence about all other nodes and derives their state. Not thread-safe. */
+/**
+ * Collects the heartbeat statuses and probe results of all other nodes, and derives the {@link
+ * NodeView} from them. It does no I/O. Not thread-safe.
+ *
+ * <p>It also schedules the kubelet check. That check is a TLS handshake, because a kernel accepts
+ * connections even for a process that hangs. It counts only while a node's heartbeats are missing,
+ * so a kubelet that restarts beside a running speaker has no effect. {@link CheckResults} has the
+ * time limits.
+ */
 public final class NodeStates {
 
   /** The time between successful kubelet probes of a node whose speaker is down. */
   private static final Duration KUBELET_INTERVAL = Duration.ofSeconds(1);
 
-  /** The time between attempts to reach a healthy node's kubelet for the first time. */
+  /**
+   * The time between probes of a healthy node's kubelet, until its port has been found open once.
+   * The kubelet check later counts only for a node whose port was open before.
+   */
   private static final Duration FIRST_CONTACT_INTERVAL = Duration.ofSeconds(30);
 
-  /** One failed probe counts for this long at most, in case this process was paused. */
+  /**
+   * The most that one failed probe adds to a kubelet's measured downtime. Without this limit, a
+   * pause of this process would count against the probed node. Earlier failed probes still count
+   * after a pause.
+   */
   private static final Duration MAX_PROBE_WEIGHT = Duration.ofMillis(1600);
 
   private static final class Tracked {
@@ -37,10 +52,16 @@ public final class NodeStates {
     CheckResults checks = CheckResults.NONE;
     Optional<NodeFailure.Check> failed = Optional.empty();
 
-    /** Whether its kernel answered after its speaker was lost, which rules out a power failure. */
+    /**
+     * True if the node's kernel has answered since its heartbeats stopped, which rules out a power
+     * failure.
+     */
     boolean kernelAlive;
 
-    /** Whether only the cluster's failure detector declares it down. */
+    /**
+     * True if the node has no heartbeat status and counts as down only because Akka's failure
+     * detector cannot reach it.
+     */
     boolean unreachable;
 
     boolean probing;
@@ -61,9 +82,10 @@ public final class NodeStates {
   private NodeView view = NodeView.EMPTY;
 
   /**
-   * Starts without evidence.
+   * Creates the node states for the speaker on the node {@code self}.
    *
-   * @param canStandIn if false, a node whose speaker is down counts as down
+   * @param canStandIn whether this speaker can act as a stand-in. If not, a node whose speaker is
+   *     down counts as down itself
    * @param takeoverDelay how long a node keeps its addresses after it has gone down or failed a
    *     check
    */
@@ -75,7 +97,7 @@ public final class NodeStates {
     this.nanoTime = nanoTime;
   }
 
-  /** Starts without evidence, and delays no takeover. */
+  /** Creates the node states for a speaker that has no takeover delay. */
   public NodeStates(String self, boolean canStandIn, LongSupplier nanoTime) {
     this(self, canStandIn, Duration.ZERO, nanoTime);
   }
@@ -84,32 +106,34 @@ public final class NodeStates {
     return nodes.computeIfAbsent(name, unused -> new Tracked());
   }
 
-  // ---- evidence
-
   public void reports(Map<String, SpeakerReport> next) {
     reports = next;
   }
 
-  /** Sets the state of the nodes that run no speaker. */
+  /** Replaces the probe results of the nodes that run no speaker. */
   public void speakerless(Map<String, SpeakerlessNode> next) {
     speakerless = next;
   }
 
-  /** Sets the cluster's Nodes. */
+  /** Replaces the list of the cluster's Nodes, which shows which nodes have been deleted. */
   public void listed(NodeList next) {
     list = next;
   }
 
-  /** Sets the nodes whose hello is watched. */
+  /**
+   * Replaces the names of the nodes whose heartbeats this speaker watches for a missed deadline.
+   */
   public void watch(Set<String> names) {
     watched = names;
   }
 
   /**
-   * Records what the hello says about a node's speaker. A new process is not the owner in the plan
-   * until its report shows that it has joined the cluster.
+   * Records the status of a node's speaker according to its heartbeats. Heartbeats from another
+   * process than the one in the node's report are recorded as {@code RESTARTED}, because a new
+   * process cannot announce the node's addresses until it has joined the cluster and published its
+   * own report.
    *
-   * @param process the number of the process that is heard
+   * @param process the random ID of the process that sends the heartbeats, or 0 if none arrive
    */
   public void heartbeat(String name, HeartbeatStatus status, long process) {
     SpeakerReport report = reports.get(name);
@@ -131,24 +155,33 @@ public final class NodeStates {
     }
   }
 
-  /** Records that no speaker is heard any more. Takeovers then wait for {@link #lanChecked}. */
+  /**
+   * Records that heartbeats no longer arrive from any speaker. Takeovers then wait until {@link
+   * #lanChecked} shows that this node is not the one that is cut off.
+   */
   public void lostContact() {
     connectivity.lostContact(nanoTime.getAsLong());
   }
 
-  /** Records the result of a check that {@link #needsLanCheck} asked for. */
+  /**
+   * Records the result of a check of whether this node still reaches the LAN. The caller repeats
+   * that check while {@link #needsLanCheck} returns true.
+   */
   public void lanChecked(OwnConnectivity.Lan result) {
     connectivity.checked(result, watched.size() < 2, nanoTime.getAsLong());
   }
 
-  /** Returns whether this node may be cut off. */
+  /**
+   * Returns whether this node may be cut off, so that the caller has to check whether it still
+   * reaches the LAN.
+   */
   public boolean needsLanCheck() {
     return connectivity.needsCheck();
   }
 
   /**
-   * Sets the nodes that the cluster's slower failure detector does not reach. It counts only for a
-   * node that the hello knows nothing about, which may have died before this speaker started.
+   * Sets the nodes that Akka's failure detector cannot reach. That slower detector counts only for
+   * a node without a heartbeat status, such as one that died before this speaker started.
    */
   public void unreachable(Set<String> names) {
     names.forEach(this::node);
@@ -165,8 +198,9 @@ public final class NodeStates {
   }
 
   /**
-   * Records the result of the ARP or NDP probes for a node's own address. An answer does not prove
-   * that the node works, since a node without routes answers too.
+   * Records the result of the ARP or NDP probes for a node's own address. A node that does not
+   * answer counts as down. An answer shows only that its kernel runs, since a node without routes
+   * answers too.
    */
   public void neighborProbe(String name, boolean answered) {
     Tracked node = node(name);
@@ -176,13 +210,19 @@ public final class NodeStates {
     }
   }
 
-  /** Another speaker, or the node's kubelet, confirms that a node is up. */
+  /**
+   * Records that another speaker or the node's kubelet has confirmed that a node is up. This
+   * speaker may then stand in for the node even if it has never received its heartbeats.
+   */
   public void confirmed(String name) {
     Tracked node = node(name);
     node.state = node.state.confirmed(nanoTime.getAsLong());
   }
 
-  /** Records the results of the forwarding check; a missing node has none. */
+  /**
+   * Replaces the results of the forwarding check, by node name. The result is unknown for a node
+   * that is not in the map.
+   */
   public void forwarding(Map<String, Forwarding> results) {
     nodes.forEach(
         (name, node) -> {
@@ -191,7 +231,7 @@ public final class NodeStates {
         });
   }
 
-  /** Records the result of a probe that {@link #kubeletsToProbe} asked for. */
+  /** Records the result of probing the kubelet of a node that {@link #kubeletsToProbe} returned. */
   public void kubelet(String name, Kubelet result) {
     long now = nanoTime.getAsLong();
     Tracked node = node(name);
@@ -199,7 +239,9 @@ public final class NodeStates {
     node.probing = false;
     node.probedAt = Optional.of(now);
     node.checks = node.checks.kubelet(result, elapsed);
-    // A node that hears only a minority cannot tell whose network has failed.
+    // Discard the kubelet's downtime if the node's heartbeats are not missing. Also discard it if
+    // the kubelet is unreachable while this node receives heartbeats from only a minority, because
+    // this node's own network may then be at fault.
     if (!node.heartbeat.isMissed() || (result == Kubelet.UNREACHABLE && !hearsMajority())) {
       node.checks = node.checks.reset();
     }
@@ -226,9 +268,10 @@ public final class NodeStates {
     return node.heartbeat.isMissed() && node.kernelAlive;
   }
 
-  // ---- probes that are due
-
-  /** The reports of the nodes whose kubelets are to be probed now. Each probe needs a result. */
+  /**
+   * Returns the reports of the nodes whose kubelets are due for a probe. The caller must pass each
+   * result to {@link #kubelet}, because a node is not returned again until then.
+   */
   public List<SpeakerReport> kubeletsToProbe() {
     long now = nanoTime.getAsLong();
     List<SpeakerReport> due = new ArrayList<>();
@@ -256,7 +299,11 @@ public final class NodeStates {
         && waited >= FIRST_CONTACT_INTERVAL.toNanos();
   }
 
-  /** The reports of the nodes that this speaker never heard, and that may only lack a speaker. */
+  /**
+   * Returns the reports of the nodes that seem down and whose heartbeats this speaker has never
+   * received. Such a node may lack only its speaker, so the caller tests whether its kubelet's port
+   * is open, and calls {@link #confirmed} if it is.
+   */
   public List<SpeakerReport> awaitingConfirmation() {
     long now = nanoTime.getAsLong();
     return nodes.keySet().stream()
@@ -266,16 +313,17 @@ public final class NodeStates {
         .toList();
   }
 
-  // ---- results
-
-  /** The state of each node, by name. */
+  /** Returns the state of each other node, by name. */
   public Map<String, NodeState> states() {
     Map<String, NodeState> states = new TreeMap<>();
     nodes.forEach((name, node) -> states.put(name, node.state));
     return states;
   }
 
-  /** The current view. Call it regularly, since some states end with time. */
+  /**
+   * Computes the current health of all other nodes. Call this method regularly, because some
+   * states, such as a takeover delay, end without any new evidence.
+   */
   public NodeView view() {
     long now = nanoTime.getAsLong();
     nodes.keySet().removeIf(this::isOutdated);
@@ -295,8 +343,9 @@ public final class NodeStates {
   }
 
   /**
-   * No evidence arrives about a speaker whose report has been removed. Its last state therefore
-   * ends when its Node is deleted, or answers without a speaker.
+   * Returns whether the state of a node can be dropped. A speaker's report is removed ten minutes
+   * after the speaker has left, and no evidence about it arrives after that. Its last state is then
+   * kept until its Node is deleted, or answers probes as a node without a speaker.
    */
   private boolean isOutdated(String name) {
     SpeakerlessNode node = speakerless.get(name);
@@ -325,7 +374,10 @@ public final class NodeStates {
         report == null ? "" : report.lane().host());
   }
 
-  /** A running speaker reports its node's failure itself. Otherwise this speaker's checks count. */
+  /**
+   * Returns the health check that a node fails, if any. While the node's speaker runs, the result
+   * comes from that speaker's report. Otherwise it comes from this speaker's own probes.
+   */
   private Optional<NodeFailure> failure(SpeakerReport report) {
     Tracked node = nodes.get(report.node());
     if (node == null || report.node().equals(self)) {

@@ -4,29 +4,42 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Tracks whether this node is itself cut off, in which case the silence of others proves nothing.
- * Not thread-safe; times are those of {@link System#nanoTime}.
+ * Tracks whether this node is itself cut off from the network. Such a node sees all others fail. If
+ * it took their addresses over, its gratuitous ARP would redirect the clients as soon as its
+ * network returned.
+ *
+ * <p>When the last heartbeats stop, takeovers wait for a check of the LAN. If the first check
+ * reaches any host, or finds no host to ask, the other nodes really have failed. Otherwise
+ * takeovers wait until a host is reached, and then for as long again as the outage lasted, up to 5
+ * s.
+ *
+ * <p>Not thread-safe. Times are those of {@link System#nanoTime}.
  */
 public final class OwnConnectivity {
 
   /**
-   * The ports of a switch return within this time of each other. MetalLB waits as long for a node.
+   * The longest time that the other nodes get to return after this node's own network has returned.
+   * The ports of a restarted switch come up within this time of each other, and MetalLB waits as
+   * long for a node.
    */
   static final Duration GRACE = Duration.ofSeconds(5);
 
-  /** The result of a check of this node's own network. */
+  /** The result of checking whether this node still reaches any other host on the LAN. */
   public enum Lan {
-    /** Another host was heard. */
+    /** Another host has answered a probe or has sent a frame, so this node's network works. */
     HEARD,
     SILENT,
     NO_CARRIER,
-    /** No host is known that could answer. */
+    /** The check could not probe anything, because the kernel knows no router or other neighbor. */
     UNKNOWN
   }
 
   private enum State {
     CONNECTED,
-    /** No speaker is heard, and the first check has no result yet. */
+    /**
+     * The heartbeats of all speakers have stopped, and the first check of the LAN has no result
+     * yet.
+     */
     UNSURE,
     CUT_OFF
   }
@@ -37,7 +50,9 @@ public final class OwnConnectivity {
   private long reconnectedAt;
   private OptionalLong graceUntil = OptionalLong.empty();
 
-  /** Records that a speaker has fallen silent while no other is heard. */
+  /**
+   * Records that the heartbeats of all other speakers have stopped, so this node may be cut off.
+   */
   void lostContact(long now) {
     if (state == State.CONNECTED) {
       state = State.UNSURE;
@@ -46,7 +61,10 @@ public final class OwnConnectivity {
     }
   }
 
-  /** Records that a host was heard. The shorter the outage, the less time others get to return. */
+  /**
+   * Records that a packet from another host has arrived, so this node has a network. If it was cut
+   * off, the other nodes now get as long to return as the outage lasted, up to {@link #GRACE}.
+   */
   void heard(long now) {
     if (state == State.CUT_OFF) {
       reconnectedAt = now;
@@ -56,10 +74,11 @@ public final class OwnConnectivity {
   }
 
   /**
-   * Records the result of a check.
+   * Records the result of checking whether this node still reaches the LAN.
    *
-   * @param onePeer whether there is only one other node. It can share a machine with the router, so
-   *     the silence of both delays a takeover only for a while
+   * @param onePeer whether this speaker watches at most one other node. That node may run on the
+   *     same machine as the router, so that both fail together. This node therefore stops waiting
+   *     once its link has had a carrier for {@link #GRACE}
    */
   void checked(Lan result, boolean onePeer, long now) {
     if (result == Lan.NO_CARRIER) {
@@ -78,7 +97,10 @@ public final class OwnConnectivity {
     return state != State.CONNECTED;
   }
 
-  /** Returns whether this node's own outage may explain a silence that began at this time. */
+  /**
+   * Returns whether an outage of this node's own network may explain why another node has been
+   * silent since {@code silentSince}. If so, that node keeps its addresses for now.
+   */
   boolean explains(long silentSince, long now) {
     return needsCheck()
         || (graceUntil.isPresent()

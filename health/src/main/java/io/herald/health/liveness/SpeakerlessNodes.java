@@ -16,29 +16,44 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Tracks whether the nodes without a speaker respond. They send no heartbeats, so three speakers
- * probe each of them in every round. The other speakers probe a node only until it responds once. A
- * speaker that has never reached a node neither starts nor joins a vote on it.
+ * Tracks whether the nodes that run no speaker are alive, and selects which of them to probe in
+ * each round of TCP probes. Such nodes send no heartbeats, so three speakers probe each of them
+ * every 400 ms, and two misses in a row start a vote on whether the node is dead.
+ *
+ * <p>The other speakers probe a node only until it has answered once. They need that one answer
+ * because a speaker that has never reached a node neither starts nor joins a vote on it.
  *
  * <p>This class does no I/O and is not thread-safe. Times come from {@link System#nanoTime}.
  */
 public final class SpeakerlessNodes {
 
-  /** The time between two rounds, and so the timeout of a probe. */
+  /** The time between two rounds of probes, which is also the timeout of each probe. */
   public static final Duration INTERVAL = Duration.ofMillis(400);
 
-  /** A silent node is probed in every round for this long. Few nodes reboot faster. */
+  /**
+   * How long a node that has stopped answering is still probed in every round. Few nodes reboot
+   * faster, so a node that answers again within this time has probably not rebooted.
+   */
   public static final Duration BRIEF_SILENCE = Duration.ofSeconds(15);
 
-  /** A first probe costs an ARP request, and switches limit those. */
+  /**
+   * The most nodes that get their first probe in one round. Each first probe causes an ARP request,
+   * and switches limit the rate of those.
+   */
   private static final int MAX_FIRST_PROBES = 3;
 
-  /** Spreads the speakers' first probes of a node, each of which costs that node an ARP reply. */
+  /**
+   * The delay between the first probes that successive speakers send to a new node. Each of these
+   * probes makes the node send an ARP reply, and switches limit the rate of those.
+   */
   private static final Duration STAGGER = Duration.ofMillis(200);
 
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
-  /** A speaker that is absent for less time is probably being restarted. */
+  /**
+   * The delay before the first probe of a node whose speaker has just stopped. A speaker that is
+   * absent for less time is probably being restarted.
+   */
   private static final Duration SPEAKER_RESTART = Duration.ofSeconds(10);
 
   private static final class Tracked {
@@ -54,15 +69,16 @@ public final class SpeakerlessNodes {
   private final Map<String, Tracked> nodes = new TreeMap<>();
 
   /**
-   * Returns the address of each Node on which no speaker runs.
+   * Returns the address of each Node on which no speaker runs, by node name.
    *
-   * @param own this speaker's address, whose family is used
+   * @param own this speaker's address, which selects the IP family of the returned addresses
    * @param running the reports of the running speakers, including this one
    */
   public static Map<String, IpAddress> find(
       NodeList list, IpAddress own, List<SpeakerReport> running) {
     Set<String> names = running.stream().map(SpeakerReport::node).collect(Collectors.toSet());
-    // The old Node of a renamed machine has the address of a speaker.
+    // Exclude Nodes by their speakers' addresses as well as by name. After a machine is renamed,
+    // its old Node has no speaker but still has the address of one.
     Set<IpAddress> hosts =
         running.stream()
             .map(report -> IpAddress.parse(report.lane().host()))
@@ -80,11 +96,14 @@ public final class SpeakerlessNodes {
   }
 
   /**
-   * Updates the tracked nodes with the result of {@link #find}.
+   * Replaces the set of nodes without a speaker. A node whose address has changed starts again as
+   * never probed.
    *
-   * @param hadSpeaker whether a node still has a speaker's report
-   * @param watches whether this speaker is one of those that keep probing a node
-   * @param rank this speaker's position among all speakers
+   * @param found the result of {@link #find}
+   * @param hadSpeaker tests whether a stopped speaker's report still exists for a node, which
+   *     delays the node's first probe
+   * @param watches tests whether this speaker is one of the three that keep probing a node
+   * @param rank this speaker's position among all speakers, which staggers their first probes
    */
   public void update(
       Map<String, IpAddress> found,
@@ -104,7 +123,10 @@ public final class SpeakerlessNodes {
         });
   }
 
-  /** Returns the nodes to probe in this round. Results are due before the next round. */
+  /**
+   * Returns the nodes to probe in this round, with their addresses. The caller passes the results
+   * to {@link #recordProbe} before the next round.
+   */
   public Map<String, IpAddress> due(long now) {
     List<String> due = new ArrayList<>();
     List<String> untried = new ArrayList<>();
@@ -121,7 +143,8 @@ public final class SpeakerlessNodes {
         });
     untried.stream().limit(MAX_FIRST_PROBES).forEach(due::add);
     if (untried.isEmpty()) {
-      // The kernel repeats its ARP request for a dead node, so only one is retried in a round.
+      // Retry only one of the long-silent nodes in each round. Every probe of a dead node makes the
+      // kernel send several ARP requests.
       retries.stream()
           .min(Comparator.comparingLong(name -> nodes.get(name).dueAt - now))
           .ifPresent(due::add);
@@ -138,7 +161,7 @@ public final class SpeakerlessNodes {
     }
   }
 
-  /** Returns these nodes' part of the {@link io.herald.model.nodes.NodeView}. */
+  /** Returns the probe status of each node without a speaker, by node name. */
   public Map<String, SpeakerlessNode> states() {
     Map<String, SpeakerlessNode> states = new HashMap<>();
     nodes.forEach((name, node) -> states.put(name, node.state));

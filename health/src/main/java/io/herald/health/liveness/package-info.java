@@ -1,4 +1,7 @@
-/** The state of the other nodes, from which {@link NodeStates} derives the view. It is pure. */
+/**
+ * Derives the status of each other node from heartbeats and probe results. Start with {@link
+ * NodeStates}. The package does no I/O.
+ */
 @NullMarked
 package io.herald.health.liveness;
 

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Reads the kernel's neighbors and default gateways, with their interfaces. */
+/**
+ * Reads the kernel's ARP table and default gateways from {@code /proc/net}, each with its
+ * interface.
+ */
 public final class KernelNeighborTable {
   private static final String INCOMPLETE = "0x0";
   private static final String DEFAULT_IPV6 = "0".repeat(32) + " 00 ";
@@ -17,17 +20,25 @@ public final class KernelNeighborTable {
   private static final int IPV6_DEVICE = 9;
   private static final int ARP_DEVICE = 5;
 
-  /** A host behind the interface named {@code link}; {@code router} if it is a default gateway. */
+  /**
+   * A host that the kernel reaches directly through the interface named {@code link}.
+   *
+   * @param router whether the host is a default gateway
+   */
   record Neighbor(IpAddress address, String link, boolean router) {}
 
   private final Path folder;
 
-  /** {@code folder} is {@code /proc/net}, except in tests. */
+  /**
+   * Creates a reader of the files in {@code folder}, which is {@code /proc/net} except in tests.
+   */
   KernelNeighborTable(Path folder) {
     this.folder = folder;
   }
 
-  /** Returns the next hops of this host's default routes through an interface. */
+  /**
+   * Returns the next hops of this host's default routes through the interface named {@code link}.
+   */
   public static List<IpAddress> defaultRouters(String link) {
     return new KernelNeighborTable(Path.of("/proc/net"))
         .neighbors().stream()
@@ -36,11 +47,15 @@ public final class KernelNeighborTable {
             .toList();
   }
 
-  /** Returns the known hosts, skipping files that cannot be read. */
+  /**
+   * Returns the IPv4 and IPv6 default gateways, followed by the resolved entries of the ARP table.
+   * A file that cannot be read is skipped.
+   */
   List<Neighbor> neighbors() {
     List<Neighbor> found = new ArrayList<>();
     for (String line : lines("route")) {
-      // The columns start with interface, destination and gateway, in host byte order.
+      // Parse a line of /proc/net/route. Its first columns are interface, destination and gateway,
+      // and the addresses are hexadecimal in host byte order.
       String[] fields = line.split("\\s+", -1);
       if (fields.length > 2 && isZero(fields[1]) && !isZero(fields[2])) {
         byte[] bytes = HexFormat.of().parseHex(fields[2]);
@@ -54,7 +69,8 @@ public final class KernelNeighborTable {
       }
     }
     for (String line : lines("arp")) {
-      // The columns are address, hardware type, flags, MAC address, mask and interface.
+      // Parse a line of /proc/net/arp. Its columns are IP address, hardware type, flags, MAC
+      // address, mask and interface.
       String[] fields = line.split("\\s+", -1);
       if (fields.length > ARP_DEVICE && !fields[2].equals(INCOMPLETE)) {
         found.add(new Neighbor(IpAddress.parse(fields[0]), fields[ARP_DEVICE], false));
@@ -71,7 +87,7 @@ public final class KernelNeighborTable {
     return new Neighbor(IpAddress.of(bytes), link, true);
   }
 
-  /** Returns the lines of a file without its header. */
+  /** Returns the lines of a file without its header, or no lines if the file cannot be read. */
   private List<String> lines(String file) {
     try {
       List<String> lines = new ArrayList<>(Files.readAllLines(folder.resolve(file)));

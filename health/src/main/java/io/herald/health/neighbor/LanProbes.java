@@ -9,29 +9,41 @@ import java.util.concurrent.CompletionStage;
 /** Probes other hosts by ARP or NDP. No method blocks. */
 public interface LanProbes {
 
-  /** For a speaker without interfaces. */
+  /**
+   * An implementation for a speaker that captures packets on no interface. Every probe goes
+   * unanswered.
+   */
   LanProbes NONE = new LanProbes() {};
 
-  /** The result of a check. */
+  /** The result of probing a host by ARP or NDP. */
   enum Result {
     ANSWERED,
-    /** No probe was answered, or there is no path. */
+    /** No probe was answered, or there was no interface from which to send one. */
     SILENT,
-    /** The rate limit had no room, so nothing is known. */
+    /**
+     * No probe was sent because this speaker has reached its ARP rate limit, so nothing is known
+     * about the host.
+     */
     NOT_PROBED
   }
 
-  /** Returns this node's usable interfaces. */
+  /** Returns the interfaces of this node from which probes can be sent. */
   default List<Link> links() {
     return List.of();
   }
 
-  /** Returns whether a frame was captured that arrived after this {@link System#nanoTime}. */
+  /**
+   * Returns whether any interface has captured a frame, such as a client's ARP request, that
+   * arrived after the {@link System#nanoTime} {@code nanos}.
+   */
   default boolean hasReceivedSince(long nanos) {
     return false;
   }
 
-  /** Checks whether another host answers on any of these paths. */
+  /**
+   * Sends ARP or NDP requests on these paths, and completes with whether any was answered within
+   * the timeout.
+   */
   default CompletionStage<Result> check(List<NeighborPath> paths, Duration timeout) {
     return CompletableFuture.completedStage(Result.SILENT);
   }

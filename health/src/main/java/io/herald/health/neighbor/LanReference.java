@@ -9,9 +9,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Chooses the hosts whose response shows that this node is not isolated. Local pods and virtual
- * machines respond even without a network. So only hosts on the interfaces toward the silent node
- * count, and only the router if there is one.
+ * Chooses the hosts to probe in order to find out whether this node still has a network when
+ * another node has gone silent. Local pods and virtual machines answer even without a network. So
+ * only hosts on the interfaces that lead to the silent node count, and only the router if those
+ * interfaces have one.
  */
 public final class LanReference {
 
@@ -20,18 +21,26 @@ public final class LanReference {
 
   private LanReference() {}
 
-  /** Returns the paths to those of the kernel's neighbors that can serve as the reference. */
+  /**
+   * Returns the ARP or NDP paths to the hosts whose answer would show that this node is not cut
+   * off. The hosts come from the kernel's routes and ARP table.
+   *
+   * @param silent the node that has stopped answering
+   * @param self this node's address, to which the other speakers connect
+   * @param own this node's interfaces
+   */
   public static List<NeighborPath> paths(NodeIdentity silent, IpAddress self, List<Link> own) {
     return paths(silent, self, own, NEIGHBORS.neighbors());
   }
 
-  /** {@code self} is the address that the other speakers connect to. */
   static List<NeighborPath> paths(
       NodeIdentity silent, IpAddress self, List<Link> own, List<Neighbor> neighbors) {
     List<Neighbor> others = neighbors.stream().filter(host -> !silent.has(host.address())).toList();
     List<Link> toward = own.stream().filter(link -> leadsTo(silent, self, link)).toList();
     if (toward.isEmpty()) {
-      // The speakers communicate through a tunnel, which runs over the default route.
+      // Probe the default gateways on all interfaces, because no interface leads directly to the
+      // silent node. The speakers then communicate through a tunnel, which runs over the default
+      // route.
       return paths(silent, own, others.stream().filter(Neighbor::router).toList());
     }
     Set<String> names = toward.stream().map(Link::name).collect(Collectors.toSet());

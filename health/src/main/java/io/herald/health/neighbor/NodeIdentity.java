@@ -15,12 +15,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What identifies a node on the LAN: the MAC addresses of its interfaces. Its IP addresses only
- * serve as probe targets. An address that several nodes report is never used, because it floats
- * between them or belongs to a private network that exists once on each node.
+ * The addresses by which a node is probed and recognized on the LAN. The MAC addresses of its
+ * interfaces identify the node, and its IP addresses only serve as probe targets.
  *
- * @param host the address that the other speakers connect to, which does not float
+ * @param host the node's IP address to which the other speakers connect. It never moves to another
+ *     node
  * @param links the node's interfaces; empty if no speaker reports them
+ * @param sharedAddresses the IP addresses that several nodes report. Probes avoid them, because
+ *     such an address either floats between the nodes or belongs to a private network that exists
+ *     once on each node
  */
 public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> sharedAddresses) {
 
@@ -29,17 +32,26 @@ public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shar
     sharedAddresses = Set.copyOf(sharedAddresses);
   }
 
-  /** The identity of {@code node} among {@code all} nodes. */
+  /**
+   * Returns the identity of a node from its speaker's report. The reports of {@code all} speakers
+   * show which IP addresses several nodes share.
+   */
   public static NodeIdentity of(SpeakerReport node, Collection<SpeakerReport> all) {
     return of(node.lane().host(), node.links(), all);
   }
 
-  /** The identity of a node that may have no report. */
+  /**
+   * Returns the identity of the node with the IP address {@code host}, which need not run a
+   * speaker. The reports of {@code all} speakers show which IP addresses several nodes share.
+   */
   public static NodeIdentity of(String host, List<Link> links, Collection<SpeakerReport> all) {
     return new NodeIdentity(IpAddress.parse(host), links, sharedAddresses(all));
   }
 
-  /** Reports with the same host are of one machine, which was renamed. */
+  /**
+   * Returns the IP addresses that more than one machine reports on its interfaces. Reports with the
+   * same speaker address count as one machine, which has been renamed.
+   */
   private static Set<IpAddress> sharedAddresses(Collection<SpeakerReport> all) {
     Map<IpAddress, String> holders = new HashMap<>();
     Set<IpAddress> sharedAddresses = new HashSet<>();
@@ -56,7 +68,7 @@ public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shar
     return sharedAddresses;
   }
 
-  /** Whether the node reports this address. */
+  /** Returns whether {@code address} is one of the node's IP addresses. */
   public boolean has(IpAddress address) {
     return host.equals(address) || links.stream().anyMatch(link -> has(link, address));
   }
@@ -66,8 +78,9 @@ public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shar
   }
 
   /**
-   * The ways to probe the node from this node's interfaces. An interface that has no subnet in
-   * common with any of them is tried from each by its IPv6 link-local address.
+   * Returns the paths on which the node can be probed from {@code ownLinks}, the interfaces of this
+   * speaker's node. A remote interface that shares no subnet with any of them is probed at its IPv6
+   * link-local address from each of them.
    */
   public List<NeighborPath> paths(Collection<Link> ownLinks) {
     List<Link> own =
@@ -95,14 +108,19 @@ public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shar
     return own.stream().flatMap(local -> path(local, remote, linkLocal).stream()).toList();
   }
 
-  /** The path to a host with an unknown MAC address, if {@code local} has a subnet with it. */
+  /**
+   * Returns the path for probing a host whose MAC address is unknown, if its IP address is on a
+   * subnet of the interface {@code local}.
+   */
   public Optional<NeighborPath> pathTo(IpAddress address, Link local) {
     return source(local, address)
         .map(source -> new NeighborPath(local, Optional.empty(), source, List.of(address)));
   }
 
   private Optional<NeighborPath> path(Link local, Link remote, boolean linkLocal) {
-    // Floating addresses usually have the longest prefix, so they come last.
+    // Order the remote addresses by preference: IPv4 first, then the address of the node's speaker,
+    // then the shortest prefix. Floating addresses usually have the longest prefix, and so come
+    // last.
     List<IpAddress> usable =
         remote.subnets().stream()
             .sorted(
@@ -126,7 +144,11 @@ public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shar
     return source.map(from -> new NeighborPath(local, Optional.of(remote), from, targets));
   }
 
-  /** An address of {@code local} that the probed host cannot take for one of its own. */
+  /**
+   * Returns the source address for a probe of {@code target} from the interface {@code local}.
+   * Addresses that other nodes also have are skipped, because the probed host could mistake them
+   * for its own.
+   */
   private Optional<IpAddress> source(Link local, IpAddress target) {
     if (!local.supportsFamily(target.family()) || !local.isOnLink(target)) {
       return Optional.empty();

@@ -9,14 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes a node's {@link Claim} list as messages that are sent over the heartbeat sockets.
+ * Encodes and decodes a node's {@link Claim}s, which say that it announces an address, as the
+ * content of messages on the heartbeat port. The first column is the length of each field in bytes:
  *
  * <pre>
  *  1  version, 1
  *  1  length of the node's name
  *  n  the node's name in UTF-8
  *     then for each claim
- *  1  length of the address, 4 or 16; plus 128 when provisional, plus 64 when doubtful
+ *  1  length of the address, 4 or 16; plus 128 if provisional, plus 64 if in doubt
  *  n  the address
  *  8  epoch
  * </pre>
@@ -31,7 +32,10 @@ final class ClaimNotes {
 
   private ClaimNotes() {}
 
-  /** Encodes the claims of one node in as many notes of at most {@code maxBytes} as needed. */
+  /**
+   * Encodes the claims of one node, split into as many messages as needed so that none is longer
+   * than {@code maxBytes}.
+   */
   static List<byte[]> write(List<Claim> claims, int maxBytes) {
     List<byte[]> notes = new ArrayList<>();
     ByteBuffer note = ByteBuffer.allocate(maxBytes);
@@ -72,9 +76,9 @@ final class ClaimNotes {
   }
 
   /**
-   * Decodes one note.
+   * Decodes the claims in one message.
    *
-   * @throws IllegalArgumentException if it is malformed or has another version
+   * @throws IllegalArgumentException if the message is malformed or has another version
    */
   static List<Claim> read(byte[] content) {
     ByteBuffer note = ByteBuffer.wrap(content);

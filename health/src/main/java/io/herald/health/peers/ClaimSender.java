@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sends each {@link Claim} through the heartbeat sockets to verified peers. This works as soon as
- * datagrams get through, even while the cluster is still partitioned. Thread-safe.
+ * Sends and receives {@link Claim}s, in which a node says that it announces an address. They travel
+ * over the heartbeat port rather than through Akka, so two nodes can resolve a conflict as soon as
+ * datagrams get through, even while the Akka cluster is still partitioned. Thread-safe.
  */
 public final class ClaimSender {
   private final HeartbeatService heartbeat;
@@ -25,9 +26,11 @@ public final class ClaimSender {
   }
 
   /**
-   * Decodes a note. Its source is remembered, since the sender's report may be in another cluster.
+   * Decodes the claims in a message from {@code peer}, and stores that address so that {@link
+   * #tell} can reply. The sender may belong to another Akka cluster, in which case no speaker's
+   * report gives its address.
    *
-   * @throws IllegalArgumentException if the note is invalid
+   * @throws IllegalArgumentException if the message is invalid
    */
   public List<Claim> receive(InetSocketAddress peer, byte[] note) {
     List<Claim> claims = ClaimNotes.read(note);
@@ -35,7 +38,10 @@ public final class ClaimSender {
     return claims;
   }
 
-  /** Sends claims of this node to {@code node}. They may be lost. */
+  /**
+   * Tells the speaker on {@code node} that this node announces the addresses in {@code claims}.
+   * Delivery is not guaranteed, and nothing is sent if that speaker's address is unknown.
+   */
   public void tell(String node, List<Claim> claims) {
     InetSocketAddress peer = addresses.getOrDefault(node, learnedAddresses.get(node));
     if (peer != null) {

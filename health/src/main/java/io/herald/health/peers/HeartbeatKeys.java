@@ -8,21 +8,30 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Selects the heartbeat keys: the speakers' keys if there are any, otherwise the secret that the
- * members agreed on. Not thread-safe.
+ * Selects the keys that sign and verify heartbeats. These are the keys that are configured for the
+ * speakers or, if there are none, the secret on which the cluster members have agreed. Not
+ * thread-safe.
  */
 public final class HeartbeatKeys {
   private final Supplier<List<MeshKey>> speakers;
 
-  /** The newest secret that was agreed on, and the one before it. */
+  /** The newest secret on which the cluster members have agreed, followed by the one before it. */
   private final List<MeshKey> agreedKeys = new ArrayList<>();
 
-  /** {@code speakers} supplies the speakers' keys, if any, with the signing key first. */
+  /**
+   * Creates a selector without an agreed secret.
+   *
+   * @param speakers supplies the keys that are configured for the speakers, with the signing key
+   *     first, or an empty list
+   */
   public HeartbeatKeys(Supplier<List<MeshKey>> speakers) {
     this.speakers = speakers;
   }
 
-  /** Adds a new secret. The previous one stays valid, since members switch at different times. */
+  /**
+   * Records a new secret on which the cluster members have agreed. Heartbeats signed with the
+   * previous secret are still accepted, because the members switch at different times.
+   */
   public void agreed(MeshKey secret) {
     agreedKeys.remove(secret);
     agreedKeys.add(0, secret);

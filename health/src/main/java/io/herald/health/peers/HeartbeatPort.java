@@ -10,7 +10,11 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
 
-/** This process's heartbeat service, which outlives its actor systems. Thread-safe. */
+/**
+ * Owns this process's {@link HeartbeatService}, and passes its observations to a replaceable
+ * listener. The port stays open when the speaker restarts its actor system, so the other speakers
+ * see no failure. Thread-safe.
+ */
 public final class HeartbeatPort implements AutoCloseable {
 
   private static final int SECRET_BYTES = 32;
@@ -31,9 +35,10 @@ public final class HeartbeatPort implements AutoCloseable {
   }
 
   /**
-   * Opens the port with a random key, so no peer accepts its hellos until the real keys are set.
+   * Opens the heartbeat port. Heartbeats are signed with a random key at first, so no peer accepts
+   * them until the real keys are set.
    *
-   * @param local this node's address and the port between speakers
+   * @param local this node's address, with the port on which the speakers communicate
    * @throws IOException if the port cannot be bound; the message names the fix
    */
   public static HeartbeatPort open(InetSocketAddress local, HeartbeatSettings settings)
@@ -41,7 +46,10 @@ public final class HeartbeatPort implements AutoCloseable {
     return new HeartbeatPort(local, settings);
   }
 
-  /** Passes observations only to {@code next} from now on. */
+  /**
+   * Replaces the listener that receives the changes in the peers' heartbeat status. The listener
+   * runs on the heartbeat service's thread.
+   */
   public void listen(Consumer<Observation> next) {
     listener = next;
   }
@@ -50,7 +58,10 @@ public final class HeartbeatPort implements AutoCloseable {
     return service;
   }
 
-  /** The random number of this process, never 0, by which its peers know it. */
+  /**
+   * Returns the random ID, never 0, that identifies this process in its heartbeats. The heartbeat
+   * protocol calls it the incarnation.
+   */
   public long process() {
     return process;
   }

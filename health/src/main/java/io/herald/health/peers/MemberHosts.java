@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The addresses of the cluster's members, for speakers whose heartbeats never arrived. */
+/**
+ * Reads the IP addresses and the reachability of the Akka cluster's members. The health monitor
+ * falls back on these for speakers from which it has never received a heartbeat.
+ */
 public final class MemberHosts {
   private static final Set<MemberStatus> PRESENT =
       Set.of(MemberStatus.up(), MemberStatus.leaving(), MemberStatus.exiting());
@@ -20,7 +23,7 @@ public final class MemberHosts {
     this.cluster = cluster;
   }
 
-  /** Returns the hosts of the members, the oldest first. */
+  /** Returns the IP addresses of the cluster members, oldest member first. */
   public List<String> byAge() {
     return Members.byAge(cluster.state()).stream()
         .filter(member -> PRESENT.contains(member.status()))
@@ -29,8 +32,9 @@ public final class MemberHosts {
   }
 
   /**
-   * Returns a test for hosts that are unreachable or not members. Their speakers count as dead if
-   * they were never heard. It matches nothing until this speaker is a member itself.
+   * Returns a predicate that matches an IP address unless a reachable cluster member has it. A
+   * speaker at a matching address counts as down if none of its heartbeats has ever arrived. The
+   * predicate matches nothing until this speaker is a member itself.
    */
   public Predicate<String> lost() {
     if (!cluster.selfMember().status().equals(MemberStatus.up())) {

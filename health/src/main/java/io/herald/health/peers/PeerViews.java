@@ -11,9 +11,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The peers as the heartbeat service sees them, for metrics and {@code /state}. Its thread usually
- * answers within a millisecond; if it does not, the last answer is returned after a short wait.
- * Thread-safe.
+ * Supplies the status of all heartbeat peers for metrics and {@code /state}. The heartbeat
+ * service's thread usually answers within a millisecond. If it does not answer within 100 ms, the
+ * previous answer is returned. Thread-safe.
  */
 public final class PeerViews implements Supplier<List<PeerView>> {
   private static final long QUERY_TIMEOUT_MILLIS = 100;
@@ -39,7 +39,12 @@ public final class PeerViews implements Supplier<List<PeerView>> {
     return lastViews;
   }
 
-  /** Reports the links that lose heartbeats. {@code names} gives the node that has an address. */
+  /**
+   * Returns a warning for each peer from which at least 3% of the heartbeats are lost.
+   *
+   * @param node the name of this speaker's node
+   * @param names maps a peer's IP address to its node name
+   */
   public List<Problem> problems(String node, Function<String, String> names) {
     return get().stream()
         .filter(peer -> peer.lossPercent() >= MIN_LOSS_PERCENT)
@@ -48,7 +53,7 @@ public final class PeerViews implements Supplier<List<PeerView>> {
                 Problem.warning(
                     "HeartbeatsLost",
                     node,
-                    "it loses %d%% of the heartbeats from %s"
+                    "%d%% of the heartbeats from %s do not reach this node"
                         .formatted(
                             peer.lossPercent(),
                             names.apply(peer.peer().getAddress().getHostAddress())),

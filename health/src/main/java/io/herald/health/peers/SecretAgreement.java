@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Agrees with the other members on the secret that signs heartbeats, if the speakers have no keys,
- * and passes it on. Without keys anybody who can connect can write the secret too, so an invalid
- * one is replaced.
+ * The actor that agrees with the other cluster members on a random secret, which signs the
+ * heartbeats if no keys are configured for the speakers. Each member proposes a secret through Akka
+ * Distributed Data, and the first proposal wins. Without keys, anybody who can connect to the
+ * cluster can write that value too, so the actor replaces an invalid one.
  */
 public final class SecretAgreement {
 
@@ -38,9 +39,9 @@ public final class SecretAgreement {
   private SecretAgreement() {}
 
   /**
-   * Start it once this node is a member.
+   * Creates the actor. Start it only after this node has become a cluster member.
    *
-   * @param listener gets the secret, on the actor's thread
+   * @param listener receives the key derived from each agreed secret, on the actor's thread
    */
   public static Behavior<Command> create(Consumer<MeshKey> listener) {
     return Behaviors.setup(
@@ -99,7 +100,8 @@ public final class SecretAgreement {
                   .ifPresentOrElse(
                       listener,
                       () -> {
-                        log.warn("ignoring an invalid secret for the hello");
+                        log.warn(
+                            "the shared secret for signing heartbeats is invalid; proposing a new one");
                         propose.run();
                       });
               return Behaviors.same();

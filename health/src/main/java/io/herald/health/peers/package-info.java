@@ -1,4 +1,7 @@
-/** Connects the hello to the speaker: its port, its keys, and the claims that it carries. */
+/**
+ * Connects the heartbeat protocol to the rest of the speaker: it opens the port, selects the
+ * signing keys, and carries the messages in which nodes say which addresses they announce.
+ */
 @NullMarked
 package io.herald.health.peers;
 

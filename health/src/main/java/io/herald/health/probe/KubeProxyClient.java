@@ -13,24 +13,38 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** Queries the healthCheckNodePort of a Service with {@code externalTrafficPolicy: Local}. */
+/**
+ * Queries kube-proxy on the healthCheckNodePort of a Service with {@code externalTrafficPolicy:
+ * Local}. After the Service's pods change, the allocator uses this to find out whether a node's
+ * kube-proxy already knows a new local pod, which makes the node eligible for the address.
+ */
 public final class KubeProxyClient {
   private static final Duration TIMEOUT = Duration.ofMillis(500);
   private static final int THREADS = 8;
   private static final byte[] REQUEST = "GET /healthz HTTP/1.0\r\n\r\n".getBytes(US_ASCII);
   private static final int STATUS_LENGTH = "HTTP/1.0 200".length();
 
-  /** The queue cannot grow for long, because a request that times out in it is never sent. */
+  /**
+   * The threads that send the HTTP requests. Their queue is unbounded but cannot grow for long,
+   * because a request that times out while it is queued is never sent.
+   */
   private final Executor pool = Threads.pool("herald-proxy-check", THREADS, Integer.MAX_VALUE);
 
-  /** Whether it sends the Service's traffic to a ready pod on its node. */
+  /**
+   * Returns whether kube-proxy on {@code host} sends a Service's traffic to a ready pod on its own
+   * node. The stage fails after 500 ms without a result.
+   *
+   * @param port the Service's healthCheckNodePort
+   */
   public CompletionStage<Boolean> serves(String host, int port) {
     return CompletableFuture.supplyAsync(
             () -> answersOk(new InetSocketAddress(host, port), TIMEOUT), pool)
         .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Returns whether the port is open. It blocks. */
+  /**
+   * Returns whether the TCP port accepts a connection. The call blocks for up to {@code timeout}.
+   */
   static boolean accepts(InetSocketAddress endpoint, Duration timeout) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(endpoint, (int) timeout.toMillis());
@@ -41,8 +55,9 @@ public final class KubeProxyClient {
   }
 
   /**
-   * Returns whether {@code /healthz} has the status 200. It blocks. An HTTP client would build a
-   * connection pool for each port, which costs much more than the request.
+   * Returns whether {@code GET /healthz} has the status 200. The call blocks. It uses a plain
+   * socket, because an HTTP client would build a connection pool for each port, which costs much
+   * more than the request.
    */
   static boolean answersOk(InetSocketAddress endpoint, Duration timeout) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {

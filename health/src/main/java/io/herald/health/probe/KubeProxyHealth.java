@@ -13,7 +13,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Asks this node's kube-proxy for its health. */
+/**
+ * Asks this node's kube-proxy for its health, and detects the eBPF data planes of Cilium and Calico
+ * by their interfaces.
+ */
 public final class KubeProxyHealth {
 
   private static final int PORT = 10256;
@@ -22,7 +25,7 @@ public final class KubeProxyHealth {
 
   private static final String CILIUM_INTERFACE = "cilium_host";
 
-  /** Calico creates this interface only for its eBPF data plane. */
+  /** The name of an interface that Calico creates only when it uses its eBPF data plane. */
   private static final String CALICO_INTERFACE = "bpfin.cali";
 
   private final List<InetSocketAddress> endpoints;
@@ -41,7 +44,11 @@ public final class KubeProxyHealth {
     this.hasInterface = hasInterface;
   }
 
-  /** Distributions bind the ports to all addresses, to a loopback address or to the node's. */
+  /**
+   * Creates the health check for kube-proxy on the node with this address. It tries kube-proxy's
+   * ports on both loopback addresses and on the node's address, because Kubernetes distributions
+   * bind them differently.
+   */
   public static KubeProxyHealth onNode(InetAddress node) {
     return new KubeProxyHealth(
         endpoints(node, PORT),
@@ -57,7 +64,10 @@ public final class KubeProxyHealth {
         new InetSocketAddress("::1", port));
   }
 
-  /** Asks kube-proxy whether its rules are current. It does not block. */
+  /**
+   * Asks kube-proxy's health port whether its forwarding rules are up to date. The call does not
+   * block.
+   */
   public CompletionStage<ProxyAnswer> check() {
     return CompletableFuture.supplyAsync(
         this::ask, task -> Threads.start("herald-kube-proxy", task));
@@ -69,10 +79,12 @@ public final class KubeProxyHealth {
       return calico ? ProxyAnswer.CALICO_HEALTHY : ProxyAnswer.HEALTHY;
     }
     if (!hasInterface.test(CILIUM_INTERFACE)) {
-      // The node rules work with Calico's eBPF data plane, so it never counts as a replacement.
+      // Report that kube-proxy is not healthy, rather than replaced. Calico's eBPF data plane never
+      // counts as a replacement, because the node rules work with it.
       return calico ? ProxyAnswer.CALICO_NOT_HEALTHY : ProxyAnswer.NONE;
     }
-    // The metrics port reveals a kube-proxy whose health port was moved or turned off.
+    // Find out whether kube-proxy runs beside Cilium by trying both its health port and its metrics
+    // port. The metrics port reveals a kube-proxy whose health port was moved or turned off.
     var ports = Stream.concat(endpoints.stream(), metricsEndpoints.stream()).toList();
     return ports.stream().anyMatch(port -> KubeProxyClient.accepts(port, timeout))
         ? ProxyAnswer.RUNS

@@ -24,7 +24,7 @@ public final class KubeletClient implements KubeletProbes {
 
   private final InetAddress local;
 
-  /** Connects from the address {@code local}. */
+  /** Creates a client whose connections have the source address {@code local}. */
   public KubeletClient(InetAddress local) {
     this.local = local;
   }
@@ -42,7 +42,10 @@ public final class KubeletClient implements KubeletProbes {
     return probe(node.lane().host());
   }
 
-  /** Probes the kubelet at an address, whose node need not run a speaker. */
+  /**
+   * Attempts a TLS handshake with the kubelet at the IP address {@code host}. That node need not
+   * run a speaker.
+   */
   public CompletionStage<Kubelet> probe(String host) {
     return run(host, kubelet -> TcpProbe.tls(local, kubelet, TLS_TIMEOUT))
         .thenApply(

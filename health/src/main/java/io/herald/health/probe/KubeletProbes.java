@@ -7,9 +7,14 @@ import java.util.concurrent.CompletionStage;
 /** Probes the kubelets of other nodes. No method blocks. */
 public interface KubeletProbes {
 
-  /** Whether the kubelet's port accepts a connection. It is quicker than {@link #probe}. */
+  /**
+   * Returns whether the port of the node's kubelet accepts a TCP connection. This is quicker than
+   * {@link #probe}, but does not detect a kubelet that hangs.
+   */
   CompletionStage<Boolean> listens(SpeakerReport node);
 
-  /** Attempts a TLS handshake. */
+  /**
+   * Attempts a TLS handshake with the node's kubelet, which shows whether that process responds.
+   */
   CompletionStage<Kubelet> probe(SpeakerReport node);
 }

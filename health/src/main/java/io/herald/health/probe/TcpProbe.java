@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Probes a TCP port of another node. A running kernel accepts or refuses a connection whatever its
- * processes do; only a running process answers a TLS handshake.
+ * processes do, but only a running process answers a TLS handshake.
  *
  * <p>An instance is one non-blocking connection attempt and is not thread-safe. Its result waits in
  * this node's kernel until it is read, so a busy machine cannot miss it.
@@ -35,7 +35,7 @@ public final class TcpProbe implements PendingProbe {
   /** The kubelet's port, which other nodes can reach in most clusters. */
   public static final int KUBELET_PORT = 10250;
 
-  /** What the peer did. */
+  /** The reaction of the probed host to a connection attempt. */
   public enum Result {
     /** A process answered the TLS handshake. */
     ANSWERED,
@@ -43,7 +43,7 @@ public final class TcpProbe implements PendingProbe {
     ACCEPTED,
     /** The kernel refused the connection. */
     REFUSED,
-    /** No reply, or none yet. */
+    /** The probed host has not replied, or not yet. */
     NONE;
 
     boolean isReply() {
@@ -51,7 +51,10 @@ public final class TcpProbe implements PendingProbe {
     }
   }
 
-  /** A running kernel on the LAN answers much sooner, and a powered-off node never does. */
+  /**
+   * How long {@link #listening} waits for connections. A running kernel on the LAN answers much
+   * sooner, and a powered-off node never does, so a longer wait would not help.
+   */
   private static final Duration LISTEN_TIMEOUT = Duration.ofMillis(500);
 
   private final SocketChannel channel;
@@ -77,7 +80,10 @@ public final class TcpProbe implements PendingProbe {
         .orElse(Result.NONE);
   }
 
-  /** Returns the targets whose port is open. It blocks for half a second at most, plus DNS time. */
+  /**
+   * Returns the targets whose TCP port accepts a connection. The call blocks for at most half a
+   * second, plus the time of any DNS lookups in {@code port}.
+   */
   public static <T> Set<T> listening(Collection<T> targets, Function<T, InetSocketAddress> port) {
     Map<T, InetSocketAddress> ports = new HashMap<>();
     targets.forEach(target -> ports.put(target, port.apply(target)));
@@ -90,7 +96,10 @@ public final class TcpProbe implements PendingProbe {
     }
   }
 
-  /** Waits until every attempt has ended, the results are {@code enough}, or the timeout. */
+  /**
+   * Connects to all ports at once, and returns the result for each. It blocks until every attempt
+   * has ended, the results so far satisfy {@code enough}, or the timeout expires.
+   */
   private static Map<InetSocketAddress, Result> connectAll(
       @Nullable InetAddress local,
       Collection<InetSocketAddress> ports,
@@ -136,7 +145,10 @@ public final class TcpProbe implements PendingProbe {
     return TlsHandshake.probe(local, port, timeout);
   }
 
-  /** Starts to connect without blocking. Without a local socket the result stays {@code NONE}. */
+  /**
+   * Starts to connect to {@code port} without blocking. If no local socket can be opened, the
+   * probe's result stays {@code NONE}.
+   */
   public static PendingProbe start(InetSocketAddress port) {
     try {
       return open(null, port);
@@ -167,9 +179,9 @@ public final class TcpProbe implements PendingProbe {
   }
 
   /**
-   * Delays the last ACK of the handshake and closes with a reset, so that the peer's kernel never
-   * queues the connection. Probes would otherwise fill the queue of a slow process. Its kernel then
-   * drops every SYN, and the node looks dead.
+   * Configures the socket to delay the last ACK of the handshake and to close with a reset, so that
+   * the peer's kernel never queues the connection. Probes would otherwise fill the accept queue of
+   * a slow process. Its kernel would then drop every SYN, and the node would look dead.
    */
   private static void avoidAcceptQueue(SocketChannel channel) throws IOException {
     if (channel.supportedOptions().contains(ExtendedSocketOptions.TCP_QUICKACK)) {
@@ -189,7 +201,8 @@ public final class TcpProbe implements PendingProbe {
       result = Result.REFUSED;
       close();
     } catch (IOException | UnresolvedAddressException | UnsupportedAddressTypeException e) {
-      // Other errors, like a missing route, say nothing about the node.
+      // End the attempt without a result. An error other than a refusal, such as a missing route,
+      // is not an answer from the probed node.
       close();
     }
   }
@@ -206,12 +219,18 @@ public final class TcpProbe implements PendingProbe {
     return isOpen() && result == Result.NONE;
   }
 
-  /** Whether the attempt is in progress or connected. */
+  /**
+   * Returns whether the connection attempt is still in progress or has succeeded, and has not been
+   * closed.
+   */
   public boolean isOpen() {
     return channel.isOpen();
   }
 
-  /** Has {@code selector} report the end of the attempt. */
+  /**
+   * Registers this probe with {@code selector}, which then reports when the connection attempt
+   * ends.
+   */
   public void register(Selector selector, Object attachment) throws IOException {
     channel.register(selector, SelectionKey.OP_CONNECT, attachment);
   }
@@ -221,7 +240,7 @@ public final class TcpProbe implements PendingProbe {
     try {
       channel.close();
     } catch (IOException e) {
-      // The connection carried no data.
+      // Ignore the failure to close. The connection carried no data, so nothing is lost.
     }
   }
 }

@@ -20,8 +20,9 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Implements {@link TcpProbe#tls}. The first byte decides the result, but the handshake is
- * completed and closed cleanly, because a kubelet logs every aborted one.
+ * Tests whether a process answers a TLS handshake, for {@link TcpProbe#tls}. The first byte from
+ * the server decides the result, but the handshake is completed and closed cleanly, because a
+ * kubelet logs every aborted one.
  */
 final class TlsHandshake {
   private static final SSLSocketFactory TLS = acceptingAnyCertificate();
@@ -44,10 +45,12 @@ final class TlsHandshake {
           (SSLSocket) TLS.createSocket(socket, port.getHostString(), port.getPort(), true)) {
         tls.startHandshake();
         tls.shutdownOutput();
-        // Closing with unread data, such as session tickets, would reset the connection.
+        // Read and discard all remaining data, such as session tickets. Closing a socket with
+        // unread data would reset the connection.
         socket.getInputStream().transferTo(OutputStream.nullOutputStream());
       } catch (IOException e) {
-        // An alert or a late timeout is still an answer.
+        // Ignore the failure of the handshake. Any byte that the server sent before it, even a TLS
+        // alert, counts as an answer.
       }
       return socket.receivedData ? Result.ANSWERED : Result.ACCEPTED;
     }
@@ -63,7 +66,10 @@ final class TlsHandshake {
     }
   }
 
-  /** Safe only because the probe sends no data and uses none that it receives. */
+  /**
+   * A trust manager that accepts any certificate. This is safe only because the probe sends no
+   * application data and uses none of the data that it receives.
+   */
   private static final class AnyCertificate implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) {}
@@ -78,8 +84,9 @@ final class TlsHandshake {
   }
 
   /**
-   * A socket with one timeout for all its waits. Only waiting counts: the first handshake of a JVM
-   * spends long loading classes, which must not make the peer look hung.
+   * A socket whose connect and read calls share one timeout. Only the time spent in those calls
+   * counts, because the first TLS handshake of a JVM spends a long time loading classes, which must
+   * not make the peer look hung.
    */
   private static final class TimedSocket extends Socket {
     private long millisLeft;
@@ -103,7 +110,10 @@ final class TlsHandshake {
       return (int) Math.min(millisLeft, Integer.MAX_VALUE);
     }
 
-    /** Rounds up, so that a peer that never stops sending also runs out of time. */
+    /**
+     * Subtracts the time since {@code start} from the remaining timeout. The time is rounded up to
+     * a millisecond, so that a peer that never stops sending also runs out of time.
+     */
     private void charge(long start) {
       millisLeft -= 1 + (System.nanoTime() - start) / 1_000_000;
     }

@@ -1,4 +1,4 @@
-/** Probes TCP ports, kubelets and kube-proxies. */
+/** Probes TCP ports, kubelets and kube-proxy. */
 @NullMarked
 package io.herald.health.probe;
 

@@ -268,7 +268,7 @@ class DeadNodesTest {
     TestProbe<DeadNodeCommand> other = kit.createTestProbe();
     var key = ServiceKey.create(DeadNodeCommand.class, "dead-nodes");
     kit.system().receptionist().tell(Receptionist.register(key, other.ref()));
-    // The receptionist's listing must reach the actor before the hello status. It has been sent
+    // The receptionist's listing must reach the actor before the heartbeat status. It has been sent
     // once the actor runs and the receptionist has answered a later request.
     start("self", "dead").tell(DeadNodeCommand.TakeBack.MARKS);
     await().until(() -> kubernetes.takenBack == 1);

@@ -138,6 +138,7 @@ class HeartbeatIT {
 
   @SuppressWarnings("SystemOut")
   private static void report(String what, long first, long second) {
-    System.out.printf("hello %s: told after %d and %d ms%n", what, millis(first), millis(second));
+    System.out.printf(
+        "heartbeat %s: told after %d and %d ms%n", what, millis(first), millis(second));
   }
 }

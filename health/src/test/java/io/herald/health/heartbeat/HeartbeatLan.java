@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Network namespaces {@code hello-1..n} with the addresses 10.99.46.1..n, connected by a bridge in
- * a separate namespace. Each runs a {@link HeartbeatPeerMain} process.
+ * Network namespaces {@code heartbeat-1..n} with the addresses 10.99.46.1..n, connected by a bridge
+ * in a separate namespace. Each runs a {@link HeartbeatPeerMain} process.
  */
 final class HeartbeatLan {
   /** One output line of a process: the time, the observation, the peer and the detail. */
   record Line(long nanos, String what, String peer, String detail) {}
 
-  private static final String BRIDGE = "hello-lan";
+  private static final String BRIDGE = "heartbeat-lan";
 
   private final int size;
   private final Map<Integer, Process> processes = new HashMap<>();
@@ -28,15 +28,15 @@ final class HeartbeatLan {
     this.size = size;
     close();
     ip("netns add " + BRIDGE);
-    ip("-n hello-lan link add br0 type bridge");
-    ip("-n hello-lan link set br0 up");
+    ip("-n heartbeat-lan link add br0 type bridge");
+    ip("-n heartbeat-lan link set br0 up");
     for (int node = 1; node <= size; node++) {
       addNode(node);
     }
   }
 
   private void addNode(int node) throws IOException, InterruptedException {
-    String name = "hello-" + node;
+    String name = "heartbeat-" + node;
     ip("netns add " + name);
     ip("-n %s link set lo up".formatted(name));
     // By default the kernel sends one port-unreachable error per second and host, so the restarts
@@ -55,7 +55,7 @@ final class HeartbeatLan {
 
   /** Starts the node's process; it watches all others. */
   void start(int node) throws IOException {
-    List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", "hello-" + node));
+    List<String> command = new ArrayList<>(List.of("ip", "netns", "exec", "heartbeat-" + node));
     command.addAll(
         List.of(
             System.getProperty("java.home") + "/bin/java",
@@ -74,7 +74,7 @@ final class HeartbeatLan {
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     processes.put(node, process);
-    Thread reader = new Thread(() -> read(node, process), "hello-" + node);
+    Thread reader = new Thread(() -> read(node, process), "heartbeat-" + node);
     reader.setDaemon(true);
     reader.start();
   }
@@ -129,7 +129,7 @@ final class HeartbeatLan {
       process.destroyForcibly().waitFor();
     }
     for (int node = 1; node <= size; node++) {
-      quietly("netns", "delete", "hello-" + node);
+      quietly("netns", "delete", "heartbeat-" + node);
     }
     quietly("netns", "delete", BRIDGE);
   }

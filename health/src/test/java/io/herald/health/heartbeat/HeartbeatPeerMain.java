@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One speaker's hello as a process: {@code HeartbeatPeerMain own-ip peer-ip...}. Prints a line for
- * each observation: the machine's monotonic clock in ns, the observation, the peer's IP, the
- * detail.
+ * One speaker's heartbeat service as a process: {@code HeartbeatPeerMain own-ip peer-ip...}. Prints
+ * a line for each observation: the machine's monotonic clock in ns, the observation, the peer's IP,
+ * the detail.
  */
 public final class HeartbeatPeerMain {
   private HeartbeatPeerMain() {}

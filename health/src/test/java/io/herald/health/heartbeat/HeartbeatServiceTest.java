@@ -354,7 +354,8 @@ class HeartbeatServiceTest {
       services.get(node).updatePeers(PeerSet.watchAll(others));
     }
     await().until(() -> told.stream().filter(Observation.Alive.class::isInstance).count() == 2);
-    // A peer whose hello arrives before this node has its peer list counts as unlisted until then.
+    // A peer whose heartbeat arrives before this node has its peer list counts as unlisted until
+    // then.
     told.removeIf(Observation.Unknown.class::isInstance);
     await()
         .until(

@@ -12,8 +12,8 @@ final class Heartbeats {
   static final MeshKeys KEYS = MeshKeys.of(key("the secret of this mesh"));
 
   /**
-   * Round numbers for virtual time: a hello is sent every 50 ms, and a peer is suspected after 500
-   * ms, or after 1500 ms if its node answers.
+   * Round numbers for virtual time: a heartbeat is sent every 50 ms, and a peer is suspected after
+   * 500 ms, or after 1500 ms if its node answers.
    */
   static final HeartbeatSettings SETTINGS =
       new HeartbeatSettings(Duration.ofMillis(50), Duration.ofMillis(500), Duration.ofMillis(1500));

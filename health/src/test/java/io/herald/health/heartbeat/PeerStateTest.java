@@ -539,7 +539,7 @@ class PeerStateTest {
     return new Observation.Suspected(PEER, incarnation, reason);
   }
 
-  /** Returns a hello that carries a valid proof unless the test overrides it. */
+  /** Returns a heartbeat with a valid, recent echo unless the test overrides it. */
   private Arriving heartbeat(long atMillis, long incarnation, long sequence) {
     return new Arriving(atMillis, incarnation, sequence);
   }

@@ -73,8 +73,8 @@ class PeerTableTest {
   }
 
   /**
-   * Returns when a node sent its last hello, in microseconds. The node numbers its hellos by its
-   * clock.
+   * Returns when a node sent its last heartbeat, in microseconds. The node numbers its heartbeats
+   * by its clock.
    */
   private static long spokeAt(VirtualNetwork lan, InetSocketAddress node, InetSocketAddress peer) {
     return lan.lastHeartbeat(node, peer).sequence() + (lan.now(A) - lan.now(node)) / 1000;

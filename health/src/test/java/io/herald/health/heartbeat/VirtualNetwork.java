@@ -9,8 +9,9 @@ import java.util.PriorityQueue;
 import java.util.Random;
 
 /**
- * Tables that exchange hellos in virtual time. Datagrams take 0.1 to 1 ms, a live node without a
- * process answers with ICMP, and a paused process reads its queue when it resumes. Times are in ms.
+ * Tables that exchange heartbeats in virtual time. Datagrams take 0.1 to 1 ms, a live node without
+ * a process answers with ICMP, and a paused process reads its queue when it resumes. Times are in
+ * ms.
  */
 final class VirtualNetwork {
   private static final long MS = 1_000_000;
@@ -92,8 +93,8 @@ final class VirtualNetwork {
   }
 
   /**
-   * A datagram in transit. Without a hello, it is the ICMP error that {@code from} has no process,
-   * or the {@code answer} of that node to a probe.
+   * A datagram in transit. Without a heartbeat, it is the ICMP error that {@code from} has no
+   * process, or the {@code answer} of that node to a probe.
    */
   private record Flight(
       long at,

@@ -77,7 +77,7 @@ class NodeChecksTableTest {
           firewall drops port 10250      | UNREACHABLE | NO_PROCESS | UNREACHABLE | DEGRADED | 200 | SPEAKER_DOWN | none
           cluster network unplugged      | ANSWERS     | SILENT     | UNREACHABLE | DEGRADED | 3   | NODE_DOWN    | kubelet
           management tunnel restarts     | ANSWERS     | SILENT     | UNREACHABLE | PASSING  | 200 | NODE_DOWN    | none
-          only the hello is blocked      | ANSWERS     | SILENT     | ANSWERS     | DEGRADED | 200 | NODE_DOWN    | none
+          only heartbeats are blocked    | ANSWERS     | SILENT     | ANSWERS     | DEGRADED | 200 | NODE_DOWN    | none
           """)
   void node_whoseKernelAnswers_isJudgedByItsChecks(
       String what,

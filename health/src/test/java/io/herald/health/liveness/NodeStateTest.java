@@ -27,7 +27,7 @@ class NodeStateTest {
           its node boots, a new process      | HEARD SILENT no-arp arp RESTARTED                    | RESTARTED    | false
           power off, nobody asked yet        | HEARD SILENT                                         | NODE_DOWN    | true
           power off                          | HEARD SILENT no-arp                                  | NODE_DOWN    | false
-          only its hello is cut off          | HEARD SILENT arp                                     | NODE_DOWN    | true
+          only its heartbeats are lost       | HEARD SILENT arp                                     | NODE_DOWN    | true
           it has lost its routes             | HEARD SILENT arp arp                                 | NODE_DOWN    | true
           silence told again                 | HEARD NO_PROCESS arp SILENT                          | SPEAKER_DOWN | true
           never heard, it only refuses       | NO_PROCESS                                           | UNKNOWN      | false
@@ -39,7 +39,7 @@ class NodeStateTest {
           another confirms, and it is heard  | confirmed HEARD 10s                                  | UP           | false
           another confirms before it shows   | confirmed 9s SILENT                                  | SPEAKER_DOWN | true
           another confirmed long before      | confirmed 10s SILENT 2s                              | NODE_DOWN    | false
-          it leaves, and its hello is cut    | HEARD LEAVING SILENT                                 | SPEAKER_DOWN | true
+          it leaves, and heartbeats are lost | HEARD LEAVING SILENT                                 | SPEAKER_DOWN | true
           found silent, another confirms     | HEARD NO_PROCESS no-arp confirmed                    | NODE_DOWN    | false
           not watched meanwhile              | HEARD UNKNOWN NO_PROCESS 2s                          | NODE_DOWN    | false
           told to stop                       | HEARD LEAVING                                        | LEAVING      | true

@@ -4,12 +4,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The votes on one node so far. None of them found it alive, since that ends the vote.
+ * The votes that have arrived so far on whether one silent node is dead. All of them say that it
+ * is, because a single vote for "alive" ends the voting.
  *
- * @param seats how many speakers have a vote
- * @param asked how many other speakers were asked
- * @param silentTo the speakers whose probes got no answer
- * @param otherHostAnswers whether any other host on this node's LAN answers
+ * @param seats how many speakers are entitled to vote, including silent ones
+ * @param asked how many other speakers were asked to vote
+ * @param silentTo the speakers whose probes got no answer from the node
+ * @param otherHostAnswers whether another host on the LAN answers this speaker, which shows that it
+ *     is not cut off itself
  */
 record Ballot(int seats, int asked, Set<String> silentTo, boolean otherHostAnswers) {
   Ballot(int seats, int asked) {
@@ -30,7 +32,10 @@ record Ballot(int seats, int asked, Set<String> silentTo, boolean otherHostAnswe
     return VoteResult.of(seats, asked, silentTo.size(), otherHostAnswers);
   }
 
-  /** Returns whether the speakers that are asked would be enough to condemn the node. */
+  /**
+   * Returns whether the node would be declared dead if this speaker and all the speakers that are
+   * asked voted for that.
+   */
   boolean canReachMajority() {
     return VoteResult.of(seats, asked, asked + 1, true) == VoteResult.DEAD;
   }

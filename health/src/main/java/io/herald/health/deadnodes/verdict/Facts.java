@@ -12,25 +12,33 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a speaker knows about the cluster when an event arrives.
+ * A snapshot of what this speaker knows about the cluster, taken for one event of the vote on dead
+ * nodes.
  *
  * @param self the name of this speaker's node
- * @param list the Nodes according to the current allocator
+ * @param list the cluster's Nodes as the current allocator has published them, or an empty list
  */
 public record Facts(String self, Map<String, SpeakerReport> reports, NodeList list, NodeView view) {
-  /** Returns where to probe a node, unless it has no report and has never answered this speaker. */
+  /**
+   * Returns the address and the interfaces at which to probe a node. Returns nothing if the node
+   * has no speaker's report and has never answered this speaker's probes.
+   */
   public Optional<SilentNode> target(String node) {
     return speakerless(node)
         .map(found -> new SilentNode(node, found.address().toString(), List.of()))
         .or(() -> report(node).map(SilentNode::of));
   }
 
-  /** Returns whether the node's hellos are watched and arrive. */
+  /** Returns whether this speaker watches the node's heartbeats, and they are arriving. */
   public boolean hears(String node) {
     return view.watched().contains(node) && view.entry(node).heartbeat().isHeard();
   }
 
-  /** Returns whether the node is this one, or currently shows this speaker that it works. */
+  /**
+   * Returns whether this speaker has current evidence that the node is alive. That is the case for
+   * its own node, for a node whose heartbeats arrive, and for a node without a speaker that answers
+   * its regular probes and does not fail the kubelet check.
+   */
   public boolean isAlive(String node) {
     return node.equals(self)
         || view.entry(node).heartbeat().isHeard()
@@ -50,12 +58,16 @@ public record Facts(String self, Map<String, SpeakerReport> reports, NodeList li
     return speakerless(node).isPresent();
   }
 
-  /** Returns the ID of the node's speaker process, if its report has one. */
+  /** Returns the random ID of the node's speaker process, if that speaker's report has one. */
   Optional<Long> process(String node) {
     return report(node).map(SpeakerReport::process).filter(id -> id != 0);
   }
 
-  /** An outdated address may have been reassigned. */
+  /**
+   * Returns whether the node's IP address comes from a speaker's report or from the current list of
+   * Nodes. An address from an older list may have been reassigned, so probing it says nothing about
+   * the node.
+   */
   boolean hasCurrentAddress(String node) {
     return reports.containsKey(node) || list.nodes().containsKey(node);
   }

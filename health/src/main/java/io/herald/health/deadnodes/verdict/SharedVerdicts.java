@@ -8,7 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The verdicts of other speakers. Each counts only while its speaker repeats it. Not thread-safe.
+ * The nodes that other speakers have declared dead. Each speaker repeats its list every 2 s, and a
+ * list that is not repeated for 5 s expires. Not thread-safe.
  */
 public final class SharedVerdicts {
   public static final Duration REPEAT_INTERVAL = Duration.ofSeconds(2);
@@ -22,7 +23,10 @@ public final class SharedVerdicts {
     bySpeaker.put(speaker, new Heard(nodes, now));
   }
 
-  /** The condemned nodes, except this one and those whose heartbeats it receives. */
+  /**
+   * Returns the nodes that other speakers have declared dead, except the node {@code self} and the
+   * nodes from which this speaker receives heartbeats.
+   */
   public Set<String> declaredDead(String self, NodeView view, long now) {
     bySpeaker.values().removeIf(heard -> now - heard.at() >= LIFETIME.toNanos());
     return bySpeaker.values().stream()

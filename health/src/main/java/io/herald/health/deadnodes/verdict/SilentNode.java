@@ -5,9 +5,11 @@ import io.herald.model.report.SpeakerReport;
 import java.util.List;
 
 /**
- * Where a node is probed.
+ * The addresses at which a node that has stopped responding is probed.
  *
- * @param links its interfaces. If no speaker reports them, any answer for {@code host} counts
+ * @param host the node's IP address
+ * @param links the node's interfaces, whose MAC addresses identify its ARP and NDP replies. If the
+ *     list is empty, any reply for {@code host} counts
  */
 public record SilentNode(String node, String host, List<Link> links) {
   public static SilentNode of(SpeakerReport report) {

@@ -27,70 +27,115 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The decision about one silent node. It ends, in any state, when the node returns.
+ * The state machine with which this speaker decides whether one silent node is dead. It is
+ * discarded, in any state, when the node returns.
  *
  * <pre>
- *         its turn         no answer        DEAD           Handled
- * Waiting -------→ Probing --------→ Voting ---→ Condemned ------→ Closed
+ *         its turn         no answer        DEAD             Handled
+ * Waiting -------→ Probing --------→ Voting ---→ DeclaredDead ------→ Closed
  *                   ↑   ↑ ALIVE, UNSURE |            |
  *                   |   +---------------+  VoteAgain |
  *                   +--------------------------------+
  * </pre>
  *
- * <p>It also closes when another speaker has handled the node, or after a minute of UNSURE.
+ * <p>The speakers take turns, so that normally only one starts a vote. When its turn comes, this
+ * speaker probes the node. If the kernel does not answer, it asks the other speakers to probe the
+ * kernel too. If the node fails the kubelet check, it asks them to probe the kubelet instead.
+ *
+ * <p>The state also becomes {@code Closed} when another speaker has handled the node, or when the
+ * votes have been {@code UNSURE} for a minute.
  */
 final class Suspect {
-  /** A speaker waits this long for each speaker whose turn comes before its own. */
+  /**
+   * How long this speaker waits before it probes a silent node, for each speaker that is ahead of
+   * it in the order of {@link Voters#turn}. Normally only the first speaker then has to start a
+   * vote.
+   */
   private static final Duration TURN = Duration.ofSeconds(2);
 
-  /** A kubelet probe takes a second to time out. */
+  /**
+   * How long to wait for the other speakers' votes on a node's kubelet. Their TLS probes take a
+   * second to time out.
+   */
   private static final Duration KUBELET_VOTE_TIMEOUT = Duration.ofMillis(1600);
 
-  /** Other speakers vote within a quarter of a second, unless they are unreachable too. */
+  /**
+   * How long to wait for the other speakers' votes on a node's kernel. They vote within 250 ms,
+   * unless they are unreachable too.
+   */
   private static final Duration VOTE_TIMEOUT = Duration.ofMillis(400);
 
-  /** How much longer a vote stays open while the missing votes could decide it. */
+  /**
+   * How much longer a vote stays open after its timeout, if the missing votes could still produce a
+   * majority. A pause of this process does not restart the vote.
+   */
   private static final Duration LATE_VOTES = Duration.ofSeconds(1);
 
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
-  /** How long a silent node is probed while its kernel answers, in case that fails too. */
+  /**
+   * How long this speaker keeps probing a node whose speaker is down but whose kernel answers, in
+   * case the node itself fails too.
+   */
   private static final Duration MAX_PROBING = Duration.ofMinutes(10);
 
-  /** The pause after an undecided vote is this fraction of the silence so far. */
+  /**
+   * After a vote without a majority, the next attempt waits for the time that the node has been
+   * silent divided by this number, but for at least a second.
+   */
   private static final int PAUSE_DIVISOR = 5;
 
   private sealed interface State {}
 
-  /** It is another speaker's turn. */
+  /**
+   * This speaker waits, because it is another speaker's turn to probe the silent node and start a
+   * vote.
+   */
   private record Waiting() implements State {}
 
-  /** This speaker probes the node regularly. */
+  /** This speaker probes the node regularly, and starts a vote when the node does not answer. */
   private record Probing() implements State {}
 
-  /** Votes arrive. Once they are overdue, a majority decides without waiting for objections. */
+  /**
+   * This speaker collects the votes on the node.
+   *
+   * @param overdue whether the timeout for the votes has passed. From then on a majority decides at
+   *     once, although a missing vote might still have found the node alive
+   */
   private record Voting(Ballot ballot, boolean overdue) implements State {}
 
-  /** The node is dead, and this speaker is acting on that. */
+  /** The vote has found the node dead, and this speaker is marking its pods not ready. */
   private record DeclaredDead() implements State {}
 
-  /** The node has been handled, or is left to Kubernetes. */
+  /**
+   * This speaker does nothing more about the node. Either some speaker has handled its pods, or the
+   * votes failed for a minute and the node is left to Kubernetes.
+   */
   private record Closed() implements State {}
 
   private final String node;
   private final long missedAt;
 
-  /** The speaker process that fell silent. */
+  /**
+   * The random ID of the node's speaker process at the time when its heartbeats stopped. If the
+   * same process returns, the node has not rebooted.
+   */
   private final Optional<Long> process;
 
   private final Set<VoteResult> logged = EnumSet.noneOf(VoteResult.class);
   private State state = new Waiting();
   private Optional<VoteResult> lastVote = Optional.empty();
 
-  /** The latest conclusive finding of any speaker. It stands while a vote is repeated. */
+  /**
+   * The latest finding, by any speaker, that the node is dead or alive, or {@code UNSURE} if there
+   * is none. It remains in effect while a vote is being repeated.
+   */
   private VoteResult standing = VoteResult.UNSURE;
 
-  /** Since when the node itself has not responded, as opposed to its speaker. */
+  /**
+   * The time since which the node itself has not answered probes. It is empty while only the node's
+   * speaker is known to be down.
+   */
   private OptionalLong silentSince = OptionalLong.empty();
 
   Suspect(String node, Facts facts, long now) {
@@ -119,14 +164,20 @@ final class Suspect {
     }
   }
 
-  /** Schedules the next probe for this speaker's turn. */
+  /**
+   * Schedules this speaker's next probe of the node, with a delay of 2 s for each speaker whose
+   * turn to probe comes first. Does nothing during a vote or after a verdict.
+   */
   void awaitTurn(Transition step) {
     if (state instanceof Waiting || state instanceof Probing) {
       step.emit(new StartTimer(node, TURN.multipliedBy(turn(step))));
     }
   }
 
-  /** Stops waiting if all speakers with an earlier turn have fallen silent. */
+  /**
+   * Probes the node at once if this speaker is waiting for its turn and all the speakers ahead of
+   * it have gone silent too.
+   */
   void advanceIfFirst(Transition step) {
     if (state instanceof Waiting && turn(step) == 0) {
       step.emit(new StartTimer(node, Duration.ZERO));
@@ -150,7 +201,8 @@ final class Suspect {
       if (voting.overdue() || ballot.isComplete() || ballot.verdict() == VoteResult.DEAD) {
         decide(ballot, step);
       } else {
-        // A new vote would keep discarding the votes of busy speakers.
+        // Keep the vote open a little longer instead of starting a new one. Each new vote would
+        // discard the late votes of busy speakers again.
         state = new Voting(ballot, true);
         step.emit(new StartTimer(node, LATE_VOTES));
       }
@@ -183,11 +235,15 @@ final class Suspect {
     Set<String> witnesses = voters.witnesses(target.host());
     Ballot ballot = new Ballot(voters.seats(), witnesses.size());
     if (!ballot.canReachMajority()) {
-      // In a partition, every speaker would ask every witness about every node on the other side.
+      // Give up without asking anybody, because too few voters are reachable for a majority. In a
+      // partition, every speaker would otherwise ask every voter about every node on the other
+      // side.
       conclude(VoteResult.UNSURE, Set.of(), step);
       return;
     }
-    // Votes with another outcome are repeated, and must not put load on the API server.
+    // Start listing the node's pods in advance only for the first vote, or if the last one found
+    // the node dead. Votes with another result are repeated often, and must not load the API
+    // server.
     if (lastVote.isEmpty() || lastVote.get() == VoteResult.DEAD) {
       step.emit(new Prepare(node));
     }
@@ -249,7 +305,10 @@ final class Suspect {
     step.emit(new DeclareDead(node, step.failing(), retryUntil));
   }
 
-  /** Only the node's speaker is down, but the node may still fail before the speaker returns. */
+  /**
+   * Records that the node is alive, and probes it again in a second. Only its speaker is down, but
+   * the node may still fail before the speaker returns.
+   */
   private void keepProbing(Transition step) {
     standing = VoteResult.ALIVE;
     silentSince = OptionalLong.empty();
@@ -275,7 +334,12 @@ final class Suspect {
     silentSince = OptionalLong.of(silentSince.orElse(step.now()));
   }
 
-  /** Counts the nodes as of the start of the silence, or a minority would only have to wait. */
+  /**
+   * Returns whether this speaker may declare the node dead: the node's address must be current, and
+   * this speaker must reach a majority of all nodes. The nodes are counted as of the time when this
+   * node went silent. Otherwise an isolated minority would only have to wait until the unreachable
+   * nodes no longer count.
+   */
   private boolean mayJudge(Transition step) {
     Facts facts = step.facts();
     long start = silentSince.orElse(step.now());
@@ -299,7 +363,10 @@ final class Suspect {
         || (!facts.kernelAnswers(node) && !(state instanceof Probing));
   }
 
-  /** Returns whether the node may have rebooted, now that its speaker is heard again. */
+  /**
+   * Returns whether the node may have rebooted while it was silent. Call this method when its
+   * heartbeats have resumed. A reboot is ruled out if they come from the same process as before.
+   */
   Reboot rebootBeforeHeartbeat(Facts facts) {
     boolean same =
         facts.view().entry(node).heartbeat() != HeartbeatStatus.RESTARTED
@@ -308,7 +375,10 @@ final class Suspect {
     return same ? Reboot.RULED_OUT : Reboot.POSSIBLE;
   }
 
-  /** Returns whether the node may have rebooted, now that it answers without a speaker. */
+  /**
+   * Returns whether the node may have rebooted while it was silent. Call this method when a node
+   * without a speaker answers probes again.
+   */
   Reboot rebootBeforeAnswer(long now) {
     boolean brief = now - missedAt < SpeakerlessNodes.BRIEF_SILENCE.toNanos();
     return process.isEmpty() && brief ? Reboot.RULED_OUT_IF_KUBELET_ANSWERS : Reboot.POSSIBLE;

@@ -6,9 +6,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The handling of one event: its inputs, and the actions that it has produced so far.
+ * The context in which {@link Verdicts} handles one event: the inputs, and the actions that have
+ * been produced so far.
  *
- * @param suspects all nodes that this speaker misses, by name
+ * @param suspects the state machine of each node that has gone silent, by node name
  */
 record Transition(
     Facts facts, long now, Map<String, Suspect> suspects, List<VerdictAction> actions) {
@@ -20,7 +21,10 @@ record Transition(
     return facts.voters(suspects.keySet());
   }
 
-  /** Returns the silent nodes for which there is no evidence that they still serve traffic. */
+  /**
+   * Returns the names of the silent nodes for which there is no evidence that they still serve
+   * traffic.
+   */
   Set<String> failing() {
     return suspects.keySet().stream()
         .filter(node -> suspects.get(node).mayBeDead(facts))

@@ -16,15 +16,19 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * One speaker's state machine for dead nodes, which turns events into actions. It keeps a {@link
- * Suspect} for each node from the moment it falls silent until it returns. Not thread-safe.
+ * The state machine with which one speaker decides which nodes are dead. It turns {@link
+ * VerdictEvent}s into {@link VerdictAction}s, and keeps a {@link Suspect} for each node from the
+ * moment when the node goes silent until it returns. Not thread-safe.
  */
 public final class Verdicts {
-  /** The part that a speaker takes in votes. */
+  /** The role of a speaker in the votes on dead nodes. */
   public enum Role {
-    /** It starts votes, and answers those of others. */
+    /** The speaker starts votes on silent nodes, and also votes when other speakers ask. */
     INITIATOR,
-    /** It only answers the votes of others. */
+    /**
+     * The speaker starts no votes, because it is configured neither to mark nor to skip the pods of
+     * dead nodes. It still votes when other speakers ask.
+     */
     VOTER
   }
 
@@ -35,7 +39,10 @@ public final class Verdicts {
     this.role = role;
   }
 
-  /** Applies an event at the time {@code now}, in nanoseconds, and returns what to do, in order. */
+  /**
+   * Applies an event at the time {@code now}, in nanoseconds, and returns the actions that the
+   * caller must carry out, in order.
+   */
   public List<VerdictAction> handle(VerdictEvent event, Facts facts, long now) {
     Transition step = new Transition(facts, now, suspects, new ArrayList<>());
     if (event instanceof VoteCast vote && vote.alive()) {
@@ -53,8 +60,8 @@ public final class Verdicts {
 
   /**
    * Returns the nodes that a vote has found dead and that have shown no sign of life since. Another
-   * speaker's verdict counts only for a node that this one misses too, so that a lost message
-   * cannot keep a node condemned.
+   * speaker's verdict counts only for a node that is silent to this speaker too. Otherwise the node
+   * would stay dead here if the message about its return were lost.
    */
   public Set<String> declaredDead() {
     return suspects.keySet().stream()
@@ -82,7 +89,7 @@ public final class Verdicts {
     }
     for (String node : new TreeSet<>(before.nodes().keySet())) {
       if (!facts.view().nodes().containsKey(node) && !facts.isSpeakerless(node)) {
-        // The node was deleted.
+        // Stop suspecting a node that has disappeared from the view, because it has been deleted.
         acquit(node, suspect -> Reboot.POSSIBLE, step);
       }
     }
@@ -92,7 +99,8 @@ public final class Verdicts {
     Facts facts = step.facts();
     for (String node : before.speakerless(SpeakerlessNode::isSilent)) {
       if (!facts.isSpeakerless(node)) {
-        // It was deleted, or now has a speaker or another address.
+        // Stop suspecting a silent node that is no longer probed as a node without a speaker. It
+        // has been deleted, runs a speaker, or has another address.
         acquit(node, suspect -> Reboot.POSSIBLE, step);
       }
     }
@@ -108,7 +116,10 @@ public final class Verdicts {
     }
   }
 
-  /** A node that begins to fail the kubelet check does not wait for the next regular probe. */
+  /**
+   * Reschedules the vote on each suspected node that has just begun to fail the kubelet check, so
+   * that the vote does not wait for the next regular probe.
+   */
   private void followKubelets(NodeView before, Transition step) {
     suspects.forEach(
         (node, suspect) -> {

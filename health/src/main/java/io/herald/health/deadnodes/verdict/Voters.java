@@ -16,30 +16,39 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The speakers that have a vote, identified by their addresses.
+ * The speakers that are entitled to vote on whether a node is dead, identified by their IP
+ * addresses.
  *
  * @param self this speaker's address
- * @param ring all voters, in the same order on every speaker
+ * @param ring all voters, sorted by address so that every speaker has the same order. The list is
+ *     treated as circular
  * @param silent the voters that do not respond to this speaker
  */
 public record Voters(String self, List<String> ring, Set<String> silent) {
 
-  /** A large cluster counts only this many nodes, the silent one and the initiator included. */
+  /**
+   * The most speakers that count in one vote, including the silent node's speaker and the one that
+   * starts the vote. In a larger cluster, 9 of these 16 must agree.
+   */
   static final int MAX_VOTERS = 16;
 
-  /** This many speakers watch a node that has no speaker. */
+  /** The number of speakers that keep probing each node that has no speaker. */
   static final int WATCHERS = 3;
 
-  /** After this time Kubernetes has given up on a silent node. */
+  /**
+   * The time after which Kubernetes itself has noticed that a silent node is down, so that Herald
+   * no longer needs to act.
+   */
   static final Duration MAX_SILENCE = Duration.ofMinutes(1);
 
   /**
-   * Finds the voters in the speakers' reports, which outlive their nodes by ten minutes. A renamed
-   * node has two reports and one vote. A node that is deleted, or that Kubernetes has given up on,
-   * has no vote unless its heartbeats arrive.
+   * Derives the voters from the speakers' reports. A report remains for ten minutes after its
+   * speaker has left, so not every report gives a vote. A node that is deleted, that Kubernetes
+   * considers down, or that no longer runs a speaker has no vote unless its heartbeats arrive. A
+   * renamed node has two reports but one vote.
    *
    * @param missed the names of the nodes that do not respond to this speaker
-   * @param speakerless the nodes that are known to no longer run a speaker
+   * @param speakerless the names of the nodes that are known to no longer run a speaker
    */
   static Voters of(
       String self,
@@ -70,14 +79,18 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
     return new Voters(own == null ? "" : own.lane().host(), List.copyOf(ring), silent);
   }
 
-  /** Returns the number of votes against which a majority is measured. */
+  /**
+   * Returns the number of speakers that count in a vote, including silent ones. More than half of
+   * them must agree that a node is dead.
+   */
   int seats() {
     return Math.min(ring.size(), MAX_VOTERS);
   }
 
   /**
-   * Returns how many live speakers get their turn before this one. The node's predecessors in the
-   * ring come first, because they watch it in a cluster of any size.
+   * Returns how many live speakers get to start a vote on the silent node at {@code host} before
+   * this one does. The speakers whose IP addresses directly precede {@code host} come first,
+   * because they watch its heartbeats in a cluster of any size.
    */
   int turn(String host) {
     int at = ring.indexOf(host);
@@ -92,7 +105,11 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
     return turn;
   }
 
-  /** Like {@link #turn}, but for a node without a speaker. Returns at most {@link #WATCHERS}. */
+  /**
+   * Returns how many live speakers get to start a vote on a node without a speaker before this one
+   * does, but at most {@link #WATCHERS}. A hash of the node's name selects the first speaker, which
+   * spreads such nodes over all speakers.
+   */
   int turnWithoutSpeaker(String node) {
     int turn = 0;
     for (int i = 0; i < ring.size() && turn < WATCHERS; i++) {
@@ -106,9 +123,10 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
   }
 
   /**
-   * Returns the speakers to ask about a node. In a large cluster they are spread evenly over the
-   * ring, because neighbors often share a rack. Silent ones are not replaced, or an isolated rack
-   * could find a majority within itself.
+   * Returns the IP addresses of the other speakers to ask for a vote on the node at {@code host}.
+   * In a large cluster they are spread evenly over the list of voters, because nodes with adjacent
+   * addresses often share a rack. A selected speaker that is silent is not replaced, because an
+   * isolated rack could otherwise find a majority within itself.
    */
   Set<String> witnesses(String host) {
     List<String> others = new ArrayList<>();
@@ -125,22 +143,27 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
     return chosen;
   }
 
-  /** Returns whether this speaker keeps probing a node that has no speaker. */
+  /**
+   * Returns whether this speaker is one of the three that keep probing {@code node}, which runs no
+   * speaker.
+   */
   public boolean watches(String node) {
     return turnWithoutSpeaker(node) < WATCHERS;
   }
 
-  /** Returns this speaker's position in the ring. */
+  /** Returns this speaker's position among all voters, which are sorted by IP address. */
   public int rank() {
     return Math.max(0, ring.indexOf(self));
   }
 
   /**
-   * Returns whether this speaker reaches more than half of all nodes. A majority of the speakers is
-   * not enough, since they may all be in one isolated rack. The nodes that this speaker watches
-   * serve as a sample of all nodes without a speaker.
+   * Returns whether this speaker reaches more than half of all nodes, including those without a
+   * speaker. A majority of the speakers is not enough, since they may all be in one isolated rack.
+   * This speaker keeps probing only some of the nodes without a speaker, and uses them as a sample
+   * of all.
    *
-   * @param at nodes that Kubernetes had given up on by this time are not counted
+   * @param at the time as of which the nodes are counted. A node without a speaker is left out if
+   *     it had been silent for {@link #MAX_SILENCE} by then
    */
   public boolean hearsMajority(Collection<SpeakerlessNode> speakerless, long at) {
     List<SpeakerlessNode> counted =

@@ -33,7 +33,7 @@ class VerdictSimulationTest {
         cluster.run(random.nextInt(max));
         cluster.heal();
         cluster.run(8_000);
-        assertThat(cluster.declaredDead()).as("still condemned, seed %d", seed).isEmpty();
+        assertThat(cluster.declaredDead()).as("still declared dead, seed %d", seed).isEmpty();
       }
       assertThat(cluster.deadVerdicts).as("seed %d", seed).allMatch(allowed);
       verdicts += cluster.deadVerdicts.size();
