@@ -36,8 +36,7 @@ public final class ConnectionRules implements AutoCloseable {
 
   private final Nft nft;
   private final Loop loop = new Loop("herald-datapath", this::round);
-  private final AtomicReference<Inputs> inputs =
-      new AtomicReference<>(new Inputs(Optional.empty(), Plan.EMPTY, Map.of(), NodeView.EMPTY));
+  private final AtomicReference<Inputs> inputs = new AtomicReference<>(Inputs.NONE);
   private volatile DataPathStatus status = DataPathStatus.STARTING;
   private volatile Optional<Ruleset> activeRuleset = Optional.empty();
   private volatile RingStatus rings = RingStatus.NONE;
@@ -80,7 +79,7 @@ public final class ConnectionRules implements AutoCloseable {
   }
 
   /** Takes the allocator's table. */
-  public void table(List<SpreadAddress> table) {
+  public void updateTable(List<SpreadAddress> table) {
     update(now -> new Inputs(Optional.of(table), now.plan(), now.reports(), now.nodes()));
   }
 

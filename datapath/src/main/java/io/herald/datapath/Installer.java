@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,11 +16,23 @@ final class Installer {
   /** The time between checks that the tables still exist. */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
+  private sealed interface State {}
+
+  /**
+   * The state at startup and after a failure, in which the kernel's tables may have any content.
+   * They are replaced or deleted, and never read back.
+   */
+  private record Unknown() implements State {}
+
+  /** The state in which the kernel has none of the {@code herald-spread-N} tables. */
+  private record Removed() implements State {}
+
+  /** The state in which the kernel has accepted every script that the ruleset has produced. */
+  private record InSync(Ruleset ruleset, long renewedAt) implements State {}
+
   private final Nft nft;
-  private @Nullable Ruleset ruleset;
-  private boolean removed;
+  private State state = new Unknown();
   private long checkedAt;
-  private long renewedAt;
 
   Installer(Nft nft) {
     this.nft = nft;
@@ -29,7 +40,9 @@ final class Installer {
 
   /** The ruleset through which packets pass, if it is this process's. */
   Optional<Ruleset> activeRuleset() {
-    return Optional.ofNullable(ruleset).filter(Ruleset::isHooked);
+    return state instanceof InSync inSync && inSync.ruleset().isHooked()
+        ? Optional.of(inSync.ruleset())
+        : Optional.empty();
   }
 
   /** Applies one transaction if any is needed, and returns whether the target is reached. */
@@ -38,28 +51,30 @@ final class Installer {
       remove();
       return true;
     }
-    removed = false;
-    Ruleset current = ruleset;
-    // A failure below leaves the kernel's state unknown, and the next step starts a new generation.
-    ruleset = null;
-    if (current == null || !current.schema().equals(target.schema())) {
-      current = new Ruleset(target.schema(), existing());
-      renewedAt = now;
-    }
-    String declarations = current.redeclaration();
-    Optional<String> script = current.next(target);
+    State before = state;
+    // The ruleset records a change before the kernel has accepted it. If anything below fails, the
+    // state therefore stays Unknown, and the next step starts over with new tables.
+    state = new Unknown();
+    InSync current =
+        before instanceof InSync inSync && inSync.ruleset().schema().equals(target.schema())
+            ? inSync
+            : new InSync(new Ruleset(target.schema(), existing()), now);
+    Ruleset ruleset = current.ruleset();
+    String declarations = ruleset.redeclaration();
+    Optional<String> script = ruleset.advanceToward(target);
     if (script.isPresent()) {
-      nft.apply(declarations + script.get(), current.leaseSet());
+      nft.apply(declarations + script.get(), ruleset.leaseSet());
     }
     // The check comes second, because the transaction may be the one that skips a dead node.
-    if (isLost(current, now)) {
+    if (isLost(ruleset, now)) {
       return false;
     }
-    if (current.isHooked() && now - renewedAt >= current.schema().renewalInterval().toNanos()) {
-      nft.apply(declarations + current.renewal(), current.leaseSet());
-      renewedAt = now;
+    if (ruleset.isHooked()
+        && now - current.renewedAt() >= ruleset.schema().renewalInterval().toNanos()) {
+      nft.apply(declarations + ruleset.renewal(), ruleset.leaseSet());
+      current = new InSync(ruleset, now);
     }
-    ruleset = current;
+    state = current;
     return script.isEmpty();
   }
 
@@ -86,14 +101,14 @@ final class Installer {
 
   /** Deletes all of Herald's tables. */
   void remove() throws IOException, InterruptedException {
-    ruleset = null;
-    if (!removed) {
+    if (!(state instanceof Removed)) {
+      state = new Unknown();
       Set<String> tables = nft.tables();
       if (!tables.isEmpty()) {
         nft.apply(Ruleset.deletion(tables));
         log.info("removed the rules that pass packets between nodes");
       }
-      removed = true;
+      state = new Removed();
     }
   }
 }

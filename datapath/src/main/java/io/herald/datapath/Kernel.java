@@ -40,7 +40,7 @@ public final class Kernel {
               .flatMap(NetworkInterface::inetAddresses)
               .map(IpAddress::of)
               .collect(Collectors.toSet());
-      return new HostState(tcpLoose(), false, bridges, addresses);
+      return new HostState(bridges, addresses);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -5,6 +5,7 @@ import io.herald.datapath.rules.LocalView;
 import io.herald.datapath.rules.PathProbe;
 import io.herald.datapath.rules.PathProbePlan;
 import io.herald.datapath.rules.Ruleset;
+import io.herald.datapath.rules.Schema.Netfilter;
 import io.herald.datapath.rules.Target;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
@@ -30,7 +31,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,23 +59,76 @@ final class Reconciler {
       Optional<List<SpreadAddress>> table,
       Plan plan,
       Map<String, SpeakerReport> reports,
-      NodeView nodes) {}
-
-  enum State {
-    /** The kernel has not been checked yet. */
-    UNCHECKED,
-    /** The node cannot run the rules. Those that are still there expire with their leases. */
-    UNSUPPORTED,
-    /** There is no table yet, so the rules of an earlier speaker stay as they are. */
-    WAITING,
-    /** A new generation of rules is being filled, and no packet passes it yet. */
-    LOADING,
-    /** Packets pass the rules, and some changes are not applied yet. */
-    UPDATING,
-    /** The rules are those of the table. There are none if no packet is passed on here. */
-    CURRENT
+      NodeView nodes) {
+    static final Inputs NONE = new Inputs(Optional.empty(), Plan.EMPTY, Map.of(), NodeView.EMPTY);
   }
 
+  private sealed interface State {
+    /** Returns why this node cannot run the nftables rules, or an empty string. */
+    default String problem() {
+      return "";
+    }
+  }
+
+  /** The initial state, in which the kernel's support for the rules has not been tested yet. */
+  private record Unchecked() implements State {}
+
+  /**
+   * The state in which an eBPF data plane replaces kube-proxy, so no rules are loaded or renewed.
+   * The kernel is tested again as soon as the speakers' reports show that this has ended.
+   */
+  private record WithoutKubeProxy() implements State {
+    @Override
+    public String problem() {
+      return KubeProxy.REPLACED;
+    }
+  }
+
+  /**
+   * The state in which nft or the kernel refuses the rules. Rules that are still in the kernel are
+   * not renewed, and expire. The kernel is tested again {@link #RETRY_INTERVAL} after {@code
+   * since}.
+   */
+  private record Unsupported(String problem, long since) implements State {}
+
+  /**
+   * The state in which a new set of nftables tables is being filled. It lasts until those tables
+   * handle the traffic and match the target.
+   */
+  private record Loading() implements State {}
+
+  /**
+   * The state in which the rules in the kernel are in effect, and are changed in place. Until the
+   * allocator's table of spread addresses arrives, they are the rules that the previous speaker
+   * left.
+   *
+   * @param installed the spread addresses whose rules are loaded, but for which the allocator has
+   *     not verified this node yet
+   */
+  private record Ready(Set<IpAddress> installed) implements State {}
+
+  /**
+   * Everything from which the current {@link Target} was computed. The target is computed again
+   * only if one of these values changes, or if a {@link RingProber} result does.
+   *
+   * @param held the spread addresses that are also configured on an interface of this node
+   */
+  private record Observation(
+      Inputs inputs, HostState host, Netfilter netfilter, LocalView view, Set<IpAddress> held) {}
+
+  /**
+   * The current {@link Target}, with or without its path probes. The probes are planned only after
+   * the target's rules are loaded, so that planning never delays the rules that skip a dead node.
+   */
+  private sealed interface Goal {
+    Target target();
+  }
+
+  private record Unprobed(Target target) implements Goal {}
+
+  private record Probed(Target target, PathProbePlan probes) implements Goal {}
+
+  private final String node;
   private final Nft nft;
   private final Supplier<HostState> kernel;
   private final BooleanSupplier tcpLoose;
@@ -84,26 +137,18 @@ final class Reconciler {
   private final PathProber prober;
   private final RingProber rings;
 
-  private State state = State.UNCHECKED;
-  private String problem = "";
-  private String spreadingProblem = "";
+  private State state = new Unchecked();
+  private Observation observed;
+
+  /** The current target. It is empty until the allocator's table of spread addresses is known. */
+  private Optional<Goal> goal = Optional.empty();
+
+  private int consecutiveFailures;
   private boolean canReject;
-  private long checkedAt;
-  private int failures;
-  private OptionalLong joinedAt = OptionalLong.empty();
-  private OptionalLong plannedAt = OptionalLong.empty();
-  private HostState host = HostState.PLAIN;
+  private String spreadingProblem = "";
   private OptionalLong hostReadAt = OptionalLong.empty();
-  private @Nullable Inputs inputs;
-  private boolean ringsChanged;
-  private LocalView view;
-  private @Nullable Target target;
-
-  /** It is made after the rules are loaded, because skipping a dead node must not wait for it. */
-  private @Nullable PathProbePlan probes;
-
-  private Set<IpAddress> held = Set.of();
-  private Set<IpAddress> installed = Set.of();
+  private OptionalLong joinedAt = OptionalLong.empty();
+  private OptionalLong firstPlanAt = OptionalLong.empty();
 
   Reconciler(
       String node,
@@ -113,6 +158,7 @@ final class Reconciler {
       Supplier<Consumer<List<PathProbe>>> senders,
       Duration silentNodeTimeout,
       LongSupplier clock) {
+    this.node = node;
     this.nft = nft;
     this.kernel = kernel;
     this.tcpLoose = tcpLoose;
@@ -120,11 +166,8 @@ final class Reconciler {
     installer = new Installer(nft);
     prober = new PathProber(nft, senders.get(), clock);
     rings = new RingProber(silentNodeTimeout, senders.get(), clock);
-    view = LocalView.of(node, silentNodeTimeout);
-  }
-
-  State state() {
-    return state;
+    LocalView view = LocalView.of(node, silentNodeTimeout);
+    observed = new Observation(Inputs.NONE, HostState.PLAIN, Netfilter.DEFAULT, view, Set.of());
   }
 
   Optional<Ruleset> activeRuleset() {
@@ -133,14 +176,11 @@ final class Reconciler {
 
   /** A settled status confirms the rules, so it never comes before the installed addresses. */
   DataPathStatus status() {
-    boolean loaded = state == State.WAITING || state == State.UPDATING || state == State.CURRENT;
-    boolean hasRunLongEnough =
-        joinedAt.isPresent() && clock.getAsLong() - joinedAt.getAsLong() >= SETTLING_TIME.toNanos();
     return new DataPathStatus(
-            problem.isEmpty() ? spreadingProblem : problem,
-            loaded && hasRunLongEnough,
-            installed,
-            held,
+            state.problem().isEmpty() ? spreadingProblem : state.problem(),
+            state instanceof Ready && hasPassed(SETTLING_TIME, joinedAt, clock.getAsLong()),
+            state instanceof Ready ready ? ready.installed() : Set.of(),
+            observed.held(),
             prober.results(),
             false)
         .withPods(prober.pods())
@@ -150,59 +190,53 @@ final class Reconciler {
   /** Returns which connections survive a move to this node. */
   RingStatus ringStatus() {
     return hasRings()
-        ? new RingStatus(problem, rings.reports(), rings.blocked())
-        : new RingStatus(problem, List.of(), List.of());
+        ? new RingStatus(state.problem(), rings.reports(), rings.blocked())
+        : new RingStatus(state.problem(), List.of(), List.of());
+  }
+
+  private boolean isSupported() {
+    return state instanceof Loading || state instanceof Ready;
   }
 
   private boolean hasRings() {
-    return problem.isEmpty()
+    return isSupported()
         && activeRuleset().filter(active -> active.schema().hasRings()).isPresent();
   }
 
   /** Returns the nanoseconds until the next round, unless the inputs change before. */
   long pause() {
     boolean idle =
-        !ringsChanged
-            && inputs != null
-            && inputs.table().filter(List::isEmpty).isPresent()
-            && failures == 0
+        !rings.needsUpdate()
+            && observed.inputs().table().filter(List::isEmpty).isPresent()
+            && consecutiveFailures == 0
             && status().settled();
-    long pause = (idle || state == State.UNSUPPORTED ? RETRY_INTERVAL : ROUND_INTERVAL).toNanos();
-    return hasRings() && failures == 0 ? Math.min(pause, rings.dueIn()) : pause;
+    long pause = (idle || !isSupported() ? RETRY_INTERVAL : ROUND_INTERVAL).toNanos();
+    return hasRings() && consecutiveFailures == 0 ? Math.min(pause, rings.dueIn()) : pause;
   }
 
   /** Makes one round, and returns whether the next one should follow at once. */
   boolean reconcile(Inputs next) throws InterruptedException {
     long now = clock.getAsLong();
-    if (KubeProxy.isReplaced(view.self(), next.reports())) {
-      setProblem(KubeProxy.REPLACED, now);
-    } else if (state == State.UNCHECKED
-        || problem.equals(KubeProxy.REPLACED)
-        || (state == State.UNSUPPORTED && now - checkedAt >= RETRY_INTERVAL.toNanos())) {
-      setProblem(Kernel.problem(nft), now);
-      canReject = problem.isEmpty() && Kernel.canReject(nft);
-      spreadingProblem = Kernel.spreadingProblem();
-    }
+    checkSupport(next.reports(), now);
     observe(withTable(next, now), now);
-    if (state == State.UNSUPPORTED || target == null) {
+    if (!isSupported() || goal.isEmpty()) {
       return false;
     }
     try {
-      install(target, next.reports(), now);
+      boolean reached = install(goal.get(), next.reports(), now);
       boolean ringChanged = probeRings(next);
-      failures = 0;
-      return ringChanged || state != State.CURRENT;
+      consecutiveFailures = 0;
+      return ringChanged || !reached;
     } catch (IOException e) {
       log.atDebug().setCause(e).log("cannot change the node rules");
       // The tables, or a port of a bridge, may have vanished.
       installer.checkSoon();
       hostReadAt = OptionalLong.empty();
-      if (installer.activeRuleset().isEmpty()) {
-        state = State.LOADING;
-        installed = Set.of();
+      if (activeRuleset().isEmpty()) {
+        state = new Loading();
       }
-      if (++failures >= MAX_FAILURES) {
-        setProblem(Kernel.explain(e, nft), now);
+      if (++consecutiveFailures >= MAX_FAILURES) {
+        suspend(new Unsupported(Kernel.explain(e, nft), now));
       }
       return false;
     }
@@ -212,66 +246,87 @@ final class Reconciler {
     installer.remove();
   }
 
+  private void checkSupport(Map<String, SpeakerReport> reports, long now)
+      throws InterruptedException {
+    if (KubeProxy.isReplaced(node, reports)) {
+      suspend(new WithoutKubeProxy());
+    } else if (state instanceof Unchecked
+        || state instanceof WithoutKubeProxy
+        || (state instanceof Unsupported last && now - last.since() >= RETRY_INTERVAL.toNanos())) {
+      String problem = Kernel.problem(nft);
+      if (problem.isEmpty()) {
+        state = new Ready(Set.of());
+      } else {
+        suspend(new Unsupported(problem, now));
+      }
+      canReject = isSupported() && Kernel.canReject(nft);
+      spreadingProblem = Kernel.spreadingProblem();
+    }
+  }
+
+  /** Enters a state in which this node cannot run the rules, and logs the problem if it is new. */
+  private void suspend(State next) {
+    if (!next.problem().equals(state.problem())) {
+      log.atWarn()
+          .addKeyValue("reason", next.problem())
+          .log("this node cannot spread addresses, or keep connections when an address moves");
+    }
+    state = next;
+    prober.reset();
+  }
+
   /** Stops waiting for a table that the allocator has had no reason to write. */
   private Inputs withTable(Inputs next, long now) {
-    if (plannedAt.isEmpty() && !next.plan().version().equals(PlanVersion.NONE)) {
-      plannedAt = OptionalLong.of(now);
+    if (firstPlanAt.isEmpty() && !next.plan().version().equals(PlanVersion.NONE)) {
+      firstPlanAt = OptionalLong.of(now);
     }
-    boolean overdue =
-        plannedAt.isPresent() && now - plannedAt.getAsLong() >= TABLE_TIMEOUT.toNanos();
-    return next.table().isEmpty() && overdue
+    return next.table().isEmpty() && hasPassed(TABLE_TIMEOUT, firstPlanAt, now)
         ? new Inputs(Optional.of(List.of()), next.plan(), next.reports(), next.nodes())
         : next;
   }
 
   private boolean probeRings(Inputs next) throws IOException {
-    List<Link> links =
-        Optional.ofNullable(next.reports().get(view.self()))
-            .map(SpeakerReport::links)
-            .orElse(List.of());
-    boolean changed = hasRings() && rings.probe(activeRuleset().orElseThrow(), next.nodes(), links);
-    ringsChanged |= changed;
-    return changed;
+    SpeakerReport own = next.reports().get(node);
+    List<Link> links = own == null ? List.of() : own.links();
+    return hasRings() && rings.probe(activeRuleset().orElseThrow(), next.nodes(), links);
   }
 
+  /** Computes a new {@link Target} if the inputs or this node's own observations have changed. */
   private void observe(Inputs next, long now) {
-    SpeakerReport own = next.reports().get(view.self());
+    SpeakerReport own = next.reports().get(node);
     if (own == null || own.dataPath().isEmpty()) {
       return;
     }
     List<SpreadAddress> table = next.table().orElse(List.of());
+    HostState host = readHost(table.isEmpty() ? RETRY_INTERVAL : HOST_INTERVAL, now);
     // Each round reads tcp_loose, because rules for the wrong value make moved connections hang.
-    HostState nextHost =
-        readHost(table.isEmpty() ? RETRY_INTERVAL : HOST_INTERVAL, now)
-            .withNetfilter(tcpLoose.getAsBoolean(), canReject);
+    Netfilter netfilter = new Netfilter(tcpLoose.getAsBoolean(), canReject);
     Set<String> blocked = table.isEmpty() ? Set.of() : rings.nonMembers();
-    Set<String> heard = view.skippedSince().isEmpty() ? Set.of() : heard(next.nodes());
-    if (!ringsChanged
-        && next.equals(inputs)
-        && nextHost.equals(host)
-        && view.at(now).with(heard, blocked).equals(view)) {
+    Set<String> heard = observed.view().skippedSince().isEmpty() ? Set.of() : heard(next.nodes());
+    LocalView aged = observed.view().at(now).with(heard, blocked);
+    if (!rings.needsUpdate()
+        && observed.equals(new Observation(next, host, netfilter, aged, observed.held()))) {
       return;
     }
     if (next.table().isPresent()
-        && (ringsChanged
-            || inputs == null
-            || target == null
-            || !next.plan().equals(inputs.plan())
-            || !next.reports().equals(inputs.reports()))) {
+        && (rings.needsUpdate()
+            || goal.isEmpty()
+            || !next.plan().equals(observed.inputs().plan())
+            || !next.reports().equals(observed.inputs().reports()))) {
       rings.update(next, own);
     }
-    inputs = next;
-    ringsChanged = false;
-    host = nextHost;
-    view = view.next(table, next.reports(), next.nodes(), now).with(heard, blocked);
-    held =
+    LocalView view =
+        observed.view().next(table, next.reports(), next.nodes(), now).with(heard, blocked);
+    Set<IpAddress> held =
         table.stream()
             .map(SpreadAddress::address)
             .filter(host.addresses()::contains)
             .collect(Collectors.toSet());
+    observed = new Observation(next, host, netfilter, view, held);
     if (next.table().isPresent()) {
-      target = Target.of(table, rings.addresses(), rings.rings(), next.reports(), view, host);
-      probes = null;
+      Target target =
+          Target.of(table, rings.addresses(), rings.rings(), next.reports(), view, host, netfilter);
+      goal = Optional.of(new Unprobed(target));
     }
     // The hello is watched only between members of one cluster.
     if (joinedAt.isEmpty() && !next.nodes().watched().isEmpty()) {
@@ -290,8 +345,8 @@ final class Reconciler {
   }
 
   private HostState readHost(Duration maxAge, long now) {
-    if (hostReadAt.isPresent() && now - hostReadAt.getAsLong() < maxAge.toNanos()) {
-      return host;
+    if (hostReadAt.isPresent() && !hasPassed(maxAge, hostReadAt, now)) {
+      return observed.host();
     }
     try {
       HostState read = kernel.get();
@@ -300,47 +355,38 @@ final class Reconciler {
       return read;
     } catch (UncheckedIOException e) {
       log.debug("an interface changed while it was read", e);
-      return host;
+      return observed.host();
     }
   }
 
-  private void install(Target next, Map<String, SpeakerReport> reports, long now)
+  /**
+   * Applies the next nftables transaction toward the target, and returns whether the kernel already
+   * matched the target. In that case, the method also sends the path probes that are due.
+   */
+  private boolean install(Goal current, Map<String, SpeakerReport> reports, long now)
       throws IOException, InterruptedException {
-    boolean reached = installer.step(next, now);
-    Optional<Ruleset> active = installer.activeRuleset();
-    if (reached) {
-      state = State.CURRENT;
-      installed = next.unverified();
-      if (active.isPresent() && next.schema().spreads()) {
-        if (probes == null) {
-          probes = PathProbePlan.of(next, reports, held);
-        }
-        prober.probe(probes, active.get());
-      } else {
-        prober.reset();
+    Target target = current.target();
+    if (!installer.step(target, now)) {
+      if (activeRuleset().isEmpty()) {
+        state = new Loading();
       }
-    } else if (active.isEmpty() || state == State.LOADING) {
-      state = State.LOADING;
-      installed = Set.of();
-    } else {
-      state = State.UPDATING;
+      return false;
     }
-  }
-
-  private void setProblem(String next, long now) {
-    if (!next.isEmpty() && !next.equals(problem)) {
-      log.atWarn()
-          .addKeyValue("reason", next)
-          .log("this node cannot spread addresses, or keep connections when an address moves");
-    }
-    problem = next;
-    checkedAt = now;
-    if (next.isEmpty()) {
-      state = State.WAITING;
+    state = new Ready(target.unverified());
+    if (activeRuleset().isPresent() && target.schema().spreads()) {
+      PathProbePlan probes =
+          current instanceof Probed probed
+              ? probed.probes()
+              : PathProbePlan.of(target, reports, observed.held());
+      goal = Optional.of(new Probed(target, probes));
+      prober.probe(probes, activeRuleset().orElseThrow());
     } else {
-      state = State.UNSUPPORTED;
-      installed = Set.of();
       prober.reset();
     }
+    return true;
+  }
+
+  private static boolean hasPassed(Duration duration, OptionalLong since, long now) {
+    return since.isPresent() && now - since.getAsLong() >= duration.toNanos();
   }
 }

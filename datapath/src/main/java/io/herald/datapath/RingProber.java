@@ -54,6 +54,7 @@ final class RingProber {
   private final Map<LocalView.Path, RingVerifier> proofs = new HashMap<>();
   private Set<IpAddress> addresses = Set.of();
   private long sentAt;
+  private boolean needsUpdate;
 
   /** A {@code timeout} of zero turns the rings off. */
   RingProber(Duration timeout, Consumer<List<PathProbe>> wire, LongSupplier clock) {
@@ -70,6 +71,7 @@ final class RingProber {
             ? OrdinaryAddresses.NONE
             : OrdinaryAddresses.of(inputs.plan(), own, inputs.reports().values());
     addresses = next.addresses();
+    needsUpdate = false;
     proofs.forEach((path, proof) -> proof.update(Optional.ofNullable(next.segments().get(path))));
     next.segments()
         .forEach(
@@ -82,6 +84,14 @@ final class RingProber {
     // Only probes age a ring, and none are sent on an interface that is gone.
     Set<String> links = own.links().stream().map(Link::name).collect(Collectors.toSet());
     proofs.keySet().removeIf(path -> !links.contains(path.link()));
+  }
+
+  /**
+   * Returns whether probe results have changed the nodes of a {@link Ring} since the last call of
+   * {@link #update}, so that the nftables rules have to be computed again.
+   */
+  boolean needsUpdate() {
+    return needsUpdate;
   }
 
   Set<IpAddress> addresses() {
@@ -160,6 +170,7 @@ final class RingProber {
     }
     sentAt = clock.getAsLong();
     wire.accept(probes);
+    needsUpdate |= changed;
     return changed;
   }
 

@@ -2,7 +2,6 @@ package io.herald.datapath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.datapath.Reconciler.State;
 import io.herald.datapath.rules.HostState;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeStatus;
@@ -80,13 +79,30 @@ class ReconcilerTest {
         : sightings;
   }
 
-  private State rounds(int count) throws InterruptedException {
+  /** What a caller of the reconciler can tell about its progress. */
+  private enum Outcome {
+    UNSUPPORTED,
+    NO_RULES,
+    LOADING,
+    UPDATING,
+    CURRENT
+  }
+
+  private Outcome rounds(int count) throws InterruptedException {
+    boolean unfinished = false;
     for (int i = 0; i < count; i++) {
       now += Duration.ofSeconds(1).toNanos();
-      reconciler.reconcile(
-          new Reconciler.Inputs(table, plan, Map.copyOf(reports), ThreeNodes.view(statusOfB)));
+      unfinished =
+          reconciler.reconcile(
+              new Reconciler.Inputs(table, plan, Map.copyOf(reports), ThreeNodes.view(statusOfB)));
     }
-    return reconciler.state();
+    if (!reconciler.ringStatus().problem().isEmpty()) {
+      return Outcome.UNSUPPORTED;
+    }
+    if (reconciler.activeRuleset().isEmpty()) {
+      return unfinished ? Outcome.LOADING : Outcome.NO_RULES;
+    }
+    return unfinished ? Outcome.UPDATING : Outcome.CURRENT;
   }
 
   private List<Delivery> deliveries() {
@@ -98,7 +114,7 @@ class ReconcilerTest {
     table = Optional.empty();
     tables.add("netdev herald-spread-1");
 
-    assertThat(rounds(5)).isEqualTo(State.WAITING);
+    assertThat(rounds(5)).isEqualTo(Outcome.NO_RULES);
     assertThat(scripts).isEmpty();
   }
 
@@ -106,17 +122,20 @@ class ReconcilerTest {
   void tableThatDoesNotFollowThePlan_countsAsEmpty() throws InterruptedException {
     table = Optional.empty();
     plan = Plan.of(new PlanVersion(1, 1), List.of(), List.of());
+    tables.add("netdev herald-spread-1");
 
-    assertThat(rounds((int) Reconciler.TABLE_TIMEOUT.toSeconds())).isEqualTo(State.WAITING);
-    assertThat(rounds(1)).isEqualTo(State.CURRENT);
+    rounds((int) Reconciler.TABLE_TIMEOUT.toSeconds());
+    assertThat(tables).isNotEmpty();
+    assertThat(rounds(1)).isEqualTo(Outcome.NO_RULES);
+    assertThat(tables).isEmpty();
   }
 
   @Test
   void transactionFailsMidway_aNewGenerationReplacesThePartialOne() throws InterruptedException {
-    assertThat(rounds(2)).isEqualTo(State.LOADING);
+    assertThat(rounds(2)).isEqualTo(Outcome.LOADING);
     failuresToCome = 1;
 
-    assertThat(rounds(10)).isEqualTo(State.CURRENT);
+    assertThat(rounds(10)).isEqualTo(Outcome.CURRENT);
     assertThat(tables).containsExactly("ip herald-spread-2", "netdev herald-spread-2");
     assertThat(reconciler.status().problem()).isEmpty();
   }
@@ -124,13 +143,13 @@ class ReconcilerTest {
   @Test
   void repeatedFailures_areReported_andTheNodeRecoversLater() throws InterruptedException {
     failuresToCome = Reconciler.MAX_FAILURES;
-    assertThat(rounds(20)).isEqualTo(State.UNSUPPORTED);
+    assertThat(rounds(20)).isEqualTo(Outcome.UNSUPPORTED);
     assertThat(reconciler.status())
         .extracting("problem", "settled")
         .containsExactly("out of memory", false);
 
     now += Reconciler.RETRY_INTERVAL.toNanos();
-    assertThat(rounds(10)).isEqualTo(State.CURRENT);
+    assertThat(rounds(10)).isEqualTo(Outcome.CURRENT);
     assertThat(reconciler.status()).extracting("problem", "settled").containsExactly("", true);
   }
 
@@ -138,12 +157,12 @@ class ReconcilerTest {
   void slowTransactions_confirmNothingEarly_andADeadNodeOvertakesTheBatches()
       throws InterruptedException {
     latency = Duration.ofSeconds(10);
-    assertThat(rounds(3)).isEqualTo(State.LOADING);
+    assertThat(rounds(3)).isEqualTo(Outcome.LOADING);
     assertThat(reconciler.status().settled()).isFalse();
-    assertThat(rounds(5)).isEqualTo(State.CURRENT);
+    assertThat(rounds(5)).isEqualTo(Outcome.CURRENT);
 
     table = Optional.of(ThreeNodes.addresses(400, true));
-    assertThat(rounds(1)).isEqualTo(State.UPDATING);
+    assertThat(rounds(1)).isEqualTo(Outcome.UPDATING);
     scripts.clear();
     statusOfB = NodeStatus.NODE_DOWN;
     rounds(1);
@@ -221,8 +240,8 @@ class ReconcilerTest {
     rounds(10);
     tables.clear();
 
-    assertThat(rounds(2)).isEqualTo(State.LOADING);
-    assertThat(rounds(10)).isEqualTo(State.CURRENT);
+    assertThat(rounds(2)).isEqualTo(Outcome.LOADING);
+    assertThat(rounds(10)).isEqualTo(Outcome.CURRENT);
     assertThat(tables).containsExactly("ip herald-spread-1", "netdev herald-spread-1");
   }
 
@@ -244,6 +263,6 @@ class ReconcilerTest {
     tcpLoose = false;
     rounds(3);
 
-    assertThat(reconciler.activeRuleset().orElseThrow().schema().tcpLoose()).isFalse();
+    assertThat(reconciler.activeRuleset().orElseThrow().schema().netfilter().tcpLoose()).isFalse();
   }
 }

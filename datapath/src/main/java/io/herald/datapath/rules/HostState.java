@@ -11,23 +11,12 @@ import java.util.stream.Collectors;
 /**
  * The kernel's state, as far as the rules depend on it.
  *
- * @param tcpLoose whether conntrack adopts TCP connections whose beginning it has not seen
- * @param canReject whether a rule can reject a packet in the prerouting hook, which needs Linux 5.9
  * @param bridges the index of each port by its name, for each bridge
  * @param addresses the addresses of all interfaces, including those that Herald does not use
  */
-public record HostState(
-    boolean tcpLoose,
-    boolean canReject,
-    Map<String, Map<String, Integer>> bridges,
-    Set<IpAddress> addresses) {
+public record HostState(Map<String, Map<String, Integer>> bridges, Set<IpAddress> addresses) {
   /** A node with the kernel's defaults and no bridge. */
-  public static final HostState PLAIN = new HostState(true, false, Map.of(), Set.of());
-
-  /** Returns a copy with the properties of netfilter, which are read apart from the interfaces. */
-  public HostState withNetfilter(boolean newTcpLoose, boolean newCanReject) {
-    return new HostState(newTcpLoose, newCanReject, bridges, addresses);
-  }
+  public static final HostState PLAIN = new HostState(Map.of(), Set.of());
 
   /** Those of the node's interfaces that can have rules, by name. */
   public Map<String, Device> devices(List<Link> links) {

@@ -40,10 +40,14 @@ public final class Ruleset {
 
   /** How far the kernel has this generation. */
   private enum Stage {
+    /** No script has created the tables yet. */
     UNDECLARED,
     /** The tables exist and are being filled, while packets pass through the old generation. */
     FILLING,
-    HOOKED
+    /** Packets pass through these tables, whose sets may still differ from the last target. */
+    UPDATING,
+    /** Packets pass through these tables, and their content matches the last target. */
+    COMPLETE
   }
 
   private static final class Numbered {
@@ -69,11 +73,8 @@ public final class Ruleset {
   private String ringChains = "";
   private Stage stage = Stage.UNDECLARED;
 
-  /** The view for which the routes are programmed. */
-  private Optional<LocalView> view = Optional.empty();
-
-  /** The target for which the last call of {@link #next} found nothing to do. */
-  private Optional<Target> reached = Optional.empty();
+  /** The argument of the last call of {@link #advanceToward}, or empty before the first call. */
+  private Optional<Target> lastTarget = Optional.empty();
 
   /** Begins a generation that will replace the {@code existing} tables. */
   public Ruleset(Schema schema, Set<String> existing) {
@@ -94,8 +95,7 @@ public final class Ruleset {
         new Schema(
             List.of(new Device("lo", 1, new MacAddress(0), Map.of())),
             Set.of(IpFamily.IPV4),
-            true,
-            false,
+            Schema.Netfilter.DEFAULT,
             true,
             true);
     return schema.declarations(Schema.TABLE_PREFIX + 0) + schema.rules(Schema.TABLE_PREFIX + 0);
@@ -139,7 +139,7 @@ public final class Ruleset {
 
   /** Whether packets pass through this generation. */
   public boolean isHooked() {
-    return stage == Stage.HOOKED;
+    return stage == Stage.UPDATING || stage == Stage.COMPLETE;
   }
 
   /** Whether the kernel still has this generation's tables. */
@@ -158,21 +158,18 @@ public final class Ruleset {
   }
 
   /** The next transaction toward the target, which has this schema; empty when it is reached. */
-  public Optional<String> next(Target target) {
+  public Optional<String> advanceToward(Target target) {
+    Optional<Target> previous = lastTarget;
+    lastTarget = Optional.of(target);
     // Most rounds repeat the same object, so no entry has to be compared.
-    if (reached.equals(Optional.of(target))) {
-      reached = Optional.of(target);
+    if (stage == Stage.COMPLETE && previous.equals(lastTarget)) {
       return Optional.empty();
     }
-    reached = Optional.empty();
-    String script = "";
-    if (stage == Stage.UNDECLARED) {
-      script = schema.declarations(table) + schema.markers(table);
-      stage = Stage.FILLING;
-    }
+    String script =
+        stage == Stage.UNDECLARED ? schema.declarations(table) + schema.markers(table) : "";
+    stage = isHooked() ? Stage.UPDATING : Stage.FILLING;
     Elements elements = new Elements(table);
-    if (!view.equals(Optional.of(target.view()))) {
-      view = Optional.of(target.view());
+    if (!previous.map(Target::view).equals(lastTarget.map(Target::view))) {
       routes.forEach(
           (route, numbered) -> program(elements, route, numbered, route.actions(target.view())));
     }
@@ -195,11 +192,12 @@ public final class Ruleset {
     if (!script.isEmpty() || !elements.isEmpty()) {
       return Optional.of(script + elements.script());
     }
-    if (stage == Stage.HOOKED) {
-      reached = Optional.of(target);
+    if (stage == Stage.UPDATING) {
+      stage = Stage.COMPLETE;
       return Optional.empty();
     }
-    stage = Stage.HOOKED;
+    // The new tables are full, so one transaction deletes the old tables and attaches the new ones.
+    stage = Stage.UPDATING;
     return Optional.of(deletion(obsolete) + renewal());
   }
 
@@ -212,7 +210,7 @@ public final class Ruleset {
         chains.append(
             Template.of(table, family)
                 .on(device)
-                .expand(SearchRules.ring(ring, schema.canReject())));
+                .expand(SearchRules.ring(ring, schema.netfilter().canReject())));
       }
     }
     String before = ringChains;

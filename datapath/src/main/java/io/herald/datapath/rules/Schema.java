@@ -17,16 +17,13 @@ import java.util.stream.Stream;
  * Network plug-ins use the mark, but nothing uses the priority of a received packet.
  *
  * @param devices the interfaces that have spread addresses or a ring
- * @param tcpLoose the kernel's {@code nf_conntrack_tcp_loose}
- * @param canReject whether the kernel can reject a packet in the prerouting hook
  * @param spreads whether any address is spread. Otherwise packets pass only one hook
  * @param hasRings whether the connections of ordinary addresses are searched for
  */
 public record Schema(
     List<Device> devices,
     Set<IpFamily> families,
-    boolean tcpLoose,
-    boolean canReject,
+    Netfilter netfilter,
     boolean spreads,
     boolean hasRings) {
   /** The prefix of the names of Herald's tables. */
@@ -47,6 +44,18 @@ public record Schema(
    */
   private static final String UNTRANSLATED =
       "$ip daddr @addresses$d iifname $device ether daddr $mac drop\n";
+
+  /**
+   * The properties of this kernel's netfilter that decide which nftables rules are generated.
+   *
+   * @param tcpLoose whether conntrack adopts TCP connections whose beginning it has not seen, which
+   *     is the sysctl {@code nf_conntrack_tcp_loose}
+   * @param canReject whether a rule can reject a packet in the prerouting hook, which needs Linux
+   *     5.9
+   */
+  public record Netfilter(boolean tcpLoose, boolean canReject) {
+    public static final Netfilter DEFAULT = new Netfilter(true, false);
+  }
 
   public Schema {
     devices = List.copyOf(devices);
@@ -129,7 +138,7 @@ public record Schema(
       if (hasRings) {
         script
             .append(ProbeRules.ringChains(template, devices))
-            .append(SearchRules.ordinaryChains(template, devices, tcpLoose));
+            .append(SearchRules.ordinaryChains(template, devices, netfilter.tcpLoose()));
       }
       script
           .append(PassRules.chains(template, devices))
@@ -146,7 +155,7 @@ public record Schema(
       script
           .append(IngressRules.chains(template, devices))
           .append(ProbeRules.chains(template, devices))
-          .append(template.expand(SearchRules.chains(tcpLoose)))
+          .append(template.expand(SearchRules.chains(netfilter.tcpLoose())))
           .append(
               template.expand(
                   Template.chain(

@@ -45,7 +45,8 @@ public record Target(
       Map<LocalView.Path, Ring> rings,
       Map<String, SpeakerReport> reports,
       LocalView view,
-      HostState host) {
+      HostState host,
+      Schema.Netfilter netfilter) {
     Map<String, Device> own =
         host.devices(
             Stream.ofNullable(reports.get(view.self()))
@@ -96,8 +97,7 @@ public record Target(
         new Schema(
             List.copyOf(devices.values()),
             families,
-            host.tcpLoose(),
-            host.canReject(),
+            netfilter,
             !addresses.isEmpty(),
             !rings.isEmpty()),
         reports.values().stream()

@@ -33,11 +33,13 @@ class RulesetTest {
   /** The transactions that follow when node b has this status. */
   private List<String> scripts(NodeStatus status) {
     view = view.next(table, reports, ThreeNodes.view(status), now);
-    Target target = Target.of(table, Set.of(), Map.of(), reports, view, HostState.PLAIN);
+    Target target =
+        Target.of(
+            table, Set.of(), Map.of(), reports, view, HostState.PLAIN, Schema.Netfilter.DEFAULT);
     Ruleset current =
         ruleset == null ? new Ruleset(target.schema(), Set.of("netdev herald-spread-1")) : ruleset;
     ruleset = current;
-    return Stream.generate(() -> current.next(target))
+    return Stream.generate(() -> current.advanceToward(target))
         .takeWhile(Optional::isPresent)
         .flatMap(Optional::stream)
         .toList();
@@ -123,7 +125,14 @@ class RulesetTest {
         .allMatch(line -> line.contains(" peers4"));
     assertThat(
             PathProbePlan.of(
-                    Target.of(table, Set.of(), Map.of(), reports, view, HostState.PLAIN),
+                    Target.of(
+                        table,
+                        Set.of(),
+                        Map.of(),
+                        reports,
+                        view,
+                        HostState.PLAIN,
+                        Schema.Netfilter.DEFAULT),
                     reports,
                     Set.of())
                 .paths()

@@ -128,7 +128,7 @@ class DataPathIT {
         IpAddress.parse((table.get(0).address().isIpv4() ? "10.250.0." : "fdff::") + ++marker);
     List<SpreadAddress> marked =
         Stream.concat(table.stream(), Stream.of(entry(last, false, "a"))).toList();
-    nodes.forEach(node -> paths.get(node).table(marked));
+    nodes.forEach(node -> paths.get(node).updateTable(marked));
     for (String node : nodes) {
       await()
           .atMost(TIMEOUT)

@@ -159,7 +159,7 @@ public final class ReplicaStartup {
     children.spawn(
         TableReplica.SPREAD.followRefreshed(
             table -> {
-              rules.spreading().table(table.entries());
+              rules.spreading().updateTable(table.entries());
               receivers.health().tell(new HealthMonitor.SpreadChanged(table.entries()));
             }),
         "spread");
