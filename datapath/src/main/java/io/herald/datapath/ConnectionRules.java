@@ -27,9 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in spreading, and in keeping the connections of addresses that have moved. It
- * lives as long as the process and has its own thread. Its rules outlive the process, so that a
- * restart of the speaker disturbs no connection. Thread-safe.
+ * Maintains the nftables rules that pass packets between nodes. These rules divide the traffic of
+ * spread addresses among the nodes, and they keep the TCP connections of every layer 2 address
+ * alive after the address has moved to another node.
+ *
+ * <p>An instance lives as long as the process. It collects the inputs, and runs a {@link
+ * Reconciler} on its own thread. The rules stay in the kernel when the process exits, so that
+ * restarting the speaker disturbs no connection. Thread-safe.
  */
 public final class ConnectionRules implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ConnectionRules.class);
@@ -42,7 +46,7 @@ public final class ConnectionRules implements AutoCloseable {
   private volatile RingStatus rings = RingStatus.NONE;
   private volatile Runnable listener = () -> {};
 
-  /** It belongs to the loop's thread. */
+  /** Used only by the thread of {@link #loop}, until that thread has ended. */
   private final Reconciler reconciler;
 
   private ConnectionRules(
@@ -63,10 +67,14 @@ public final class ConnectionRules implements AutoCloseable {
   }
 
   /**
-   * Starts the thread. The kernel's rules stay as they are until there is a table.
+   * Creates an instance and starts its thread. The nftables rules of a previous speaker stay
+   * unchanged until the allocator's table of spread addresses is known.
    *
-   * @param senders makes a sender for each series of probes
-   * @param silentNodeTimeout how long connections wait for a node that does not answer
+   * @param senders creates a function that sends probe packets. It is called once for the probes of
+   *     spread addresses, and once for the probes that find out to which nodes packets can be
+   *     passed
+   * @param silentNodeTimeout how long the connections on an unresponsive node are kept before they
+   *     are reset
    */
   public static ConnectionRules start(
       String node,
@@ -78,17 +86,21 @@ public final class ConnectionRules implements AutoCloseable {
     return path;
   }
 
-  /** Takes the allocator's table. */
+  /**
+   * Replaces the allocator's table of spread addresses. The nftables rules follow asynchronously.
+   */
   public void updateTable(List<SpreadAddress> table) {
     update(now -> new Inputs(Optional.of(table), now.plan(), now.reports(), now.nodes()));
   }
 
-  /** The allocator's table. */
+  /**
+   * Returns the allocator's table of spread addresses, or an empty list if none has arrived yet.
+   */
   public List<SpreadAddress> table() {
     return inputs.get().table().orElse(List.of());
   }
 
-  /** Takes the plan, which lists the layer 2 addresses. */
+  /** Replaces the plan, which lists the layer 2 addresses whose connections must survive a move. */
   public void plan(Plan plan) {
     update(now -> new Inputs(now.table(), plan, now.reports(), now.nodes()));
   }
@@ -97,12 +109,12 @@ public final class ConnectionRules implements AutoCloseable {
     return rings;
   }
 
-  /** Takes the reports of all speakers, by node name. */
+  /** Replaces the status reports of all speakers, which are keyed by node name. */
   public void reports(Map<String, SpeakerReport> reports) {
     update(now -> new Inputs(now.table(), now.plan(), reports, now.nodes()));
   }
 
-  /** Takes this speaker's view of the other nodes. */
+  /** Replaces this speaker's view of which other nodes are up, down or failing a health check. */
   public void nodes(NodeView nodes) {
     update(now -> new Inputs(now.table(), now.plan(), now.reports(), nodes));
   }
@@ -112,17 +124,25 @@ public final class ConnectionRules implements AutoCloseable {
     loop.wake();
   }
 
-  /** The status for this speaker's report. */
+  /**
+   * Returns the status of these nftables rules, which this speaker publishes to the other speakers.
+   */
   public DataPathStatus status() {
     return status;
   }
 
-  /** Replaces the listener, which is called after each change of the status and must not block. */
+  /**
+   * Replaces the listener that is called after each change of {@link #status()}. The listener must
+   * not block.
+   */
   public void listen(Runnable next) {
     listener = next;
   }
 
-  /** Reads the counters of the spread addresses. Blocks; empty if they cannot be read. */
+  /**
+   * Returns this node's packet and byte counters for each spread address. The call blocks while
+   * {@code nft} runs, and omits the counters that cannot be read.
+   */
   public Map<IpAddress, Traffic> traffic() {
     Map<IpAddress, Traffic> traffic = new TreeMap<>();
     try {
@@ -155,7 +175,10 @@ public final class ConnectionRules implements AutoCloseable {
     }
   }
 
-  /** Deletes the rules, because no speaker follows on this node. Blocks. */
+  /**
+   * Stops the thread and deletes the nftables rules, and blocks until that is done. Call this
+   * method only if no replacement speaker will maintain the rules on this node.
+   */
   public void leave() {
     close();
     try {
@@ -171,7 +194,7 @@ public final class ConnectionRules implements AutoCloseable {
     }
   }
 
-  /** Stops the thread and leaves the rules in the kernel. */
+  /** Stops the thread. The nftables rules stay in the kernel for the next speaker. */
   @Override
   public void close() {
     loop.close();

@@ -9,25 +9,39 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Syncs the kernel's tables with a target. Not thread-safe; times are {@link System#nanoTime}. */
+/**
+ * Brings the kernel's {@code herald-spread-N} nftables tables to a {@link Target}, one transaction
+ * at a time, and renews the rules before they expire.
+ *
+ * <p>The content of the tables is never read back. After a restart, a failure or a change of the
+ * target's schema, the installer fills a new set of tables and then swaps it for the old set. Not
+ * thread-safe; times are those of {@link System#nanoTime}.
+ */
 final class Installer {
   private static final Logger log = LoggerFactory.getLogger(Installer.class);
 
-  /** The time between checks that the tables still exist. */
+  /**
+   * The time between checks that Herald's nftables tables still exist, since {@code nft flush
+   * ruleset} deletes them.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
   private sealed interface State {}
 
   /**
-   * The state at startup and after a failure, in which the kernel's tables may have any content.
-   * They are replaced or deleted, and never read back.
+   * The state at startup and after a failure, in which Herald's nftables tables may have any
+   * content. The next step replaces or deletes them without reading them.
    */
   private record Unknown() implements State {}
 
   /** The state in which the kernel has none of the {@code herald-spread-N} tables. */
   private record Removed() implements State {}
 
-  /** The state in which the kernel has accepted every script that the ruleset has produced. */
+  /**
+   * The state in which the kernel has accepted every script that the ruleset has produced.
+   *
+   * @param renewedAt when the timeouts that keep the nftables rules working were last renewed
+   */
   private record InSync(Ruleset ruleset, long renewedAt) implements State {}
 
   private final Nft nft;
@@ -38,22 +52,30 @@ final class Installer {
     this.nft = nft;
   }
 
-  /** The ruleset through which packets pass, if it is this process's. */
+  /**
+   * Returns the ruleset that currently handles this node's packets, if this process has loaded it.
+   * The result is empty while new tables are still being filled, and after a failure.
+   */
   Optional<Ruleset> activeRuleset() {
     return state instanceof InSync inSync && inSync.ruleset().isHooked()
         ? Optional.of(inSync.ruleset())
         : Optional.empty();
   }
 
-  /** Applies one transaction if any is needed, and returns whether the target is reached. */
+  /**
+   * Applies the next nftables transaction toward the target, and renews the rules if they are due.
+   * A target without interfaces deletes the tables. Returns true if the kernel matches the target,
+   * and false if another call is needed.
+   */
   boolean step(Target target, long now) throws IOException, InterruptedException {
     if (target.schema().devices().isEmpty()) {
       remove();
       return true;
     }
     State before = state;
-    // The ruleset records a change before the kernel has accepted it. If anything below fails, the
-    // state therefore stays Unknown, and the next step starts over with new tables.
+    // Assume the state Unknown until this step has succeeded, because the Ruleset records a change
+    // before the kernel has accepted it. After a failure, the next step thus starts over with new
+    // nftables tables.
     state = new Unknown();
     InSync current =
         before instanceof InSync inSync && inSync.ruleset().schema().equals(target.schema())
@@ -65,7 +87,8 @@ final class Installer {
     if (script.isPresent()) {
       nft.apply(declarations + script.get(), ruleset.leaseSet());
     }
-    // The check comes second, because the transaction may be the one that skips a dead node.
+    // Check that the tables still exist only after the transaction, which may be the urgent one
+    // that stops sending packets to a dead node.
     if (isLost(ruleset, now)) {
       return false;
     }
@@ -78,7 +101,7 @@ final class Installer {
     return script.isEmpty();
   }
 
-  /** Has the next step check that the tables still exist. */
+  /** Makes the next call of {@link #step} check that Herald's nftables tables still exist. */
   void checkSoon() {
     checkedAt -= CHECK_INTERVAL.toNanos();
   }
@@ -99,7 +122,7 @@ final class Installer {
     return !current.exists(nft::isKnownToExist) && !current.exists(nft.tables()::contains);
   }
 
-  /** Deletes all of Herald's tables. */
+  /** Deletes all {@code herald-spread-N} nftables tables, including those of earlier speakers. */
   void remove() throws IOException, InterruptedException {
     if (!(state instanceof Removed)) {
       state = new Unknown();

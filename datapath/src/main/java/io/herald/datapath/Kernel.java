@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Checks whether this node can run the rules, and reads what they depend on. */
+/**
+ * Tests whether this node's kernel supports the node rules, and reads the kernel settings and
+ * network interfaces on which the rules depend.
+ */
 public final class Kernel {
   private static final Path TCP_LOOSE = Path.of("/proc/sys/net/netfilter/nf_conntrack_tcp_loose");
 
@@ -24,7 +27,11 @@ public final class Kernel {
 
   private Kernel() {}
 
-  /** Reads the state. It throws {@link UncheckedIOException} if an interface vanishes meanwhile. */
+  /**
+   * Reads the ports of this node's bridges and the IP addresses of all its interfaces.
+   *
+   * @throws UncheckedIOException if an interface is removed during the call
+   */
   public static HostState read() {
     try {
       Map<String, Map<String, Integer>> bridges = new HashMap<>();
@@ -46,7 +53,7 @@ public final class Kernel {
     }
   }
 
-  /** Returns an interface's MTU, unless it has just been removed. */
+  /** Returns the MTU of an interface, or an empty value if the interface has just been removed. */
   public static OptionalInt mtu(String name) {
     try {
       return OptionalInt.of(
@@ -57,13 +64,14 @@ public final class Kernel {
   }
 
   /**
-   * Whether an Ethernet interface is a tap device, as VPNs have, or one of the kernel's tunnels.
+   * Returns whether an Ethernet interface is a tunnel: either a tap device, as VPNs use, or a GRE,
+   * VXLAN, Geneve or L2TP device.
    */
   public static boolean isTunnel(String name) {
     Path device = DEVICES.resolve(name);
     try {
-      // GRE devices declare no type, but have the link index 0 unless they are bound to an
-      // interface.
+      // Recognize GRE devices by an iflink of 0, because their uevent file has no DEVTYPE. This
+      // misses those that are bound to an underlying interface.
       return Files.exists(device.resolve("tun_flags"))
           || Files.readString(device.resolve("iflink")).strip().equals("0")
           || Files.readAllLines(device.resolve("uevent")).stream()
@@ -82,7 +90,10 @@ public final class Kernel {
     }
   }
 
-  /** Why the rules cannot work on this node; empty if they can. */
+  /**
+   * Has the kernel check a sample of the node rules. Returns why they cannot be loaded, or an empty
+   * string if they can.
+   */
   static String problem(Nft nft) throws InterruptedException {
     try {
       nft.check(Ruleset.sample());
@@ -92,7 +103,10 @@ public final class Kernel {
     }
   }
 
-  /** Returns whether the rules can reject packets. They also work without that. */
+  /**
+   * Returns whether the kernel lets an nftables rule reject a packet in the prerouting hook, which
+   * needs Linux 5.9. The node rules also work without that feature.
+   */
   static boolean canReject(Nft nft) throws InterruptedException {
     try {
       nft.check(Ruleset.rejectSample());
@@ -102,16 +116,22 @@ public final class Kernel {
     }
   }
 
-  /** Why no address can be spread here although the rules work; empty if any can. */
+  /**
+   * Returns why this node cannot spread addresses even if the node rules load, or an empty string
+   * if it can. The only such reason is that kube-proxy runs in IPVS mode.
+   */
   static String spreadingProblem() {
     return Files.exists(DEVICES.resolve("kube-ipvs0"))
         ? "kube-proxy runs in IPVS mode; use iptables or nftables mode, and delete the interface kube-ipvs0"
         : "";
   }
 
-  /** The error of nft, with its usual cause. */
+  /**
+   * Returns the error message of {@code nft} for an operator, preceded by the likely cause if one
+   * is known, such as a missing capability or kernel module.
+   */
   static String explain(IOException failure, Nft nft) throws InterruptedException {
-    // nft exits with the same status for these errors, so only its output tells them apart.
+    // Match the text of the error, because nft exits with the same status for all of these causes.
     String error = String.valueOf(failure.getMessage());
     if (error.contains("Operation not permitted")) {
       return (hasNetAdmin(nft)
@@ -128,7 +148,10 @@ public final class Kernel {
         : error;
   }
 
-  /** Even listing tables needs the capability. */
+  /**
+   * Returns whether this process has {@code NET_ADMIN}. The test is to list the nftables tables,
+   * which needs that capability.
+   */
   private static boolean hasNetAdmin(Nft nft) throws InterruptedException {
     try {
       nft.tables();
@@ -138,12 +161,16 @@ public final class Kernel {
     }
   }
 
-  /** Whether conntrack adopts TCP connections whose beginning it has not seen, as by default. */
+  /**
+   * Returns whether conntrack adopts TCP connections whose beginning it has not seen. This is the
+   * sysctl {@code nf_conntrack_tcp_loose}, which is on by default.
+   */
   static boolean tcpLoose() {
     try {
       return !Files.readString(TCP_LOOSE).strip().equals("0");
     } catch (IOException e) {
-      // The file appears when the rules load the conntrack module.
+      // Assume the kernel's default. The sysctl file is missing until the node rules have caused
+      // the conntrack module to load.
       return true;
     }
   }

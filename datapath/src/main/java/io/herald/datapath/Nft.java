@@ -19,11 +19,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Runs the {@code nft} program. It reads only Herald's own tables. Thread-safe. */
+/**
+ * Runs the {@code nft} program to change and read Herald's own nftables tables. Thread-safe.
+ *
+ * <p>Herald's image contains nft 1.0.6 on purpose, because newer versions write sets that crash the
+ * older nft in kube-proxy's image.
+ */
 public final class Nft {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** The program in Herald's image, and where Debian installs it. */
+  /**
+   * Runs {@code /usr/sbin/nft}, which is the program's path both in Herald's image and on Debian.
+   */
   public static final Nft INSTALLED =
       new Nft(
           (input, arguments) -> execute(List.of("/usr/sbin/nft"), TIMEOUT, input, arguments),
@@ -40,15 +47,19 @@ public final class Nft {
   private static final Pattern COUNTER =
       Pattern.compile("([\\p{XDigit}.:]+) counter packets (\\d+) bytes (\\d+)");
 
-  /** Runs nft with an input and arguments, and returns its output. */
+  /**
+   * Runs nft with the given standard input and arguments, and returns its output. Tests supply a
+   * fake.
+   */
   interface Program {
     String run(String input, String... arguments) throws IOException, InterruptedException;
   }
 
   /**
-   * A set to list at the end of a script that has none of its own; see {@link #apply(String,
-   * String)}. The kernel deletes this table when nft exits, which needs Linux 5.12, so it is used
-   * only after a crash.
+   * A suffix for nft scripts that creates a temporary table and lists its empty set. When a script
+   * ends by listing a set, nft 1.0.6 does not read the node's other sets, which can crash it. The
+   * kernel deletes the temporary table when nft exits. That needs Linux 5.12, so the suffix is used
+   * only after nft has crashed once.
    */
   private static final String ISOLATION =
       """
@@ -67,7 +78,10 @@ public final class Nft {
   private final Predicate<String> knownTables;
   private volatile boolean isolated;
 
-  /** {@code command} starts nft; it is a list so that tests can enter a network namespace. */
+  /**
+   * Creates an instance that starts nft with the given command line. Tests use this to run nft in
+   * another network namespace.
+   */
   public Nft(List<String> command) {
     this(command, TIMEOUT);
   }
@@ -85,22 +99,29 @@ public final class Nft {
     this.knownTables = knownTables;
   }
 
-  /** Returns whether a table is known to exist, without starting the program. */
+  /**
+   * Returns true if a netlink query confirms that an nftables table exists, which is much cheaper
+   * than starting nft. False means that the table is missing or that no query was possible.
+   */
   public boolean isKnownToExist(String table) {
     return knownTables.test(table);
   }
 
-  /** Applies a script in one transaction. It must declare every table and set that it uses. */
+  /**
+   * Applies an nftables script in one transaction. The script must declare every table and set that
+   * it uses.
+   */
   public void apply(String script) throws IOException, InterruptedException {
     load(script, "--file", "-");
   }
 
   /**
-   * Applies a script without reading other tables. nft 1.0.6 reads all of the node's chains and
-   * sets before it changes anything, which is slow with many Services, and it crashes on sets that
-   * nft 1.1.2 or later wrote. If a script ends by listing a set, it reads only that one.
+   * Applies a script in one transaction, and keeps nft from reading tables that are not Herald's.
+   * Normally, nft 1.0.6 reads all of the node's chains and sets before it changes anything. That is
+   * slow with many Services, and it crashes on sets that nft 1.1.2 or later wrote. If a script ends
+   * by listing a set, nft reads only that set, so this method appends such a command.
    *
-   * @param smallSet the family, table and name of a set that the script declares
+   * @param smallSet the set to list, as its family, table and name. The script must declare it
    */
   public void apply(String script, String smallSet) throws IOException, InterruptedException {
     program.run(script + "list set " + smallSet + "\n", "--file", "-");
@@ -123,10 +144,13 @@ public final class Nft {
     program.run(script + ISOLATION.formatted(Thread.currentThread().getId()), arguments);
   }
 
-  /** Herald's tables, each as its family and its name. */
+  /**
+   * Returns the {@code herald-spread-N} tables that exist in the kernel, each with its nftables
+   * family, as in "ip herald-spread-1".
+   */
   Set<String> tables() throws IOException, InterruptedException {
+    // Use "list flowtables", which prints the header of every table and reads no set elements.
     // "list tables" would read every element of every set, and exceed the container's memory limit.
-    // This command prints the header of each table too, and reads no elements.
     return TABLE
         .matcher(program.run("", "list", "flowtables"))
         .results()
@@ -134,14 +158,17 @@ public final class Nft {
         .collect(Collectors.toSet());
   }
 
-  /** How far this node's recent path probes got. */
+  /**
+   * Reads the nftables set {@code probes}, in which the kernel records how far this node's test
+   * packets for spread addresses got during the last 4 s.
+   */
   Set<ObservedProbe> sightings(String table, IpFamily family)
       throws IOException, InterruptedException {
     return ObservedProbe.parse(
         program.run("", "list", "set", Schema.tableFamily(family), table, "probes"));
   }
 
-  /** The counters of the addresses of one family. */
+  /** Reads the packet and byte counters of the spread addresses of one IP family. */
   Map<IpAddress, Traffic> traffic(String table, IpFamily family)
       throws IOException, InterruptedException {
     return COUNTER
@@ -154,7 +181,7 @@ public final class Nft {
                     new Traffic(Long.parseLong(match.group(2)), Long.parseLong(match.group(3)))));
   }
 
-  /** Prints a set of a netdev table. */
+  /** Returns the output of {@code nft list set} for a set in a table of the netdev family. */
   public String list(String table, String set) throws IOException, InterruptedException {
     return program.run("", "list", "set", "netdev", table, set);
   }
@@ -173,16 +200,18 @@ public final class Nft {
             .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
             .exceptionally(
                 overdue -> {
-                  // Process.destroyForcibly would also close the stream that is being read.
+                  // Kill the process through its handle, because Process.destroyForcibly would also
+                  // close the output stream that is being read.
                   process.toHandle().destroyForcibly();
                   return process;
                 });
     try (InputStream output = process.getInputStream()) {
-      // nft reads all of its input before it writes anything.
+      // Write the whole input before reading the output. This cannot deadlock, because nft reads
+      // all of its input before it writes anything.
       try (OutputStream script = process.getOutputStream()) {
         script.write(input.getBytes(StandardCharsets.UTF_8));
       } catch (IOException e) {
-        // It has ended early, and its output says why.
+        // Ignore the broken pipe. nft has exited early, and its output, read below, says why.
       }
       String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);
       int status = process.waitFor();
@@ -204,7 +233,10 @@ public final class Nft {
     }
   }
 
-  /** The first error, and the line of the script that caused it. */
+  /**
+   * Returns the error message for a failed run of nft. It quotes the first error in the output, and
+   * the line of the script that caused it.
+   */
   static String message(int status, String output) {
     if (status == CRASHED) {
       return "nft ended with status 139 (a crash), most likely because the node's ruleset has sets"
@@ -214,7 +246,8 @@ public final class Nft {
     String first =
         output
             .lines()
-            // nft prints a listed set before the kernel rejects the transaction.
+            // Skip the lines before the first error. If a script lists a set, nft prints that set
+            // before the kernel rejects the transaction.
             .dropWhile(line -> output.contains(ERROR) && !line.contains(ERROR))
             .limit(2)
             .collect(Collectors.joining(": "))

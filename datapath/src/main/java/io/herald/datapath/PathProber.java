@@ -20,7 +20,11 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends path probes and reads their sightings, about once a second. Not thread-safe. */
+/**
+ * Tests about once a second whether traffic for spread addresses can reach this node. The prober
+ * sends {@link PathProbe} packets, reads from nftables how far the earlier ones got, and has a
+ * {@link PathVerifier} evaluate that. Not thread-safe.
+ */
 final class PathProber {
   private static final Duration INTERVAL = Duration.ofMillis(900);
 
@@ -45,12 +49,18 @@ final class PathProber {
     return proof.pods();
   }
 
-  /** Forgets the results, because the node has no rules. */
+  /**
+   * Discards all probe results. Call this method when the node has no working rules for spread
+   * addresses.
+   */
   void reset() {
     proof.reset();
   }
 
-  /** Makes a round if one is due. */
+  /**
+   * Evaluates the probes that were sent earlier, and sends the next ones. The call does nothing if
+   * the last probes were sent less than 900 ms ago, unless the ruleset has been replaced since.
+   */
   void probe(PathProbePlan plan, Ruleset ruleset) throws IOException, InterruptedException {
     long readAt = clock.getAsLong();
     if (!ruleset.equals(probed)) {

@@ -34,27 +34,61 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings the kernel's rules to the table, one transaction in each round. Not thread-safe. */
+/**
+ * The control loop for the nftables rules that pass packets between nodes. Each call of {@link
+ * #reconcile} is one round, which does the following:
+ *
+ * <ol>
+ *   <li>It tests whether the kernel supports the rules, if that test is due.
+ *   <li>It computes the desired rules, a {@link Target}, from the allocator's table of spread
+ *       addresses, the plan, and the state of the other nodes.
+ *   <li>It has the {@link Installer} apply the next transaction toward that target.
+ *   <li>It sends the probes that test whether packets can be passed between this node and the
+ *       others.
+ * </ol>
+ *
+ * <p>Not thread-safe.
+ */
 final class Reconciler {
   private static final Logger log = LoggerFactory.getLogger(Reconciler.class);
 
-  /** The time that the forwarding check needs to find a failure of a node that has just joined. */
+  /**
+   * How long after joining the cluster a speaker waits before it reports that it is ready for
+   * spread traffic. The forwarding check needs this time to find out whether the node is broken.
+   */
   static final Duration SETTLING_TIME = Duration.ofSeconds(8);
 
-  /** The time after which a node with a problem is checked again. */
+  /**
+   * The time after which a kernel that has refused the node rules is tested again. It is also the
+   * longest pause of the control loop while no address is spread.
+   */
   static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
 
   private static final Duration HOST_INTERVAL = Duration.ofSeconds(2);
 
   private static final Duration ROUND_INTERVAL = Duration.ofMillis(450);
 
-  /** The table arrives within this time after the plan, unless no address was ever spread. */
+  /**
+   * How long after the first plan the speaker waits for the allocator's table of spread addresses
+   * before it assumes an empty table. The allocator writes no such table if no address has ever
+   * been spread.
+   */
   static final Duration TABLE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** A transaction also fails if the ruleset was just flushed, which is a transient problem. */
+  /**
+   * The number of consecutive failures to apply the nftables rules after which the node reports a
+   * problem. A single failure is harmless, and happens for example just after {@code nft flush
+   * ruleset}.
+   */
   static final int MAX_FAILURES = 3;
 
-  /** What the rules are made from. The table is empty until the allocator's has been read. */
+  /**
+   * The cluster state from which this node's nftables rules are computed.
+   *
+   * @param table the allocator's table of spread addresses, or an empty Optional until it has
+   *     arrived
+   * @param reports the status report of each speaker, by node name
+   */
   record Inputs(
       Optional<List<SpreadAddress>> table,
       Plan plan,
@@ -70,12 +104,16 @@ final class Reconciler {
     }
   }
 
-  /** The initial state, in which the kernel's support for the rules has not been tested yet. */
+  /**
+   * The initial state, in which the kernel's support for the nftables rules has not been tested
+   * yet.
+   */
   private record Unchecked() implements State {}
 
   /**
-   * The state in which an eBPF data plane replaces kube-proxy, so no rules are loaded or renewed.
-   * The kernel is tested again as soon as the speakers' reports show that this has ended.
+   * The state in which an eBPF data plane replaces kube-proxy, so no nftables rules are loaded or
+   * renewed. When the speakers' status reports show that kube-proxy is back, the kernel's support
+   * for the rules is tested at once.
    */
   private record WithoutKubeProxy() implements State {
     @Override
@@ -85,22 +123,22 @@ final class Reconciler {
   }
 
   /**
-   * The state in which nft or the kernel refuses the rules. Rules that are still in the kernel are
-   * not renewed, and expire. The kernel is tested again {@link #RETRY_INTERVAL} after {@code
-   * since}.
+   * The state in which nft or the kernel refuses the nftables rules. Rules that are still in the
+   * kernel are not renewed, and so expire. The kernel is tested again {@link #RETRY_INTERVAL} after
+   * {@code since}.
    */
   private record Unsupported(String problem, long since) implements State {}
 
   /**
    * The state in which a new set of nftables tables is being filled. It lasts until those tables
-   * handle the traffic and match the target.
+   * handle the traffic and have all of the desired content.
    */
   private record Loading() implements State {}
 
   /**
-   * The state in which the rules in the kernel are in effect, and are changed in place. Until the
-   * allocator's table of spread addresses arrives, they are the rules that the previous speaker
-   * left.
+   * The state in which the kernel supports the nftables rules, and no new tables are being filled.
+   * Small changes are applied in place. Until the allocator's table of spread addresses arrives,
+   * the rules of the previous speaker stay in effect.
    *
    * @param installed the spread addresses whose rules are loaded, but for which the allocator has
    *     not verified this node yet
@@ -108,8 +146,9 @@ final class Reconciler {
   private record Ready(Set<IpAddress> installed) implements State {}
 
   /**
-   * Everything from which the current {@link Target} was computed. The target is computed again
-   * only if one of these values changes, or if a {@link RingProber} result does.
+   * The values from which the desired nftables state, a {@link Target}, was last computed. It is
+   * computed again only if one of these values changes, or if probes change the nodes to which
+   * packets can be passed.
    *
    * @param held the spread addresses that are also configured on an interface of this node
    */
@@ -117,8 +156,9 @@ final class Reconciler {
       Inputs inputs, HostState host, Netfilter netfilter, LocalView view, Set<IpAddress> held) {}
 
   /**
-   * The current {@link Target}, with or without its path probes. The probes are planned only after
-   * the target's rules are loaded, so that planning never delays the rules that skip a dead node.
+   * The desired nftables state, either before or after the probes that test it have been chosen.
+   * The probes are chosen only after the rules are loaded, so that this work never delays the rules
+   * that stop sending packets to a dead node.
    */
   private sealed interface Goal {
     Target target();
@@ -140,7 +180,10 @@ final class Reconciler {
   private State state = new Unchecked();
   private Observation observed;
 
-  /** The current target. It is empty until the allocator's table of spread addresses is known. */
+  /**
+   * The desired nftables state, which is empty until the allocator's table of spread addresses is
+   * known.
+   */
   private Optional<Goal> goal = Optional.empty();
 
   private int consecutiveFailures;
@@ -174,7 +217,11 @@ final class Reconciler {
     return installer.activeRuleset();
   }
 
-  /** A settled status confirms the rules, so it never comes before the installed addresses. */
+  /**
+   * Returns the status of the nftables rules, which this speaker publishes to the other speakers.
+   * They treat {@link DataPathStatus#settled} as confirmation that the rules are loaded, so it is
+   * false while new tables are being filled.
+   */
   DataPathStatus status() {
     return new DataPathStatus(
             state.problem().isEmpty() ? spreadingProblem : state.problem(),
@@ -187,7 +234,9 @@ final class Reconciler {
         .withRings(ringStatus().rings());
   }
 
-  /** Returns which connections survive a move to this node. */
+  /**
+   * Returns the nodes whose TCP connections would survive if a layer 2 address moved to this node.
+   */
   RingStatus ringStatus() {
     return hasRings()
         ? new RingStatus(state.problem(), rings.reports(), rings.blocked())
@@ -203,7 +252,10 @@ final class Reconciler {
         && activeRuleset().filter(active -> active.schema().hasRings()).isPresent();
   }
 
-  /** Returns the nanoseconds until the next round, unless the inputs change before. */
+  /**
+   * Returns how many nanoseconds the caller should wait before it calls {@link #reconcile} again,
+   * unless the inputs change earlier.
+   */
   long pause() {
     boolean idle =
         !rings.needsUpdate()
@@ -214,7 +266,11 @@ final class Reconciler {
     return hasRings() && consecutiveFailures == 0 ? Math.min(pause, rings.dueIn()) : pause;
   }
 
-  /** Makes one round, and returns whether the next one should follow at once. */
+  /**
+   * Brings the kernel's nftables rules one transaction closer to what the inputs require, and sends
+   * the probes that are due. Returns true if work remains, so that the caller should call again at
+   * once.
+   */
   boolean reconcile(Inputs next) throws InterruptedException {
     long now = clock.getAsLong();
     checkSupport(next.reports(), now);
@@ -229,7 +285,8 @@ final class Reconciler {
       return ringChanged || !reached;
     } catch (IOException e) {
       log.atDebug().setCause(e).log("cannot change the node rules");
-      // The tables, or a port of a bridge, may have vanished.
+      // Check the nftables tables and read the interfaces again in the next round, because the
+      // likely cause is that a table or a port of a bridge has been deleted.
       installer.checkSoon();
       hostReadAt = OptionalLong.empty();
       if (activeRuleset().isEmpty()) {
@@ -264,7 +321,10 @@ final class Reconciler {
     }
   }
 
-  /** Enters a state in which this node cannot run the rules, and logs the problem if it is new. */
+  /**
+   * Enters a state in which this node cannot run the nftables rules, and logs the problem if it is
+   * new.
+   */
   private void suspend(State next) {
     if (!next.problem().equals(state.problem())) {
       log.atWarn()
@@ -275,7 +335,11 @@ final class Reconciler {
     prober.reset();
   }
 
-  /** Stops waiting for a table that the allocator has had no reason to write. */
+  /**
+   * Returns the inputs, with an empty table of spread addresses if the allocator's table has not
+   * arrived within 5 s of the first plan. The allocator writes no table if no address has ever been
+   * spread.
+   */
   private Inputs withTable(Inputs next, long now) {
     if (firstPlanAt.isEmpty() && !next.plan().version().equals(PlanVersion.NONE)) {
       firstPlanAt = OptionalLong.of(now);
@@ -299,7 +363,8 @@ final class Reconciler {
     }
     List<SpreadAddress> table = next.table().orElse(List.of());
     HostState host = readHost(table.isEmpty() ? RETRY_INTERVAL : HOST_INTERVAL, now);
-    // Each round reads tcp_loose, because rules for the wrong value make moved connections hang.
+    // Read the sysctl nf_conntrack_tcp_loose in every round. If the nftables rules assume the wrong
+    // value, the connections of an address that has moved hang.
     Netfilter netfilter = new Netfilter(tcpLoose.getAsBoolean(), canReject);
     Set<String> blocked = table.isEmpty() ? Set.of() : rings.nonMembers();
     Set<String> heard = observed.view().skippedSince().isEmpty() ? Set.of() : heard(next.nodes());
@@ -328,14 +393,18 @@ final class Reconciler {
           Target.of(table, rings.addresses(), rings.rings(), next.reports(), view, host, netfilter);
       goal = Optional.of(new Unprobed(target));
     }
-    // The hello is watched only between members of one cluster.
+    // Record when this speaker joined a cluster with other speakers. Watching another node's
+    // heartbeats shows that, because only members of the same cluster watch each other.
     if (joinedAt.isEmpty() && !next.nodes().watched().isEmpty()) {
       joinedAt = OptionalLong.of(now);
     }
   }
 
   /**
-   * A node that is back stays skipped until its speaker has settled, which can outlast the timeout.
+   * Returns the nodes that show signs of life: they send heartbeats and pass their health checks,
+   * or this node still passes packets to them because they return its probes. The connections on
+   * these nodes must not be reset. A node that has come back gets no traffic until its speaker
+   * reports that it is ready, which can take longer than the silent-node timeout.
    */
   private Set<String> heard(NodeView nodes) {
     Set<String> heard = new HashSet<>(nodes.names(entry -> entry.status() == NodeStatus.UP));
@@ -360,8 +429,8 @@ final class Reconciler {
   }
 
   /**
-   * Applies the next nftables transaction toward the target, and returns whether the kernel already
-   * matched the target. In that case, the method also sends the path probes that are due.
+   * Applies the next nftables transaction toward the desired state, and returns true if none was
+   * needed. In that case, the method also sends the probes for spread addresses that are due.
    */
   private boolean install(Goal current, Map<String, SpeakerReport> reports, long now)
       throws IOException, InterruptedException {

@@ -35,17 +35,30 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the probes of all rings twice a second, and reads which came back. Not thread-safe. */
+/**
+ * Finds out to which other nodes this node can pass the packets of a layer 2 address that has
+ * moved. The nodes of one network segment form a {@link Ring}. The prober sends a probe to each of
+ * them twice a second, and a {@link RingVerifier} for each ring evaluates which probes came back.
+ *
+ * <p>The results are read by netlink, because starting {@code nft} twice a second would cost an
+ * idle speaker too much CPU time. Not thread-safe.
+ */
 final class RingProber {
 
   private static final Logger log = LoggerFactory.getLogger(RingProber.class);
 
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** A round counts for at most this long, because a paused speaker has sent only one probe. */
+  /**
+   * The most time that one unanswered probe adds to a peer's period of silence. Without this limit,
+   * a long pause of this speaker followed by a single lost probe would make the peer time out.
+   */
   private static final Duration MAX_ROUND = Duration.ofSeconds(1);
 
-  /** The kernel's timeouts advance in ticks of up to 10 ms. */
+  /**
+   * The tolerance when the age of a returned probe is computed from the remaining timeout of its
+   * nftables set element. The kernel's timeouts advance in ticks of up to 10 ms.
+   */
   private static final Duration CLOCK_ERROR = Duration.ofMillis(30);
 
   private final Duration timeout;
@@ -56,7 +69,13 @@ final class RingProber {
   private long sentAt;
   private boolean needsUpdate;
 
-  /** A {@code timeout} of zero turns the rings off. */
+  /**
+   * Creates a prober.
+   *
+   * @param timeout how long packets are still passed to a node that returns no probes. With zero,
+   *     no probes are sent, and the connections of addresses that are not spread do not survive a
+   *     move
+   */
   RingProber(Duration timeout, Consumer<List<PathProbe>> wire, LongSupplier clock) {
     this.timeout = timeout;
     this.wire = wire;
@@ -64,7 +83,10 @@ final class RingProber {
     sentAt = clock.getAsLong() - INTERVAL.toNanos();
   }
 
-  /** Follows a change of the plan or of the reports. */
+  /**
+   * Determines again which layer 2 addresses exist and which nodes share a network segment with
+   * this one. Call this method after the plan or a speaker's status report has changed.
+   */
   void update(Reconciler.Inputs inputs, SpeakerReport own) {
     OrdinaryAddresses next =
         timeout.isZero()
@@ -81,7 +103,8 @@ final class RingProber {
                     unused ->
                         new RingVerifier(own.node(), path, segment, inputs.nodes(), timeout)));
     proofs.values().removeIf(proof -> addresses.isEmpty() || proof.ring().peers().isEmpty());
-    // Only probes age a ring, and none are sent on an interface that is gone.
+    // Remove the verifiers of interfaces that no longer exist. Their peers would never time out,
+    // because a verifier's time advances only when probes are sent on its interface.
     Set<String> links = own.links().stream().map(Link::name).collect(Collectors.toSet());
     proofs.keySet().removeIf(path -> !links.contains(path.link()));
   }
@@ -104,12 +127,18 @@ final class RingProber {
     return rings;
   }
 
-  /** Returns the verified members of each ring, in a stable order. */
+  /**
+   * Returns the nodes that have recently returned this node's probes, for each interface and IP
+   * family. The list is sorted by interface and family.
+   */
   List<RingReport> reports() {
     return reports(proof -> true);
   }
 
-  /** Returns the rings in which no probe returns, although it should. */
+  /**
+   * Returns the interfaces and IP families on which no node returns this node's probes, although at
+   * least one has a running speaker with the node rules. The usual cause is a packet filter.
+   */
   List<RingReport> blocked() {
     return reports(RingVerifier::isBlocked);
   }
@@ -126,7 +155,10 @@ final class RingProber {
     return reports;
   }
 
-  /** Returns the peers that are members of no ring. */
+  /**
+   * Returns the nodes that this node probes but passes no packets to on any interface, usually
+   * because they do not return the probes.
+   */
   Set<String> nonMembers() {
     Set<String> nonMembers = new HashSet<>();
     Collection<Ring> rings = rings().values();
@@ -135,12 +167,15 @@ final class RingProber {
     return nonMembers;
   }
 
-  /** Returns the nanoseconds until the next round is due. */
+  /** Returns the nanoseconds until the next probes are due. */
   long dueIn() {
     return sentAt + INTERVAL.toNanos() - clock.getAsLong();
   }
 
-  /** Makes a round if one is due, and returns whether a ring has changed. */
+  /**
+   * Evaluates which of the last probes came back and sends the next ones, if they are due. Returns
+   * whether the result has changed the nodes with which this node exchanges packets.
+   */
   boolean probe(Ruleset ruleset, NodeView nodes, List<Link> links) throws IOException {
     if (dueIn() > 0) {
       return false;

@@ -9,15 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** This node's part of each spread address, for metrics and status pages. Thread-safe. */
+/**
+ * Supplies this node's share of the traffic of each spread address, for metrics and status pages.
+ * Thread-safe.
+ */
 public final class Shares implements Supplier<List<Shares.Share>> {
-  /** Reading the counters starts a process, so the result is reused for this long. */
+  /**
+   * How long the traffic counters are cached, because reading them starts an {@code nft} process.
+   */
   private static final Duration MAX_AGE = Duration.ofMillis(500);
 
   /**
-   * An address of which this node may have connections.
+   * This node's share of one spread address for which it may have connections.
    *
-   * @param ratio the fraction of new connections that this node gets
+   * @param ratio the fraction of the address's new connections that this node gets, from 0 to 1
    */
   public record Share(IpAddress address, double ratio, Traffic traffic) {}
 
@@ -40,7 +45,10 @@ public final class Shares implements Supplier<List<Shares.Share>> {
     return last;
   }
 
-  /** The node's shares, in the order of their addresses. */
+  /**
+   * Returns the node's share of each spread address for which it may have connections, sorted by
+   * address.
+   */
   static List<Share> of(String node, List<SpreadAddress> table, Map<IpAddress, Traffic> traffic) {
     return table.stream()
         .filter(entry -> entry.backend(node).filter(Backend::mayHaveConnections).isPresent())

@@ -1,4 +1,7 @@
 package io.herald.datapath;
 
-/** The packets of a spread address that this node has received for its own delivery. */
+/**
+ * Counts the incoming traffic of a spread address on this node, without the packets that the
+ * ingress hook forwards straight to another node.
+ */
 public record Traffic(long packets, long bytes) {}

@@ -1,4 +1,7 @@
-/** Loads the node rules into the kernel, and keeps them current. */
+/**
+ * Loads the node rules, which are Herald's nftables rules, into the kernel and keeps them current.
+ * Start reading at {@link io.herald.datapath.features.NodeRules}.
+ */
 @NullMarked
 package io.herald.datapath;
 

@@ -40,31 +40,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's rules for four independent features: virtual MAC addresses ({@link
- * VirtualMacs}), skipping dead pods ({@link DetourRules}, {@link DeadPodResets}), ping ({@link
- * PingRules}) and gateways ({@link GatewayTable}). All follow the allocator's table of announced
- * addresses. They have a thread of their own, so that a failover never waits for a large spreading
- * table. Thread-safe.
+ * Maintains this node's nftables rules for four independent features:
+ *
+ * <ul>
+ *   <li>virtual MAC addresses ({@link VirtualMacs});
+ *   <li>skipping the pods of dead nodes ({@link DetourRules} and {@link DeadPodResets});
+ *   <li>answering ping ({@link PingRules});
+ *   <li>sending replies through a pool's gateway ({@link GatewayTable}).
+ * </ul>
+ *
+ * <p>All four are computed from the allocator's table of announced addresses, in which each address
+ * is a {@link ServedAddress}. They have their own thread, so that a failover never waits while the
+ * rules of many spread addresses are being loaded. Thread-safe.
  */
 public final class AddressRules implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AddressRules.class);
   private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-  /** Without a speaker nobody follows the pods, so detours end soon. */
+  /**
+   * How long the rules that skip dead pods keep working after the speaker has stopped. The time is
+   * short, because these rules contain pod addresses, which nothing updates without a speaker.
+   */
   private static final Duration DETOUR_LEASE = Duration.ofSeconds(20);
 
   private static final Duration PING_LEASE = Duration.ofMinutes(10);
 
-  /** The parts that settings can turn off, and how long connections wait for a silent node. */
+  /**
+   * The settings of the features that this class maintains.
+   *
+   * @param silentNodeTimeout how long a node must have been dead before the TCP connections to its
+   *     pods are reset. A value below 20 s counts as 20 s
+   */
   public record Options(
       boolean skipDeadPods, boolean answerPing, boolean virtualMacs, Duration silentNodeTimeout) {}
 
   /**
-   * What is in effect.
+   * The current effect of the rules for dead pods, ping, virtual MAC addresses and gateways on this
+   * node.
    *
-   * @param skippedPods the dead pods of each address
+   * @param skippedPods for each Service address, the IP addresses of the dead pods that get no new
+   *     connections
    * @param pinged the number of addresses that answer ping
-   * @param problems why a part does not work, by what it should do
+   * @param problems the error message of each feature that does not work, keyed by a phrase such as
+   *     "answer ping"
    */
   public record Status(
       Map<IpAddress, Set<IpAddress>> skippedPods,
@@ -73,7 +91,10 @@ public final class AddressRules implements AutoCloseable {
       List<GatewayStatus> gateways,
       Map<String, String> problems) {}
 
-  /** The script for ping, with its inputs. Making it takes time for each address. */
+  /**
+   * The cached nftables script for ping, with the inputs from which it was generated. It is cached
+   * because generating it takes time in proportion to the number of addresses.
+   */
   private record PingScript(List<ServedAddress> table, List<Link> links, String text) {}
 
   private interface Step {
@@ -93,7 +114,7 @@ public final class AddressRules implements AutoCloseable {
       new Status(Map.of(), 0, VirtualMacStatus.NONE, List.of(), Map.of());
   private volatile Runnable listener = () -> {};
 
-  // These belong to the loop's thread.
+  // Only the thread of the loop uses the fields below, until that thread has ended.
   private final VirtualMacs macs;
   private final LeasedTable detourTable;
   private final LeasedTable pingTable;
@@ -115,7 +136,10 @@ public final class AddressRules implements AutoCloseable {
     gatewayTable = new GatewayTable(nft, wire, new Gateways(gateways, this::wake));
   }
 
-  /** Starts the thread. The kernel's rules stay as they are until there is a table. */
+  /**
+   * Creates an instance and starts its thread. The nftables rules of a previous speaker stay
+   * unchanged until {@link #updateTable} supplies the announced addresses.
+   */
   public static AddressRules start(
       String node, Options options, Nft nft, MacWire wire, Gateways.Network gateways) {
     AddressRules rules = new AddressRules(node, options, nft, wire, gateways);
@@ -137,7 +161,10 @@ public final class AddressRules implements AutoCloseable {
     nodes = next;
   }
 
-  /** Takes the nodes that the speakers have declared dead. */
+  /**
+   * Replaces the set of nodes that a majority of the speakers has declared dead. The pods on these
+   * nodes are skipped.
+   */
   public void updateDeadNodes(Set<String> next) {
     long now = System.nanoTime();
     deadSince.updateAndGet(
@@ -147,7 +174,10 @@ public final class AddressRules implements AutoCloseable {
     wake();
   }
 
-  /** Draws the traffic for its virtual MAC addresses to this node again. */
+  /**
+   * Sends a broadcast frame from each of this node's virtual MAC addresses as soon as possible, so
+   * that switches deliver the traffic for those addresses to this node again.
+   */
   public void reclaim() {
     contested.set(true);
     wake();
@@ -163,8 +193,8 @@ public final class AddressRules implements AutoCloseable {
   }
 
   /**
-   * Replaces the listener, which is called when the speaker's report must change. It must not
-   * block.
+   * Replaces the listener that is called when the status of the virtual MAC addresses changes,
+   * which this speaker must publish to the other speakers. The listener must not block.
    */
   public void listen(Runnable next) {
     listener = next;
@@ -184,7 +214,8 @@ public final class AddressRules implements AutoCloseable {
               syncDetours(current),
               syncPing(current, own),
               virtual,
-              // Unlike the other features, a gateway needs nothing from the other speakers.
+              // Give the gateway rules all announced addresses even if another speaker lacks the
+              // node rules. Unlike the other three features, they do not depend on other speakers.
               gatewayTable.sync(
                   replaced ? List.of() : table.get(),
                   own.links(),
@@ -198,14 +229,19 @@ public final class AddressRules implements AutoCloseable {
       pause = Math.min(pause, macs.nextBeaconsIn(System.nanoTime()));
       pause = Math.min(pause, resets.nextDueIn(System.nanoTime()));
     }
-    // Waiting for nft may have used up the wake-up.
+    // Sleep only if no input has changed during this iteration. The flag is needed because waiting
+    // for the nft process may have consumed the permit of LockSupport.unpark.
     if (!changed.get()) {
       progress.markIdle();
       LockSupport.parkNanos(this, pause);
     }
   }
 
-  /** An eBPF data plane translates a packet before any of these rules sees it. */
+  /**
+   * Returns the status of a node on which an eBPF data plane replaces kube-proxy, with a problem
+   * for each enabled feature. Such a data plane translates a packet before any of these nftables
+   * rules sees it.
+   */
   private Status withoutKubeProxy() {
     Map<String, String> unsupported = new HashMap<>();
     Map.of(
@@ -227,8 +263,10 @@ public final class AddressRules implements AutoCloseable {
   }
 
   /**
-   * Any other speaker may be the allocator, and would take a virtual MAC address for a foreign
-   * host.
+   * Returns whether the speakers of all live nodes support the allocator's table of announced
+   * addresses. If one does not, the features that use that table are turned off. That speaker could
+   * be the allocator and leave the table stale, and it would mistake a virtual MAC address for
+   * another host that uses the IP address.
    */
   private boolean isTableMaintained() {
     return reports.values().stream()
@@ -315,8 +353,9 @@ public final class AddressRules implements AutoCloseable {
   }
 
   /**
-   * Deletes the UDP flows and the unanswered connections of these pods, so that their next packet
-   * gets a live pod. Established TCP connections stay, because they can survive a short outage.
+   * Deletes the conntrack entries of the UDP flows and unanswered connections to the given dead
+   * pods, so that their next packet is translated to a live pod. Established TCP connections keep
+   * their entries, because they can survive a short outage.
    */
   private static void redirectFlows(Map<IpAddress, Set<IpAddress>> podsByAddress)
       throws IOException {
@@ -326,7 +365,10 @@ public final class AddressRules implements AutoCloseable {
                 && podsByAddress.getOrDefault(flow.destination(), Set.of()).contains(flow.pod()));
   }
 
-  /** Deletes the connections, so that their next packet goes to a live pod, which sends a reset. */
+  /**
+   * Deletes the conntrack entries of the TCP connections to the given dead pods. The client's next
+   * packet then goes to a live pod, which answers with a reset.
+   */
   private void resetConnections(Set<Destination> due) throws IOException {
     if (!due.isEmpty()) {
       int count =
@@ -372,7 +414,10 @@ public final class AddressRules implements AutoCloseable {
     }
   }
 
-  /** Deletes the rules, because no speaker follows on this node. Blocks. */
+  /**
+   * Stops the thread and deletes the nftables rules, and blocks until that is done. Call this
+   * method only if no replacement speaker will maintain the rules on this node.
+   */
   public void leave() {
     close();
     try {
@@ -391,7 +436,7 @@ public final class AddressRules implements AutoCloseable {
     }
   }
 
-  /** Stops the thread and leaves the rules in the kernel. */
+  /** Stops the thread. The nftables rules stay in the kernel for the next speaker. */
   @Override
   public void close() {
     loop.close();

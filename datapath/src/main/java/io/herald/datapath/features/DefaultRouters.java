@@ -11,14 +11,20 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Probes the routers of the default routes. The kernel resolves a reply's original next hop before
- * the rules can redirect it, so a gateway gets no replies while that router is down. Not
- * thread-safe.
+ * Detects that this node's default router is down, which also breaks the replies that should go
+ * through a pool's gateway. The kernel routes such a reply to the default router, and must resolve
+ * that router's MAC address before an nftables rule can redirect the reply to the gateway.
+ *
+ * <p>Each router is probed with ARP or NDP every 10 s, and is reported after three unanswered
+ * probes, so within about 30 s. Not thread-safe.
  */
 final class DefaultRouters {
   private record Router(IpAddress address, String link) {}
 
-  /** A probe, and how many before it in a row were not answered. */
+  /**
+   * The latest ARP or NDP probe to a router, and the number of consecutive probes before it that
+   * got no answer.
+   */
   private record Probe(CompletableFuture<Boolean> answered, long sentAt, int earlierMisses) {
     int misses() {
       if (!answered.isDone()) {
@@ -35,7 +41,11 @@ final class DefaultRouters {
     this.network = network;
   }
 
-  /** Sends the probes that are due, and reports an interface whose routers are all silent. */
+  /**
+   * Sends the ARP or NDP probes to the default routers that are due. Returns a status that
+   * describes the problem if no default router answers on some interface other than {@code
+   * gatewayLink}.
+   */
   Optional<GatewayStatus> problem(
       IpAddress gateway, String gatewayLink, List<Link> links, long now) {
     Set<String> defaults = network.defaultLinks();

@@ -22,10 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Keeps the kernel's table for {@link Gateways} up to date. Not thread-safe. */
+/**
+ * Maintains the nftables table that sends replies through the gateways of pools. {@link Gateways}
+ * decides what the table contains. Not thread-safe.
+ */
 final class GatewayTable {
 
-  /** The rules outlast a speaker that is down for as long as others stand in for it. */
+  /**
+   * How long the gateway rules keep working after the speaker has stopped. They must last as long
+   * as stand-ins may keep attracting traffic to this node.
+   */
   private static final Duration LEASE = Duration.ofMinutes(10);
 
   private static final Logger log = LoggerFactory.getLogger(GatewayTable.class);
@@ -42,7 +48,10 @@ final class GatewayTable {
     table = new LeasedTable(nft, GatewayRules.TABLE, LEASE);
   }
 
-  /** Loads the rules for the entries that have a gateway, and returns the state of each gateway. */
+  /**
+   * Loads the nftables rules for those announced addresses whose pool has a gateway, and returns
+   * the status of each gateway.
+   */
   List<GatewayStatus> sync(
       List<ServedAddress> all, List<Link> links, Supplier<HostState> host, long now)
       throws InterruptedException {
@@ -64,7 +73,8 @@ final class GatewayTable {
     Gateways.Outcome outcome = gateways.update(entries, links, ports, announced, now);
     List<GatewayStatus> before = statuses;
     statuses = outcome.statuses();
-    // The rules of the previous process stay until this one knows which gateways answer.
+    // Delay the first write until every gateway has answered or has been found silent. Until then,
+    // the rules of the previous speaker stay in effect.
     if (written || !outcome.pending()) {
       written = true;
       try {
@@ -83,8 +93,8 @@ final class GatewayTable {
         status.gateway(),
         status.link(),
         false,
-        "the rules cannot be loaded (" + failure.getMessage() + ")",
-        "they need NET_ADMIN, and Linux 5.16 with CONFIG_NETFILTER_EGRESS and the module nft_fwd_netdev");
+        "its nftables rules cannot be loaded (" + failure.getMessage() + ")",
+        "give the speaker the capability NET_ADMIN, and use Linux 5.16 or later with CONFIG_NETFILTER_EGRESS and the module nft_fwd_netdev");
   }
 
   private static void logChange(GatewayStatus status) {
@@ -94,7 +104,7 @@ final class GatewayTable {
         .addKeyValue("active", status.active())
         .addKeyValue("problem", status.problem())
         .addKeyValue("fix", status.fix())
-        .log("gateway changed");
+        .log("the status of a gateway has changed");
   }
 
   void remove() throws IOException, InterruptedException {

@@ -20,17 +20,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Decides for which gateways this node has rules. A gateway must first have answered. Not
- * thread-safe.
+ * Decides to which gateways this node redirects replies. A pool can name a gateway, which is the
+ * router for the replies from the pool's addresses. The node uses a gateway only after it has
+ * answered ARP or NDP. Not thread-safe.
  */
 public final class Gateways {
 
-  /** A busy node may miss a reply, so a gateway counts as silent only after this many probes. */
+  /**
+   * The number of unanswered ARP or NDP probes after which a router is reported as silent. One is
+   * not enough, because a busy node can miss a reply.
+   */
   static final int ATTEMPTS = 3;
 
   static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
-  /** What this class needs to know about the node's networks. */
+  /** Provides the node's default routes, and sends ARP and NDP probes to routers. */
   public interface Network {
     /** Returns the names of the interfaces that have a default route. */
     Set<String> defaultLinks();
@@ -38,18 +42,27 @@ public final class Gateways {
     /** Returns the next hops of the default routes through an interface. */
     List<IpAddress> defaultRouters(String link);
 
-    /** Asks a gateway by ARP or NDP, without blocking. */
+    /**
+     * Sends an ARP or NDP request to a router without blocking. The result is true if the router
+     * has answered.
+     */
     CompletionStage<Boolean> answers(IpAddress gateway, Link link);
   }
 
   /**
-   * The outcome of one round.
+   * The result of {@link #update}.
    *
-   * @param pending whether a gateway has neither answered nor proved silent yet
+   * @param script the content of the nftables table that redirects replies, or an empty string if
+   *     none is needed
+   * @param pending whether some gateway has not answered yet, but has not missed enough probes to
+   *     count as silent
    */
   record Outcome(String script, List<GatewayStatus> statuses, boolean pending) {}
 
-  /** The link's name is empty if no interface has the gateway and the address in its subnets. */
+  /**
+   * A gateway and the name of the interface through which it is reached. The name is empty if no
+   * interface has both the gateway and the Service's address in its subnets.
+   */
   private record Key(IpAddress gateway, String link) {}
 
   private static final class Contact {
@@ -71,7 +84,10 @@ public final class Gateways {
   private final Runnable onAnswer;
   private final Map<Key, Contact> contacts = new HashMap<>();
 
-  /** {@code onAnswer} runs on any thread when a gateway has answered. */
+  /**
+   * Creates an instance that calls {@code onAnswer}, on any thread, when a gateway has answered an
+   * ARP or NDP probe.
+   */
   Gateways(Network network, Runnable onAnswer) {
     this.network = network;
     defaultRouters = new DefaultRouters(network);
@@ -79,10 +95,12 @@ public final class Gateways {
   }
 
   /**
-   * Sends the probes that are due, and returns the rules.
+   * Sends the ARP and NDP probes that are due, and returns the nftables rules for the gateways that
+   * have answered, with the status of each gateway.
    *
-   * @param table the entries that have a gateway
-   * @param ports those of {@code links} that can have rules, by name
+   * @param table the announced addresses whose pool has a gateway
+   * @param ports the interfaces among {@code links} to which nftables rules can be attached, by
+   *     name
    * @param announced the addresses that this node announces
    */
   Outcome update(
@@ -97,7 +115,8 @@ public final class Gateways {
       IpAddress address = entry.address();
       IpAddress gateway = entry.gateway().orElseThrow();
       List<Link> near = usable.stream().filter(link -> link.isOnLink(address)).toList();
-      // Most nodes of a cluster may have no interface on that network, and need none.
+      // Ignore an address if this node neither announces it nor has an interface in its subnet.
+      // That is no problem, since often only a few nodes are connected to the pool's network.
       if (!near.isEmpty() || announced.contains(address)) {
         String link =
             near.stream()
@@ -141,7 +160,11 @@ public final class Gateways {
     return new Outcome(GatewayRules.script(ways, exits), statuses, pending);
   }
 
-  /** A gateway that has answered once is not asked again: the kernel follows its MAC address. */
+  /**
+   * Returns the state of probing a gateway, after sending another ARP or NDP probe if one is due. A
+   * gateway that has answered once is not probed again, because the kernel keeps track of its MAC
+   * address.
+   */
   private Contact contact(Key key, Link link, long now) {
     Contact contact = contacts.computeIfAbsent(key, unused -> new Contact());
     boolean due = contact.attempts < ATTEMPTS || now - contact.sentAt >= RETRY_INTERVAL.toNanos();
@@ -172,7 +195,11 @@ public final class Gateways {
         "correct the annotation " + AddressPool.GATEWAY + ", or check the router and its VLAN");
   }
 
-  /** Clients behind a private bridge or a tunnel get their replies directly. */
+  /**
+   * Returns the interfaces whose outgoing replies are redirected to a gateway. Bridges and tunnels
+   * are left out unless they have a default route, so that local containers and VPN clients still
+   * get their replies.
+   */
   private List<Port> exits(Map<String, Port> ports) {
     Set<String> defaults = network.defaultLinks();
     return ports.values().stream()

@@ -8,11 +8,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An nftables table that is replaced as a whole. Its rules test the set {@code lease}, so they stop
- * working when no speaker renews it. Not thread-safe.
+ * An nftables table that is always replaced as a whole, and that stops working when the speaker is
+ * gone. Its rules match only while the set {@code lease} has an element. That element has a
+ * timeout, and the speaker keeps renewing it. Not thread-safe.
  */
 final class LeasedTable {
-  /** A deleted table is noticed within this time. */
+  /**
+   * How long after a load or a renewal {@link #sync} begins to check that the nftables table still
+   * exists.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
   private static final int RENEWALS_PER_LEASE = 10;
@@ -22,7 +26,10 @@ final class LeasedTable {
   private final String declarations;
   private final Duration renewalInterval;
 
-  /** The content in the kernel; unknown at first and after a failure. */
+  /**
+   * The script that is loaded in the kernel. The Optional is empty while that is unknown, which is
+   * at startup and after a failure.
+   */
   private Optional<String> loaded = Optional.empty();
 
   private long renewedAt;
@@ -37,7 +44,9 @@ final class LeasedTable {
   }
 
   /**
-   * Loads or renews the content, and returns whether it was loaded. Without any, there is no table.
+   * Makes the nftables table contain the given sets and chains, or deletes the table if {@code
+   * content} is empty. Returns true if the table was replaced or deleted, and false if it needed at
+   * most a renewal of its timeout.
    */
   boolean sync(String content, long now) throws IOException, InterruptedException {
     if (loaded.equals(Optional.of(content)) && (content.isEmpty() || renew(now))) {
@@ -55,7 +64,10 @@ final class LeasedTable {
     return true;
   }
 
-  /** Returns false if the table was deleted or its lease has expired. */
+  /**
+   * Renews the timeout that keeps the table's rules working, if that is due. Returns false if the
+   * table must be loaded again, because it was deleted or the timeout has already expired.
+   */
   private boolean renew(long now) throws InterruptedException {
     try {
       long age = now - renewedAt;

@@ -6,32 +6,61 @@ import io.herald.model.report.DataPathStatus;
 import io.herald.model.report.SpeakerReport;
 import java.util.Map;
 
-/** All of this node's nftables rules, which need {@code NET_ADMIN}. Thread-safe. */
+/**
+ * The entry point to the node rules, which are all the nftables rules that a speaker loads into its
+ * node's kernel. They are optional, and need the capability {@code NET_ADMIN}. Service traffic is
+ * handled entirely in the kernel: Herald's process only generates the rules, and tests them with
+ * probes.
+ *
+ * <p>The rules have two independent halves, each with its own thread and its own nftables tables:
+ *
+ * <ul>
+ *   <li>{@link ConnectionRules} passes packets between nodes. It divides the connections of spread
+ *       addresses among the nodes, and it keeps TCP connections alive after a layer 2 address has
+ *       moved, by passing their packets to the node that accepted them.
+ *   <li>{@link AddressRules} skips the pods of dead nodes, answers ping, accepts frames for virtual
+ *       MAC addresses, and sends replies through a pool's gateway.
+ * </ul>
+ *
+ * <p>Both halves work alike. The speaker gives them the allocator's decisions, the status reports
+ * of all speakers, and its own view of the other nodes. Classes without I/O in {@code
+ * io.herald.datapath.rules} turn these inputs into scripts, which {@code Nft} applies. The results
+ * come back through {@link #status}, and the speaker publishes them for the allocator.
+ *
+ * <p>The rules outlive the process, so a restart of the speaker disturbs no connection. They stop
+ * working within ten minutes if no speaker renews them. Thread-safe.
+ */
 public record NodeRules(ConnectionRules spreading, AddressRules served) {
-  /** Takes the reports of all speakers, by node name. */
+  /** Replaces the status reports of all speakers, which are keyed by node name. */
   public void updateReports(Map<String, SpeakerReport> reports) {
     spreading.reports(reports);
     served.updateReports(reports);
   }
 
-  /** Takes this speaker's view of the other nodes. */
+  /** Replaces this speaker's view of which other nodes are up, down or failing a health check. */
   public void updateNodes(NodeView nodes) {
     spreading.nodes(nodes);
     served.updateNodes(nodes);
   }
 
-  /** The status for this speaker's report. */
+  /** Returns the status of the node rules, which this speaker publishes to the other speakers. */
   public DataPathStatus status() {
     return spreading.status().with(served.status().virtualMacs());
   }
 
-  /** Replaces the listener, which is called after each change of the status and must not block. */
+  /**
+   * Replaces the listener that is called after each change of {@link #status}. The listener must
+   * not block.
+   */
   public void listen(Runnable listener) {
     spreading.listen(listener);
     served.listen(listener);
   }
 
-  /** Deletes the rules, because no speaker follows on this node. Blocks. */
+  /**
+   * Stops maintaining the node rules and deletes them, and blocks until that is done. Call this
+   * method only if no replacement speaker will maintain the rules on this node.
+   */
   public void leave() {
     spreading.leave();
     served.leave();

@@ -28,13 +28,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts the virtual MAC addresses of this node's addresses, and sends their beacons. Not
- * thread-safe.
+ * Makes this node receive the frames for the virtual MAC addresses of the IP addresses that it
+ * announces.
+ *
+ * <p>The node broadcasts a frame, called a beacon, from each of these MAC addresses every 2 s, and
+ * the nftables rules of the other nodes send it back ({@link MacRules}). ARP and NDP replies name a
+ * virtual MAC address only after the beacons have shown that the network delivers such frames.
+ * Until an interface has a test result, it accepts frames for the virtual MAC addresses, but does
+ * not send from them. Not thread-safe.
  */
 final class VirtualMacs {
   private static final Logger log = LoggerFactory.getLogger(VirtualMacs.class);
 
-  /** After a change, the pause between beacons doubles from the first of these to the second. */
+  /**
+   * The pause between the broadcasts from virtual MAC addresses just after the set of those
+   * addresses has changed. The pause then doubles until it reaches {@link #MAX_PAUSE}.
+   */
   private static final Duration MIN_PAUSE = Duration.ofMillis(125);
 
   private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
@@ -50,8 +59,9 @@ final class VirtualMacs {
   private long readAt;
 
   /**
-   * When the rules were last needed; empty once they are deleted. An earlier speaker may have left
-   * some.
+   * The last time at which any address needed a virtual MAC address, or empty once the nftables
+   * table has been deleted. It begins as the startup time, so that a table left by an earlier
+   * speaker is eventually deleted too.
    */
   private OptionalLong neededAt;
 
@@ -61,17 +71,31 @@ final class VirtualMacs {
     neededAt = OptionalLong.of(now);
   }
 
-  /** Sends the next beacons at once, because another node may have drawn the traffic to itself. */
+  /**
+   * Makes the next broadcast from each virtual MAC address due at once. Another node may have sent
+   * from the same MAC address, and so have made the switches deliver its traffic there.
+   */
   void repeatBeacons() {
     pause = 0;
   }
 
-  /** The nanoseconds until the next beacons are due. */
+  /**
+   * Returns the nanoseconds until the next broadcast from the virtual MAC addresses is due, or
+   * {@code Long.MAX_VALUE} if there is nothing to send.
+   */
   long nextBeaconsIn(long now) {
     return beacons.isEmpty() ? Long.MAX_VALUE : sentAt + pause - now;
   }
 
-  /** Makes one round. Clients are told a MAC address only after its rules are loaded. */
+  /**
+   * Loads the nftables rules that accept this node's virtual MAC addresses, and sends the
+   * broadcasts from them that are due. Only then does it let ARP and NDP replies name those
+   * addresses, so that no client sends to a MAC address that the node would ignore.
+   *
+   * @param wanted the IP addresses in the cluster that should have a virtual MAC address
+   * @param holders for each IP address, the real MAC addresses of the nodes that report using its
+   *     virtual MAC address
+   */
   VirtualMacStatus sync(
       Set<IpAddress> wanted,
       Map<IpAddress, Set<MacAddress>> holders,
@@ -105,8 +129,9 @@ final class VirtualMacs {
               MacAddress mac = VirtualMacUse.macOf(address);
               Device device = use.link(address, links).map(devices::get).orElse(null);
               if (device == null) {
-                // A node without a running peer never gets a result, but a router may still know
-                // the address.
+                // The interface has no test result yet, so accept frames for the virtual MAC
+                // address without sending from it. A router may still have that address cached, and
+                // the test never finishes while no other node is running.
                 LinkSelection primary = links.primary(interfaces, address);
                 devices.values().stream()
                     .filter(each -> primary.includes(each.name()))
@@ -170,7 +195,11 @@ final class VirtualMacs {
     sentAt = now;
   }
 
-  /** If the card needs the entry and refuses it, the beacons do not come back. */
+  /**
+   * Makes a network card receive the frames for a virtual MAC address. A failure is only logged: if
+   * the card needs the filter entry, the test broadcasts do not come back, and the node keeps
+   * announcing its real MAC address.
+   */
   private void addFilter(UnicastFilter filter, long now) {
     try {
       if (filters.put(filter, now) == null) {
@@ -199,7 +228,8 @@ final class VirtualMacs {
   }
 
   /**
-   * Announces the node's own MAC addresses again. The rules stay for clients that do not notice.
+   * Makes ARP and NDP replies name the node's real MAC addresses again, and discards the test
+   * results. The nftables rules stay, because clients may still have a virtual MAC address cached.
    */
   void suspend() {
     wire.use(VirtualMacUse.NONE);

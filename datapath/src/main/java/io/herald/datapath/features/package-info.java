@@ -1,4 +1,8 @@
-/** Loads the rules that skip dead pods, answer ping and accept virtual MAC addresses. */
+/**
+ * Contains {@link io.herald.datapath.features.NodeRules}, the entry point to the node rules. The
+ * other classes load the rules that skip dead pods, answer ping, accept virtual MAC addresses and
+ * send replies through gateways.
+ */
 @NullMarked
 package io.herald.datapath.features;
 

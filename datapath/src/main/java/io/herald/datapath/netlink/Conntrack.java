@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Reads and deletes connection tracking entries, which needs {@code NET_ADMIN}. The numbers are
- * those of linux/netfilter/nfnetlink_conntrack.h.
+ * Reads and deletes the kernel's connection tracking entries through netlink, which needs {@code
+ * NET_ADMIN}. The numeric constants come from linux/netfilter/nfnetlink_conntrack.h.
  */
 public final class Conntrack {
   private static final int GET = 0x101;
@@ -40,14 +40,14 @@ public final class Conntrack {
   private static final int FAMILY_HEADER = 4;
 
   /**
-   * One entry.
+   * One connection tracking entry.
    *
    * @param destination the address to which the client sends
    * @param port the port to which the client sends, or 0 if the protocol has none
    * @param pod the destination after address translation
    * @param answered whether a reply has been seen
-   * @param open whether it is an established TCP connection, or another flow with repeated traffic
-   *     in both directions
+   * @param open whether the entry is an established TCP connection, or another flow with repeated
+   *     traffic in both directions
    */
   public record Flow(
       int protocol,
@@ -69,14 +69,14 @@ public final class Conntrack {
 
   private Conntrack() {}
 
-  /** Passes every entry to the consumer. */
+  /** Passes each of the kernel's conntrack entries to the consumer. */
   public static void forEach(Consumer<Flow> consumer) throws IOException {
     try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
       dump(kernel, entry -> consumer.accept(flow(entry)));
     }
   }
 
-  /** Deletes the matching entries, and returns their number. */
+  /** Deletes the conntrack entries that match the predicate, and returns their number. */
   public static int delete(Predicate<Flow> unwanted) throws IOException {
     List<ByteBuffer> deletions = new ArrayList<>();
     try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
@@ -94,7 +94,10 @@ public final class Conntrack {
     return deletions.size();
   }
 
-  /** Passes on each entry, with its position at the attributes. */
+  /**
+   * Passes the netlink message of each conntrack entry to the consumer, with the buffer positioned
+   * at the first attribute.
+   */
   private static void dump(Netlink kernel, Consumer<ByteBuffer> entries) throws IOException {
     kernel.request(
         GET,

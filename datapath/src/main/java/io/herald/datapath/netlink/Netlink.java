@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Sends requests to the kernel (netlink(7)), in the network namespace of the creating thread. */
+/**
+ * A netlink socket that sends requests to the kernel; see netlink(7). It belongs to the network
+ * namespace of the thread that creates it.
+ */
 final class Netlink implements AutoCloseable {
   static final int ROUTE = 0;
   static final int NETFILTER = 12;
@@ -42,8 +45,9 @@ final class Netlink implements AutoCloseable {
   }
 
   /**
-   * Sends the bytes before the body's position, and passes on each reply. A missing object is no
-   * error.
+   * Sends a netlink request, and passes the payload of each reply to the consumer. The request's
+   * payload is the part of {@code body} before its position. The error ENOENT is treated as
+   * success.
    */
   void request(int type, int flags, ByteBuffer body, Consumer<ByteBuffer> replies)
       throws IOException {
@@ -58,7 +62,8 @@ final class Netlink implements AutoCloseable {
       Libc.write(fd, message.array(), message.capacity());
       boolean more = true;
       while (more) {
-        // The kernel queues the next replies within these calls, so there is nothing to wait for.
+        // Receive without blocking. The kernel queues the next replies during the preceding write
+        // or recv call, so they are already there.
         more = read(Libc.recv(fd, received, received.length, MSG_DONTWAIT), replies);
       }
     } catch (LastErrorException e) {
@@ -93,7 +98,12 @@ final class Netlink implements AutoCloseable {
     out.position(align(out.position()));
   }
 
-  /** The value at a path of nested attributes, in network byte order; empty if there is none. */
+  /**
+   * Returns the value of a nested netlink attribute, or an empty buffer if there is none. The
+   * buffer uses network byte order.
+   *
+   * @param path the attribute types, from the outermost to the innermost
+   */
   static ByteBuffer attribute(ByteBuffer attributes, int... path) {
     ByteBuffer value = attributes;
     for (int type : path) {
@@ -102,7 +112,7 @@ final class Netlink implements AutoCloseable {
     return value;
   }
 
-  /** The values of all attributes in a nested list. */
+  /** Returns the values of all netlink attributes that are directly nested in a list attribute. */
   static List<ByteBuffer> items(ByteBuffer list) {
     ByteBuffer in = list.slice().order(ByteOrder.nativeOrder());
     List<ByteBuffer> items = new ArrayList<>();

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads from nftables what an idle speaker checks all the time, for which starting {@code nft}
- * costs too much. A table is named with its family, as in "ip filter". The numbers are those of
+ * Reads nftables state directly through netlink. It serves the queries that even an idle speaker
+ * repeats all the time, for which starting {@code nft} would cost too much CPU time. A table is
+ * named with its family, as in "ip filter". The numeric constants come from
  * linux/netfilter/nf_tables.h.
  */
 public final class NfTables {
@@ -34,20 +35,25 @@ public final class NfTables {
 
   private NfTables() {}
 
-  /** Returns whether the kernel confirms that it has a table. */
+  /**
+   * Returns true if the kernel has the given nftables table, and false if it does not or if the
+   * query fails.
+   */
   public static boolean exists(String table) {
     List<ByteBuffer> replies = new ArrayList<>();
     try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
       kernel.request(GET_TABLE, Netlink.ACKNOWLEDGE, request(table), replies::add);
       return !replies.isEmpty();
     } catch (IOException e) {
-      // The caller then runs nft, which explains the error.
+      // Treat an error as "not confirmed". The caller then runs nft, whose output explains the
+      // error.
       return false;
     }
   }
 
   /**
-   * Returns the time that each element has left in a set of MAC addresses. A missing set is empty.
+   * Returns the elements of an nftables set of MAC addresses, each with the time until it expires.
+   * The result is empty if the set does not exist.
    */
   public static Map<MacAddress, Duration> expiringMacs(String table, String set)
       throws IOException {

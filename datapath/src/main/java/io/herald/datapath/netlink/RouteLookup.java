@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks the kernel how it reaches an address. The numbers are those of linux/rtnetlink.h. */
+/**
+ * Looks up the kernel's route to an address through netlink. The numeric constants come from
+ * linux/rtnetlink.h.
+ */
 public final class RouteLookup {
   private static final int GET_ROUTE = 26;
   private static final byte AF_INET = 2;
@@ -25,8 +28,9 @@ public final class RouteLookup {
   private RouteLookup() {}
 
   /**
-   * Returns the index of the interface to which a host is attached, which is the loopback interface
-   * for the node's own addresses. It is empty if the host is behind a router, or has no route.
+   * Returns the index of the interface through which a host is reached directly, which is the
+   * loopback interface for the node's own addresses. The result is empty if the host is behind a
+   * router or has no route.
    */
   public static Optional<Integer> attachedTo(IpAddress host) {
     ByteBuffer body =

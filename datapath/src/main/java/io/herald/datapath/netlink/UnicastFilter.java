@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * An entry that makes a network card receive frames for a MAC address, as {@code bridge fdb add MAC
- * dev NAME self} creates it. Unlike a socket's membership, it outlives the process.
+ * An entry in a network card's unicast filter, which makes the card receive the frames for an
+ * additional MAC address. It is what {@code bridge fdb add MAC dev NAME self} creates. Unlike an
+ * address that is added through a packet socket, the entry outlives the process.
  *
  * @param device the index of the interface
  */

@@ -15,13 +15,21 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The nodes to which the packets of a bucket may go, in order. Many buckets share one route, so the
- * death of a node changes only a few set elements.
+ * The ordered list of nodes that may receive the packets of a bucket. The connections of a spread
+ * address are hashed into 128 buckets, and the allocator gives each bucket an owner, which is the
+ * node that gets the bucket's new connections. Many buckets share one route, so the death of a node
+ * changes a few nftables set elements instead of one for each of its buckets.
+ *
+ * <p>A packet whose connection this node does not know is passed from node to node until one knows
+ * it. The <em>narrow</em> form of this search asks the nodes that the bucket lists, and at least
+ * three. The <em>wide</em> form asks up to ten nodes, and is used while a listed node is
+ * unreachable or the allocator requests it. A node that is not on the list passes the packet on
+ * too, so a node with outdated rules does no harm.
  *
  * @param active whether new connections are passed to the bucket's owner
- * @param failed whether this node's path probes fail
- * @param link this node's interface for the address
- * @param owners the bucket's owner and its former owners
+ * @param failed whether the allocator has found that this node's probes for the address fail
+ * @param link the name of this node's interface for the address
+ * @param owners the bucket's owner, followed by its former owners
  * @param otherBackends further nodes that may have connections; the first replaces a dead owner
  */
 record BucketRoute(
@@ -31,22 +39,40 @@ record BucketRoute(
     String link,
     List<Backend> owners,
     List<Backend> otherBackends) {
-  /** The most nodes that are asked for a TCP connection. */
+  /**
+   * The maximum number of nodes to which a packet of a spread address is passed in search of the
+   * node that has its connection.
+   */
   static final int MAX_RING = 10;
 
-  /** A narrow search asks at least this many nodes, and so covers the owner's replacement. */
+  /**
+   * The minimum number of nodes that are asked for an unknown TCP connection, even if its hash
+   * bucket lists fewer. The extra nodes include the one that takes over the bucket when its owner
+   * dies.
+   */
   private static final int MIN_NARROW_RING = 3;
 
-  /** The next node in a search, and how often a packet is passed on if the search starts here. */
+  /**
+   * Describes how this node passes on a packet whose connection it does not know.
+   *
+   * @param next the IP address of the node that gets the packet next
+   * @param hops how many times the packet is passed on in total, if this node is the first to pass
+   *     it
+   */
   record Search(IpAddress next, int hops) {}
 
   /**
-   * What this node does with the packets of a route.
+   * What this node's nftables rules do with the packets of the hash buckets that share one {@link
+   * BucketRoute}. An empty search means that the packet is not passed on.
    *
-   * @param owner where packets from clients go; empty if they stay here
-   * @param narrow the search for TCP while all nodes have the same table
-   * @param incomplete whether a node that may have the connection cannot be asked. An unknown
-   *     packet is then dropped, since a reset would break a connection that can still recover
+   * @param owner the node to which packets from clients are forwarded; empty if they stay on this
+   *     node
+   * @param tcp the search for an unknown TCP connection among up to ten nodes
+   * @param narrow the shorter search among only the first few nodes, which suffices while all nodes
+   *     agree on the buckets' owners
+   * @param udp the search for an unknown UDP flow among the current and former owners
+   * @param incomplete whether a node that may have the connection is unreachable. A packet that no
+   *     node knows is then dropped, because a reset would break a connection that can still recover
    */
   record Actions(
       Optional<IpAddress> owner,
@@ -58,7 +84,10 @@ record BucketRoute(
         new Actions(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
   }
 
-  /** The route of each bucket. */
+  /**
+   * Returns the route for each of the 128 hash buckets of a spread address, indexed by bucket.
+   * Buckets with the same nodes share one object.
+   */
   static List<BucketRoute> of(SpreadAddress entry, Backend self) {
     record Key(List<String> nodes, int rotation) {}
     Map<Key, BucketRoute> routes = new HashMap<>();
@@ -91,14 +120,16 @@ record BucketRoute(
     Predicate<Backend> reachable =
         self.or(backend -> backend.pathVerified() && !view.skips(backend.node(), family));
     List<Backend> succession = Stream.concat(owners.stream(), otherBackends.stream()).toList();
-    // On a path that may be blocked, only packets that would otherwise be reset are passed on.
+    // Forward new connections and UDP flows only if probes have verified that this node can pass
+    // packets. Otherwise it passes on only unknown TCP packets, which would be reset anyway.
     boolean verified = !failed && view.verifiedPaths().contains(new LocalView.Path(link, family));
     List<Backend> all = succession.stream().filter(reachable).toList();
     Optional<Backend> owner = all.stream().filter(Backend::isActive).findFirst();
     boolean balancing = active && view.balancing();
     List<Backend> narrow =
         succession.stream().limit(Math.max(MIN_NARROW_RING, owners.size())).toList();
-    // A steady UDP flow would stay for ever with a node that cannot answer it.
+    // Do not search for UDP flows on nodes whose replies may not reach clients. A steady flow never
+    // expires from conntrack, so it would stay on such a node forever.
     Stream<Backend> udp =
         owners.stream()
             .filter(reachable)
@@ -110,12 +141,13 @@ record BucketRoute(
                 .anyMatch(
                     backend ->
                         !reachable.test(backend) && !view.abandoned().contains(backend.node()));
-    // One more hop allows for a node whose table has one more backend. An incomplete search ends
-    // here instead, because a node that has not missed the owner would reset the connection.
+    // Normally allow one extra hop, in case another node's rules list one more node. While a node
+    // that may have the connection is unreachable, end the search on this node instead, which drops
+    // the packet. A node that has not noticed the outage would reset the connection.
     int spare = incomplete && all.stream().anyMatch(self) ? 0 : 1;
-    // A silent owner stays in the ring, where it loses the packet. If the search went past it, a
-    // node that
-    // has not missed it yet, or hears it again, would reset the connection.
+    // Keep passing packets to an unreachable current or former owner until the silent-node timeout,
+    // even though they are lost there. If the search skipped that owner, it could end on a node
+    // that considers the owner alive, and that node would reset the connection.
     Stream<Backend> awaited =
         owners.stream()
             .filter(
@@ -129,22 +161,29 @@ record BucketRoute(
             Stream.of(owner.stream(), awaited, all.stream()).flatMap(nodes -> nodes),
             view.self(),
             spare),
-        // The last node can reset the connection, so the packet does not return to the first.
+        // Use one hop less for the short TCP search. If no node knows the connection, the last node
+        // can reset it, so the packet need not return to the first.
         search(narrow.stream(), view.self(), -1)
             .filter(
                 search ->
                     balancing
                         && narrow.stream().anyMatch(self)
                         && narrow.stream().allMatch(reachable)),
-        // Every new UDP flow is searched for, so only the listed nodes are asked.
+        // Search for UDP flows only on the bucket's current and former owners. The list must be
+        // short, because the first packet of every new flow visits all of them.
         search(Stream.concat(owner.stream(), udp), view.self(), 0).filter(search -> verified),
         incomplete);
   }
 
   /**
-   * The search goes once around the ring. From outside, a search without a spare hop begins and
-   * ends at the owner, as a new UDP flow must. The ring is in the order of the names, so that nodes
-   * with different tables go around it in the same direction.
+   * Returns the next hop and the number of hops with which a packet visits each of the given nodes,
+   * or an empty Optional if there is no other node. The nodes are visited in a circle in the order
+   * of their names. With any other order, two nodes with different lists could pass a packet back
+   * and forth, and miss the node that has its connection.
+   *
+   * @param nodes the nodes to visit, beginning with the one that gets new connections
+   * @param spare the number of hops to add to one full circle. If it is 0 and {@code self} is not
+   *     among the nodes, the packet begins and ends at the first node, where a new UDP flow belongs
    */
   private static Optional<Search> search(Stream<Backend> nodes, String self, int spare) {
     List<Backend> members = nodes.distinct().limit(MAX_RING).toList();

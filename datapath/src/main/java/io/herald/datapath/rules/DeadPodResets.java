@@ -16,15 +16,27 @@ import java.util.stream.Collectors;
 
 /**
  * Decides when the TCP connections to the pods of a dead node are reset. Nothing else would end
- * them, so their clients would retransmit for about 15 minutes. Not thread-safe; times are those of
- * {@link System#nanoTime}.
+ * them, so their clients would retransmit for about 15 minutes.
+ *
+ * <p>The caller resets a connection by deleting its conntrack entry, so that the next packet
+ * reaches a live pod, which answers with a reset. An nftables rule that rejects the packets would
+ * have to stay for as long as a client can be idle. Not thread-safe; times are those of {@link
+ * System#nanoTime}.
  */
 public final class DeadPodResets {
 
-  /** A paused virtual machine or a moved cable is back within this time, and a reboot is not. */
+  /**
+   * The minimum time for which a node must be dead before the connections to its pods are reset. A
+   * paused virtual machine or a replugged cable is back within this time with its connections
+   * intact. A reboot takes longer, and loses them anyway.
+   */
   static final Duration MIN_WAIT = Duration.ofSeconds(20);
 
-  /** A pod that is terminating or not ready can keep its connections for about this long. */
+  /**
+   * How long a pod is remembered after it has left its Service, so that its connections can still
+   * be reset if its node dies. A pod that is terminating or not ready can keep connections for
+   * about this long.
+   */
   static final Duration REMEMBERED_FOR = Duration.ofMinutes(10);
 
   /** The connections to one TCP port of a Service's address that lead to one pod. */
@@ -35,29 +47,39 @@ public final class DeadPodResets {
   private final Duration wait;
   private Map<IpAddress, ServedAddress> listed = Map.of();
 
-  /** The pods that have left their Service, which Herald itself causes for those of a dead node. */
+  /**
+   * The pods that have recently left their Service, each with its node and the time. The pods of a
+   * dead node are usually among them, because Herald marks them as not ready before their
+   * connections are due to be reset.
+   */
   private final Map<Destination, Removed> removed = new HashMap<>();
 
   private final Set<Destination> done = new HashSet<>();
   private Map<String, Long> deadSince = Map.of();
   private OptionalLong cutOffAt = OptionalLong.empty();
 
-  /** {@code silentNodeTimeout} lengthens the wait if it is above {@link #MIN_WAIT}. */
+  /**
+   * Creates an instance that resets connections after their pod's node has been dead for {@code
+   * silentNodeTimeout} or {@link #MIN_WAIT}, whichever is longer.
+   */
   public DeadPodResets(Duration silentNodeTimeout) {
     wait = Collections.max(List.of(MIN_WAIT, silentNodeTimeout));
   }
 
   /**
-   * Returns the connections that have to be reset now. They are returned until {@link #confirm} is
-   * called.
+   * Returns the connections to dead pods that have to be reset now. Later calls return them again
+   * until they are passed to {@link #confirm}.
    *
-   * @param verdicts since when each dead node has been declared dead without interruption
+   * @param table the announced addresses with their ready pods
+   * @param verdicts for each dead node, the time since which it has been declared dead without
+   *     interruption
    */
   public Set<Destination> due(
       List<ServedAddress> table, Map<String, Long> verdicts, NodeView nodes, long now) {
     deadSince = verdicts;
     follow(table, now);
-    // A node that is cut off could not hear the dead node return, so its wait begins again.
+    // Restart the waiting time while this node may itself be cut off from the network, because it
+    // would then not notice that a dead node has returned.
     if (!Collections.disjoint(nodes.awaited(), verdicts.keySet())
         || nodes.isolatedSince().isPresent()) {
       cutOffAt = OptionalLong.of(now);
@@ -68,12 +90,18 @@ public final class DeadPodResets {
     return due;
   }
 
-  /** Records that these connections were reset, so that conntrack is not searched again. */
+  /**
+   * Records that the caller has reset these connections, so that {@link #due} does not return them
+   * again.
+   */
   public void confirm(Set<Destination> reset) {
     done.addAll(reset);
   }
 
-  /** Returns the nanoseconds until the wait for another dead node ends. */
+  /**
+   * Returns the nanoseconds until the next dead node has been dead long enough for its connections
+   * to be reset, or {@code Long.MAX_VALUE} if there is no such node.
+   */
   public long nextDueIn(long now) {
     return deadSince.values().stream()
         .mapToLong(since -> remainingWait(since, now))
@@ -86,7 +114,11 @@ public final class DeadPodResets {
     return wait.toNanos() - Math.min(now - since, now - cutOffAt.orElse(since));
   }
 
-  /** Remembers the pods that have left the table, until another pod gets the same address. */
+  /**
+   * Records the pods that have left their Service since the last call. Such a pod is dropped from
+   * the record when another pod of the Service gets its IP address, or after ten minutes unless its
+   * node is dead.
+   */
   private void follow(List<ServedAddress> table, long now) {
     Map<IpAddress, ServedAddress> next = new HashMap<>();
     for (ServedAddress entry : table) {
@@ -106,7 +138,8 @@ public final class DeadPodResets {
   }
 
   /**
-   * A port without a live pod is left alone, because its clients could not reconnect, and their
+   * Returns the connections to pods whose node has been dead for the whole waiting time. Service
+   * ports without a live pod are left out, because their clients could not reconnect, and their
    * connections survive if the node returns.
    */
   private Set<Destination> overdue(long now) {
@@ -134,7 +167,10 @@ public final class DeadPodResets {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /** If two pods have the same address, the one on a live node is the current one. */
+  /**
+   * Returns the node of each pod behind the TCP ports of an address. If two pods have the same IP
+   * address, the one on a live node is chosen, because it has inherited the address from the other.
+   */
   private Map<Destination, String> nodesOfPods(ServedAddress entry) {
     Map<Destination, String> nodes = new HashMap<>();
     for (ServedAddress.Port port : entry.ports()) {

@@ -16,17 +16,23 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The rules that send new connections to live pods before kube-proxy can choose a dead one.
+ * Generates the nftables rules that skip the pods of dead nodes. The rules translate a new
+ * connection to a live pod before kube-proxy can choose a dead one, which the code calls a detour.
+ * Merely dropping kube-proxy's bad choices would be simpler. But with three nodes it would delay a
+ * third of all connections, and with two nodes, one connection in 16 would fail four times in a
+ * row.
  *
- * <p>For a selective port, kube-proxy still decides. If it admits a client and chooses a dead pod,
- * that packet is dropped and the client is recorded as stranded, so that its next one takes the
- * detour.
+ * <p>On a port with source ranges, session affinity or topology hints, kube-proxy still chooses
+ * first, because only it knows which clients to admit. If it chooses a dead pod, the rules drop
+ * that packet and add the client to the set {@code stranded}. The next packet of that client is
+ * then translated to a live pod.
  */
 public final class DetourRules {
   public static final String TABLE = "inet herald-dead-pods";
 
   /**
-   * With this mark, kube-proxy masquerades a packet and lets it pass a restrictive forward chain.
+   * kube-proxy's default masquerade mark. kube-proxy masquerades a packet that has this mark, and
+   * lets it pass a forward chain whose policy is to drop.
    */
   private static final String MARK = "0x4000";
 
@@ -52,8 +58,10 @@ public final class DetourRules {
           + " meta l4proto { tcp, udp } dnat $ip to $ip daddr . meta l4proto . th dport . meta priority map @pods$v";
 
   /**
-   * This is in the postrouting hook, because IPVS bypasses the forward hook. The node's own packets
-   * have no input interface, and are left alone because they cannot take the detour.
+   * The rule that drops a new connection which kube-proxy has translated to a dead pod, and records
+   * the client so that its next packet is sent to a live pod. The rule is in the postrouting hook,
+   * because IPVS bypasses the forward hook. It ignores the node's own packets, which have no input
+   * interface, because they never pass the prerouting hook in which the live pod is chosen.
    */
   private static final String STRAND =
       """
@@ -61,7 +69,11 @@ public final class DetourRules {
       update @stranded$v { $ip saddr . ct original $ip daddr . meta l4proto . ct original proto-dst } drop
       """;
 
-  /** This applies only if kube-proxy is configured with another mark. */
+  /**
+   * The rule that masquerades the connections which Herald has translated to a live pod. Normally
+   * kube-proxy has done that already and has cleared {@link #MARK}, so the rule matches only if
+   * kube-proxy is configured with another mark.
+   */
   private static final String MASQUERADE =
       "meta mark & "
           + MARK
@@ -71,7 +83,10 @@ public final class DetourRules {
 
   private DetourRules() {}
 
-  /** The table's content; empty if there is no detour. */
+  /**
+   * Returns the sets and chains of the nftables table that skips dead pods, or an empty string if
+   * the list is empty.
+   */
   public static String script(List<Detour> detours) {
     StringBuilder script = new StringBuilder();
     detours.stream()
@@ -88,7 +103,8 @@ public final class DetourRules {
   private static String chains(List<Detour> detours) {
     Map<String, String> choices = new TreeMap<>();
     for (Detour detour : detours) {
-      // A hash keeps a client with one pod, as session affinity requires.
+      // Choose the live pod by a hash of the client's address if the Service has session affinity,
+      // and at random otherwise.
       String number =
           detour.affinity() ? "jhash $ip saddr mod %d seed 0x1" : "numgen random mod %d";
       choices.computeIfAbsent(

@@ -14,16 +14,25 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides for which ports this node chooses among the live pods, in kube-proxy's place. Not
- * thread-safe.
+ * Decides which Service ports need a detour around dead pods. For such a port, this node's nftables
+ * rules choose among the live pods in place of kube-proxy ({@link DetourRules}). Not thread-safe.
  */
 public final class Detours {
   /**
-   * kube-proxy can learn of a removed pod this much later, if its API server died with the node.
+   * How long a dead pod is still skipped after it has been removed from its Service. kube-proxy can
+   * see the removal this much later than Herald, if the API server that it was watching died with
+   * the node.
    */
   static final Duration PROXY_DELAY = Duration.ofMinutes(1);
 
-  /** A port that has both live and dead pods. */
+  /**
+   * A Service port that has pods on both live and dead nodes, so that new connections must be
+   * steered to the live ones.
+   *
+   * @param selective whether kube-proxy treats clients or pods differently, as with source ranges,
+   *     session affinity or topology hints
+   * @param affinity whether a client must stay with one pod
+   */
   public record Detour(
       IpAddress address,
       ServicePort port,
@@ -36,7 +45,10 @@ public final class Detours {
 
   private Map<Key, Map<Pod, Long>> lastListed = Map.of();
 
-  /** The current detours. A port's last pods are never skipped. */
+  /**
+   * Returns the Service ports whose dead pods must be skipped now. A port without any live pod is
+   * left out, because its connections have nowhere else to go.
+   */
   public List<Detour> update(List<ServedAddress> table, Set<String> deadNodes, long now) {
     List<Detour> detours = new ArrayList<>();
     Map<Key, Map<Pod, Long>> next = new HashMap<>();
@@ -48,7 +60,8 @@ public final class Detours {
         listed.values().removeIf(at -> now - at >= PROXY_DELAY.toNanos());
         List<Pod> live =
             port.pods().stream().filter(pod -> !deadNodes.contains(pod.node())).toList();
-        // A dead pod's address can be given to a new pod on another node.
+        // Do not treat an IP address as dead if a live pod has it. The address of a dead pod can be
+        // given to a new pod on another node.
         Set<IpAddress> inUse = live.stream().map(Pod::address).collect(Collectors.toSet());
         listed
             .keySet()

@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * An interface on which the traffic for announced addresses arrives.
+ * A network interface of this node to which nftables rules can be attached.
  *
- * @param bridgePorts the index of each port by its name, if the interface is a bridge
+ * @param bridgePorts the interface index of each port by its name, if the interface is a bridge
  */
 public record Device(String name, int index, MacAddress mac, Map<String, Integer> bridgePorts) {
   public Device {
@@ -21,8 +21,9 @@ public record Device(String name, int index, MacAddress mac, Map<String, Integer
   }
 
   /**
-   * A script that puts rules into the ingress hook. With {@code br_netfilter}, kube-proxy
-   * translates a packet before the bridge's own hook sees it, so the ports are hooked instead.
+   * Returns an nftables script that attaches rules to the ingress hook of this interface. For a
+   * bridge, the rules are attached to each port instead, because with {@code br_netfilter}
+   * kube-proxy translates a packet before the bridge's own hook sees it.
    */
   String chains(String table, int priority, String rules) {
     return receivers().entrySet().stream()
@@ -39,7 +40,10 @@ public record Device(String name, int index, MacAddress mac, Map<String, Integer
     return table + " ingress_" + index;
   }
 
-  /** The index of each interface that receives this one's frames from the network, by name. */
+  /**
+   * Returns the names and indexes of the interfaces on which this device's frames arrive from the
+   * network: the ports of a bridge, or otherwise the device itself.
+   */
   public Map<String, Integer> receivers() {
     return isBridge() ? bridgePorts : Map.of(name, index);
   }
@@ -48,7 +52,11 @@ public record Device(String name, int index, MacAddress mac, Map<String, Integer
     return canName(name) && bridgePorts.keySet().stream().allMatch(Device::canName);
   }
 
-  /** nft's syntax has no escape for a quotation mark. */
+  /**
+   * Returns whether an interface name can be written in an nftables script. It must be printable
+   * ASCII without spaces or quotation marks, because nft's syntax has no way to escape a quotation
+   * mark.
+   */
   private static boolean canName(String device) {
     return device.chars().allMatch(c -> c > ' ' && c < 0x7f && c != '"');
   }

@@ -6,9 +6,15 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 
-/** Collects changes of set elements, and renders them with one command for each set. */
+/**
+ * Collects changes to the elements of nftables sets and maps, and renders them as a script with at
+ * most one delete command and one add command for each set.
+ */
 final class Elements {
-  /** An element of a set in the table of one nftables family. */
+  /**
+   * An element of an nftables set. The {@code family} is that of the set's table, such as "netdev"
+   * or "ip".
+   */
   record Member(String family, String set, String key) {}
 
   private final String table;
@@ -19,21 +25,30 @@ final class Elements {
     this.table = table;
   }
 
-  /** Adds an element to a set, or deletes it, if its presence changes. */
+  /**
+   * Records that an element must be added to a set or deleted from it. Nothing is recorded if
+   * {@code before} and {@code after}, which tell whether the element is present, are equal.
+   */
   void member(String family, String set, Object key, boolean before, boolean after) {
     if (before != after) {
       list(after ? added : deleted, family, set).add(key.toString());
     }
   }
 
-  /** Replaces some elements by others. */
+  /**
+   * Records the deletion of the set elements that are only in {@code before}, and the addition of
+   * those that are only in {@code after}.
+   */
   void members(Set<Member> before, Set<Member> after) {
     before.forEach(old -> member(old.family(), old.set(), old.key(), true, after.contains(old)));
     after.forEach(
         next -> member(next.family(), next.set(), next.key(), before.contains(next), true));
   }
 
-  /** Replaces the value of a key in a map, if it changes. */
+  /**
+   * Records that the value of a key in an nftables map must change, unless both values are equal.
+   * An empty value means that the key is absent.
+   */
   void entry(String family, String map, String key, Optional<?> before, Optional<?> after) {
     if (!before.equals(after)) {
       before.ifPresent(value -> list(deleted, family, map).add(key));

@@ -10,39 +10,66 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The rules that send replies from announced addresses to a gateway. The kernel routes a reply
- * while its source is still the pod's, so no routing rule can select it by the Service's address.
- * These rules take it from the interface by which it is about to leave.
+ * Generates the nftables rules that send the replies from announced addresses to their pool's
+ * gateway, instead of along the node's routes.
+ *
+ * <p>Policy routing cannot do this, because the kernel routes a reply while its source is still the
+ * pod's address. A stateless rule in the egress hook of every other interface therefore catches the
+ * reply just before it leaves, and forwards it to the gateway. That needs no mark, routing table or
+ * sysctl. The gateway is configured rather than learned from requests, because a request for a
+ * spread address can arrive from another node.
  */
 public final class GatewayRules {
 
   public static final String TABLE = "netdev herald-gateway";
 
-  /** An interface, the size of the largest packet that it carries, and whether it is a tunnel. */
+  /**
+   * A network interface through which replies can leave, with its MTU and whether it is a tunnel.
+   */
   public record Port(Device device, int mtu, boolean tunnel) {}
 
-  /** The addresses whose replies leave through one gateway. */
+  /**
+   * A gateway, the interface through which it is reached, and the Service addresses whose replies
+   * are sent to it.
+   */
   public record Way(IpAddress gateway, Port port, List<IpAddress> addresses) {}
 
   /**
-   * A frame of a VLAN or macvlan interface passes the hook of its parent too, with a tag or another
-   * source address. It must not match there, or it would loop.
+   * The egress rule that forwards a reply from a Service address to the gateway. It also matches
+   * the interface's own source MAC address and an untagged EtherType ({@code @ll,48,64}). A frame
+   * of a VLAN or macvlan interface passes the egress hook of its parent too, and would loop if the
+   * rule matched it there.
    */
   private static final String FORWARD =
       "$ip saddr @%s meta pkttype @lease @ll,48,64 0x%s%s fwd $ip to %s device $device\n";
 
-  /** With a size, the kernel chooses its fastest kind of hash table. */
+  /**
+   * The declaration of the set of Service addresses that use one gateway. It states a size, because
+   * the kernel then chooses its fastest kind of hash table.
+   */
   private static final String SET = "add set $table %s { type $type; size %d; }\n";
 
-  /** A client's MSS limits the size of the replies. The kernel only ever lowers it. */
+  /**
+   * The ingress rule that lowers the MSS in a client's SYN, so that TCP replies fit the MTU of the
+   * gateway's interface. The kernel never raises an MSS that is already smaller.
+   */
   private static final String CLAMP = "$ip daddr @%s tcp flags syn tcp option maxseg size set %d\n";
 
-  /** This is before the rules that pass a packet to another node. */
+  /**
+   * The ingress hook priority of the rule that lowers the MSS. It must run before the rules at
+   * priority 0, which may forward the SYN of a spread address to another node.
+   */
   private static final int CLAMP_PRIORITY = -5;
 
   private GatewayRules() {}
 
-  /** Returns the table's content, which is empty if no reply could leave by another interface. */
+  /**
+   * Returns the sets and chains of the nftables table that redirects replies to gateways. The
+   * result is an empty string if no reply could leave through an interface other than its
+   * gateway's.
+   *
+   * @param ports the interfaces whose outgoing replies are redirected
+   */
   public static String script(List<Way> ways, Collection<Port> ports) {
     StringBuilder sets = new StringBuilder();
     Map<Port, String> egress = new LinkedHashMap<>();
@@ -52,8 +79,8 @@ public final class GatewayRules {
       Device device = way.port().device();
       boolean ipv4 = way.gateway().isIpv4();
       Template template = Template.of(TABLE, way.gateway().family()).on(device);
-      // nft resolves an interface's name when it loads a rule, so a new index has to change the
-      // text.
+      // Put the interface index into the set's name, so that the script changes and is loaded again
+      // if the interface is recreated. nft resolves an interface's name only when it loads a rule.
       String set = "via" + i + "_" + device.index();
       sets.append(
           template.expand(

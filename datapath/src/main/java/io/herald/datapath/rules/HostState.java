@@ -9,16 +9,19 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The kernel's state, as far as the rules depend on it.
+ * The bridges and IP addresses of this node, which the node rules depend on.
  *
- * @param bridges the index of each port by its name, for each bridge
+ * @param bridges for each bridge, the interface index of each port by its name
  * @param addresses the addresses of all interfaces, including those that Herald does not use
  */
 public record HostState(Map<String, Map<String, Integer>> bridges, Set<IpAddress> addresses) {
-  /** A node with the kernel's defaults and no bridge. */
+  /** A node without bridges or addresses, which is assumed until the real state has been read. */
   public static final HostState PLAIN = new HostState(Map.of(), Set.of());
 
-  /** Those of the node's interfaces that can have rules, by name. */
+  /**
+   * Returns a {@link Device} for each of the given interfaces, by name. Interfaces whose names
+   * cannot be written in an nftables script are left out.
+   */
   public Map<String, Device> devices(List<Link> links) {
     return links.stream()
         .map(

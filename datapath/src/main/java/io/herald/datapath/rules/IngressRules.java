@@ -8,7 +8,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The rules in the netdev hook, which pass a client's packet to the owner of its bucket. */
+/**
+ * Generates the nftables rules that divide the traffic of spread addresses among the nodes. They
+ * run in the netdev ingress hook, before conntrack.
+ *
+ * <p>The rules hash each packet into one of 128 buckets, and look up the bucket's {@link
+ * BucketRoute}. If the frame comes from outside the cluster and another node owns the bucket,
+ * {@code fwd} sends the packet there, unchanged except for its TTL.
+ *
+ * <p>TCP is hashed by the client's address and port. UDP, TCP fragments, and TCP with session
+ * affinity are hashed by the client's address alone. An ICMP error is hashed like the packet that
+ * it quotes. Other protocols are not spread.
+ */
 final class IngressRules {
   static final String SETS =
       """
@@ -24,7 +35,11 @@ final class IngressRules {
 
   static final String DEVICE_SETS = "add set netdev $table addresses$d { type $type; }\n";
 
-  /** Every node must compute the same hash, in every release. */
+  /**
+   * The number of buckets and the seed of the hash that assigns connections to buckets. They must
+   * never change, because all nodes must compute the same hash even while they run different
+   * releases.
+   */
   private static final String MODULUS = "mod " + SpreadAddress.BUCKETS + " seed 0x48657261";
 
   private static final String BY_FLOW =
@@ -34,8 +49,9 @@ final class IngressRules {
       "meta priority set jhash $ip saddr " + MODULUS + " goto route$d";
 
   /**
-   * Selects the Service's own traffic. The usual packets are hashed here, after one lookup. Only
-   * the first fragment of a packet has a port.
+   * The rules that pick out the packets for the ports of a spread address. Unfragmented TCP and UDP
+   * packets, the common case, are hashed right here after one set lookup. Later fragments have no
+   * port number, so they are matched by address and protocol.
    */
   private static final String SELECT =
       """
@@ -49,7 +65,11 @@ final class IngressRules {
       """
           .formatted(BY_FLOW, BY_CLIENT);
 
-  /** UDP and fragments are hashed by client, so that all fragments of a packet meet. */
+  /**
+   * The rules that hash the less common packets of a spread address. Fragments, and TCP with
+   * session affinity, are hashed by the client's address alone, so that all fragments of a packet
+   * reach the same node.
+   */
   private static final String HASH =
       """
       $whole $ip daddr != @by_client$v %1$s
@@ -58,7 +78,10 @@ final class IngressRules {
       """
           .formatted(BY_FLOW, BY_CLIENT);
 
-  /** An ICMP error is hashed by its quoted packet. */
+  /**
+   * The rules that hash an ICMP error by the client's address and port in the packet that it
+   * quotes, so that the error reaches the node that has the connection.
+   */
   private static final String ERROR =
       """
       $quotedProtocol 6 $ip daddr != @by_client$v meta priority set jhash $quotedClient . $quotedPort %1$s goto route$d
@@ -66,6 +89,11 @@ final class IngressRules {
       """
           .formatted(MODULUS);
 
+  /**
+   * The rules that forward a client's packet to the node that owns its hash bucket. They first
+   * replace the bucket number in the packet's priority field with the ID of the bucket's {@link
+   * BucketRoute}. The last rule counts the packets that stay on this node.
+   */
   private static final String ROUTE =
       """
       meta priority set $ip daddr . meta priority map @routes$v
@@ -75,7 +103,11 @@ final class IngressRules {
       """
           .formatted(SearchRules.WIDE_END + 1, SearchRules.NARROW_START + 1);
 
-  /** A TCP fragment is in another bucket than its connection, so it needs the wide search. */
+  /**
+   * The rules for TCP fragments, which are hashed without their port and so land in another bucket
+   * than their connection. Lowering the TTL selects the search among up to ten nodes ({@link
+   * SearchRules}). That is expensive, so fragments beyond 2,000 a second are dropped.
+   */
   private static final String FRAGMENT =
       """
       limit rate over 2000/second burst 2000 packets drop
@@ -83,7 +115,12 @@ final class IngressRules {
       """
           .formatted(SearchRules.WIDE_START);
 
-  /** A client's low TTL looks like a search under way. Only a few such packets get a wide one. */
+  /**
+   * The rules for a client's packet that arrives with a TTL from 17 to 36. Nodes count hops in that
+   * range when they pass a packet to each other ({@link SearchRules}), so the packet would look as
+   * if it had visited some nodes already. Up to 4,000 such packets or 6 MB a second get the search
+   * among up to ten nodes. The rest get a TTL of 16, which allows no search.
+   */
   private static final String LOW_TTL =
       """
       limit rate over 4000/second burst 4000 packets $ttl set %2$d
@@ -94,7 +131,10 @@ final class IngressRules {
 
   private IngressRules() {}
 
-  /** The chains of one IP family. */
+  /**
+   * Returns the script for the netdev chains that hash and forward the packets of one IP family.
+   * {@link #hooks} attaches them to an interface.
+   */
   static String chains(Template template, List<Device> devices) {
     return template.expand(
             chain("netdev $table fragment$v", FRAGMENT) + chain("netdev $table low_ttl$v", LOW_TTL))
@@ -107,9 +147,15 @@ final class IngressRules {
             devices);
   }
 
-  /** The base chains of an interface. The lease also excludes flooded frames. */
+  /**
+   * Returns the script for the ingress base chains of an interface, which pick out the packets for
+   * spread addresses. They match only while the set {@code rules_lease} has not expired. That set
+   * contains only the packet type {@code host}, so they also ignore frames for other MAC addresses
+   * that a switch has flooded.
+   */
   static String hooks(String table, Set<IpFamily> families, Device device) {
-    // On a bridge's port, a frame for the bridge counts as another host's.
+    // On a bridge, set the packet type of frames for the bridge's MAC address to "host". The rules
+    // run on the bridge's ports, where the kernel classifies those frames as another host's.
     String own =
         device.isBridge()
             ? "ether daddr $mac ether type $ip $ip daddr @addresses$d meta pkttype set host"

@@ -16,17 +16,24 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What this speaker adds to the allocator's table from its own observations.
+ * This speaker's own observations, which override the allocator's table of spread addresses. They
+ * let each speaker stop sending packets to a dead or failing node at once, without the allocator,
+ * which is called skipping the node.
+ *
+ * <p>The connections of a skipped node are not reset until the silent-node timeout has passed. They
+ * therefore survive a short outage, even while the nodes disagree about it.
  *
  * @param self this node's name
- * @param timeout how long the connections of a skipped node wait for it
- * @param balancing false while a live speaker does not take part in spreading. That one may be the
- *     allocator, which would then leave the table stale
+ * @param timeout how long the connections on a skipped node are kept before they are reset
+ * @param balancing whether this node may forward new connections to other nodes. It is false while
+ *     a running speaker lacks the node rules, because that speaker may be the allocator and leave
+ *     the table stale
  * @param skippedFamilies the IP families for which each dead or failing node is skipped
- * @param skippedSince when the wait for each of these nodes began. It has not begun for a node that
- *     is {@link NodeView#awaited}
- * @param abandoned the skipped nodes whose connections are no longer waited for
- * @param verifiedPaths the paths on which the allocator has verified this node at some time
+ * @param skippedSince when the timeout began for each skipped node. It does not run for a node that
+ *     is {@link NodeView#awaited}, for example because this node may be the one that is cut off
+ * @param abandoned the nodes whose timeout has passed, so that their connections may be reset
+ * @param verifiedPaths the interfaces and IP families on which the allocator has ever confirmed
+ *     that this node's probes work
  */
 public record LocalView(
     String self,
@@ -36,10 +43,13 @@ public record LocalView(
     Map<String, Long> skippedSince,
     Set<String> abandoned,
     Set<Path> verifiedPaths) {
-  /** An interface of this node, for one IP family. */
+  /** The name of one of this node's interfaces, together with an IP family. */
   public record Path(String link, IpFamily family) {}
 
-  /** The view of a speaker that has just started. */
+  /**
+   * Returns the view of a speaker that has just started, which skips no node and forwards no new
+   * connections yet.
+   */
   public static LocalView of(String self, Duration timeout) {
     return new LocalView(self, timeout, false, Map.of(), Map.of(), Set.of(), Set.of());
   }
@@ -49,8 +59,10 @@ public record LocalView(
   }
 
   /**
-   * The next view. A node that was down may have rebooted, so it is skipped until it reports its
-   * rules, or is known to have been up all along.
+   * Returns this view, updated with the current state of the cluster. Nodes that are down or fail a
+   * health check get no more packets. Such a node may have rebooted and lost its nftables rules, so
+   * it gets packets again only when its speaker reports the rules as loaded, or when it turns out
+   * that only its speaker was down.
    */
   public LocalView next(
       List<SpreadAddress> table, Map<String, SpeakerReport> reports, NodeView nodes, long now) {
@@ -75,7 +87,11 @@ public record LocalView(
     return new LocalView(self, timeout, allEnabled, skip, since, abandoned, paths).at(now);
   }
 
-  /** The view at a later time. It ends the wait for a node even if there is no allocator. */
+  /**
+   * Returns this view at a later time, with every node in {@link #abandoned} that has been dead or
+   * failing for the whole timeout. The connections on such a node are thus reset even if no
+   * allocator is running.
+   */
   public LocalView at(long now) {
     Set<String> overdue =
         skippedSince.keySet().stream()
@@ -86,11 +102,14 @@ public record LocalView(
   }
 
   /**
-   * The view with what is known about silence.
+   * Returns this view with a corrected set of {@link #abandoned} nodes, which are those whose
+   * connections may be reset.
    *
-   * @param heard the nodes that are still waited for, since only silence ends the wait
-   * @param blocked the nodes that run but have not returned probes for the whole timeout. They are
-   *     not waited for again when the table says that their path has failed
+   * @param heard the nodes that show signs of life. They are removed from the set, because only a
+   *     silent node loses its connections
+   * @param blocked the nodes that have returned no probe for the whole timeout. Those that are not
+   *     known to be dead or failing are added, so that their connections do not wait through a
+   *     second timeout when the allocator marks them as failed
    */
   public LocalView with(Set<String> heard, Set<String> blocked) {
     Set<String> silent = new HashSet<>(abandoned);

@@ -16,24 +16,34 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The rules that accept frames for virtual MAC addresses, and return other nodes' beacons.
+ * Generates the nftables rules that accept the frames for this node's virtual MAC addresses, and
+ * that send other nodes' beacons back to them.
  *
- * <p>A beacon is a broadcast from a MAC address. It teaches switches the sender's port, makes the
- * kernel of a former owner give the address up, and proves the path if it comes back.
+ * <p>A beacon is a broadcast frame whose source is a virtual MAC address, and it has three effects.
+ * Switches learn the sender's port. The rules of a former owner stop accepting the MAC address, so
+ * only one node accepts it even if a switch floods its frames. And if the beacon comes back, the
+ * sender knows that the network delivers frames for that address.
  */
 public final class MacRules {
   public static final String NAME = "herald-mac";
   public static final String TABLE = "netdev " + NAME;
 
-  /** The time after which the kernel forgets that a beacon came back. */
+  /**
+   * How long the nftables set {@code echoes} lists a MAC address after another node has returned a
+   * test broadcast from that address.
+   */
   public static final Duration ECHO_LIFETIME = Duration.ofSeconds(3);
 
   /**
-   * A node accepts an address this long after its last renewal, which is longer than any stand-in.
+   * How long a node keeps accepting frames for a virtual MAC address after its speaker last renewed
+   * the address. This is longer than any stand-in answers for a node whose speaker is down.
    */
   public static final Duration ACCEPTANCE = Duration.ofMinutes(10);
 
-  /** IEEE 802 reserves this EtherType for local use. The payload begins with "Hera". */
+  /**
+   * The EtherType of the broadcasts that test virtual MAC addresses. IEEE 802 reserves it for local
+   * experiments, so the payload begins with "Hera" to identify Herald's frames.
+   */
   private static final int ETHER_TYPE = 0x88b5;
 
   private static final int MAGIC = 0x48657261;
@@ -48,8 +58,10 @@ public final class MacRules {
       """;
 
   /**
-   * The destination is rewritten, so that a bridge and later rules see an ordinary frame. All of
-   * the node's traffic passes here, so each rule begins with its cheapest test.
+   * The ingress rules that recognize Herald's test broadcasts, and accept frames for this node's
+   * virtual MAC addresses. They rewrite the destination to the interface's real MAC address, so
+   * that a bridge and later rules see a normal frame. All of the node's traffic passes these rules,
+   * so each begins with its cheapest test.
    */
   private static final String INGRESS =
       """
@@ -61,8 +73,9 @@ public final class MacRules {
   private MacRules() {}
 
   /**
-   * A script that writes the rules, and renews the addresses that each interface owns. Others stay
-   * until a beacon or their timeout removes them, since clients may still use them.
+   * Returns an nftables script that writes the rules, and renews the timeout of the given virtual
+   * MAC addresses on each interface. Addresses from earlier calls are not removed, because clients
+   * may still use them. They stay until they time out, or until another node broadcasts from them.
    */
   public static String script(Map<Device, List<MacAddress>> owned) {
     StringBuilder script =
@@ -78,7 +91,8 @@ public final class MacRules {
     owned.forEach(
         (device, macs) -> {
           String add = elements("$table accepted$d", macs.stream());
-          // Adding an element does not renew its timeout, and deleting a missing one fails.
+          // Renew the timeouts by adding, deleting and adding the elements again. Adding an
+          // existing element does not renew its timeout, and deleting a missing element fails.
           String renew = add + add.replaceFirst("add", "delete") + add;
           Template template = Template.of(TABLE, IpFamily.IPV4).on(device);
           script
@@ -94,7 +108,9 @@ public final class MacRules {
   }
 
   /**
-   * A script that deletes the chains of interfaces that are gone, which newer kernels would keep.
+   * Returns an nftables script that deletes the ingress chains of the interfaces that are in {@code
+   * before} but not in {@code after}. Newer kernels keep such a chain when its interface is
+   * removed.
    */
   public static String removal(Set<Device> before, Set<Device> after) {
     Set<Integer> gone = new TreeSet<>();
@@ -106,7 +122,11 @@ public final class MacRules {
         .collect(Collectors.joining());
   }
 
-  /** The foreign MAC address with which an interface is tested before it owns any. */
+  /**
+   * Returns a made-up MAC address that is specific to an interface. Broadcasts from it test whether
+   * the network carries additional MAC addresses, even before the interface has any virtual MAC
+   * address.
+   */
   public static MacAddress testMac(Device device) {
     return new MacAddress(
         0x4600_0000_0000L | (Hashes.name(device.mac() + device.name()) & 0xff_ffff_ffffL));
@@ -121,7 +141,10 @@ public final class MacRules {
         .array();
   }
 
-  /** Reads the listing of the set {@code echoes}. */
+  /**
+   * Parses the output of {@code nft list set} for the set {@code echoes}, and returns the MAC
+   * addresses whose test broadcasts have come back.
+   */
   public static Set<MacAddress> parseEchoes(String listing) {
     return MAC.matcher(listing)
         .results()

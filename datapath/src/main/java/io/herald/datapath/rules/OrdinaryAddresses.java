@@ -20,28 +20,44 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The layer 2 addresses whose connections stay on their node when the address moves. Owners play no
- * part in this, so a move changes no rule.
+ * The layer 2 addresses whose TCP connections must survive a move, and the nodes that may have
+ * those connections. A connection stays on the node that accepted it, and its packets are passed
+ * around all nodes of the network segment until they reach that node ({@link Ring}).
  *
- * @param segments the interfaces of this node on whose segment any node may announce one of them
+ * <p>Each speaker derives this from the plan and the speakers' status reports. No current or former
+ * owner is recorded, so a move needs neither an nftables change nor the allocator, and an address
+ * costs one set element instead of 128. The price is that a packet of an old connection takes up to
+ * one hop for each speaker. Every node has the rules for every address in advance, because a packet
+ * that arrived before its rule would reset the connection.
+ *
+ * @param segments the other nodes behind each interface of this node, for those network segments on
+ *     which some node may announce one of the addresses
  */
 public record OrdinaryAddresses(Set<IpAddress> addresses, Map<LocalView.Path, Segment> segments) {
 
   public static final OrdinaryAddresses NONE = new OrdinaryAddresses(Set.of(), Map.of());
 
   /**
-   * The other nodes on a segment.
+   * The other nodes on one of this node's network segments, for one IP family.
    *
-   * @param probed the address to which their probes are sent
-   * @param predecessors the peers that report this node as the next one in their ring
+   * @param probed an announced address that serves as the destination IP address of the probes to
+   *     these nodes
+   * @param predecessors the peers that report that they pass packets directly to this node
    */
   public record Segment(IpAddress probed, List<Ring.Peer> peers, Set<String> predecessors) {}
 
-  /** Finds the addresses and the segments for the node of the report {@code own}. */
+  /**
+   * Returns the layer 2 addresses of the plan, and the nodes that share a network segment with this
+   * node.
+   *
+   * @param own the status report of this node's speaker
+   * @param reports the status reports of all speakers
+   */
   public static OrdinaryAddresses of(
       Plan plan, SpeakerReport own, Collection<SpeakerReport> reports) {
     Set<IpAddress> addresses = new HashSet<>(plan.assignments().keySet());
-    // A node's own address never moves, and its other traffic must be left alone.
+    // Leave out addresses that are configured on a node's interface. Such an address never moves,
+    // and the nftables rules must not interfere with the node's own traffic.
     reports.stream()
         .flatMap(report -> report.links().stream())
         .flatMap(OrdinaryAddresses::addressesOf)
@@ -103,7 +119,11 @@ public record OrdinaryAddresses(Set<IpAddress> addresses, Map<LocalView.Path, Se
         .anyMatch(ring -> ring.nodes().indexOf(node) == 0);
   }
 
-  /** A settled speaker has its rules, even if a problem such as IPVS keeps it from spreading. */
+  /**
+   * Returns whether a speaker has the node rules, or may still be loading them. A speaker that
+   * reports them as settled has them even if it also reports a problem, such as IPVS, that only
+   * prevents spreading.
+   */
   private static boolean mayHaveRules(SpeakerReport report) {
     return report
         .dataPath()
@@ -111,9 +131,16 @@ public record OrdinaryAddresses(Set<IpAddress> addresses, Map<LocalView.Path, Se
         .isPresent();
   }
 
-  /** Returns an address of the other interface, if both have different ones in a subnet. */
+  /**
+   * Returns the IP address to which this node sends packets for another node's interface, or an
+   * empty Optional if the two interfaces share no subnet. For IPv6, the result is a link-local
+   * address.
+   *
+   * @param host the IP address of the other node's speaker
+   */
   private static Optional<IpAddress> nextHop(Link own, Link other, IpFamily family, String host) {
-    // The speaker's own address comes first and a host route last, since that one may float.
+    // Prefer the address that the other node's speaker uses, and consider /32 and /128 addresses
+    // last, because those may be virtual IPs that move between nodes.
     List<IpAddress> reachable =
         other.subnets().stream()
             .sorted(

@@ -5,15 +5,17 @@ import static io.herald.datapath.rules.Template.chain;
 import java.util.List;
 
 /**
- * The rules that pass a packet to another node, and notice when this node's firewall drops it.
+ * Generates the nftables rules that pass a packet to another node, and that notice when this node's
+ * own firewall drops the packet on its way out.
  *
- * <p>{@code dup} sends a copy through the output hook before the next rule runs. The last chain of
- * that hook records the copy's flow, and the original is dropped only if its flow is recorded.
- * Otherwise the original is delivered here, so that the client gets a reset instead of silence.
- * Probes cannot find such a filter, because their source and port are not a client's.
+ * <p>The {@code dup} statement sends a copy of the packet through the output hook before the next
+ * rule runs. The last chain of that hook records the copy's flow, and the original is dropped only
+ * if its flow was recorded. Otherwise the original is delivered on this node, so that the client
+ * gets a reset instead of a hanging connection. Herald's probes cannot find such a firewall rule,
+ * because their source address and port are not those of a client.
  *
- * <p>The postrouting hook would also notice a filter in that hook, but every forwarded packet would
- * have to pass the chain.
+ * <p>Recording the flow in the postrouting hook would also notice a filter in that hook, but every
+ * packet that the node forwards would then have to pass the chain.
  */
 final class PassRules {
 
@@ -26,7 +28,11 @@ final class PassRules {
       add chain $ip $table confirm_passed
       """;
 
-  /** While the set of flows is full, every copy counts as sent, because nearly all of them are. */
+  /**
+   * The rules that record that the copy of a packet for another node has passed this node's output
+   * firewall. If the set of flows is full, they record only the protocol. Every copy then counts as
+   * sent, which is right for nearly all of them.
+   */
   private static final String RECORD =
       """
       update @passed { %s } accept
@@ -42,22 +48,26 @@ final class PassRules {
           .formatted(FLOW);
 
   /**
-   * Matches a TCP packet in the middle of a connection that conntrack has never seen. An invalid
-   * packet does not match, because it may belong to a working connection.
+   * An nftables expression that matches a TCP packet from the middle of a connection that conntrack
+   * has never seen. A packet in the state {@code invalid} does not match, because it may belong to
+   * a working connection.
    */
   static final String UNKNOWN_TCP = "ct state new tcp flags & (syn | rst) == 0";
 
   private PassRules() {}
 
   /**
-   * Returns the statements that pass a packet to a next hop. The next rule sees the packet only if
-   * its copy could not leave this node.
+   * Returns the nftables statements that send a copy of a packet to another node and drop the
+   * original. The next rule sees the packet only if the copy could not leave this node.
    */
   static String passTo(String nextHop) {
     return "dup to " + nextHop + " device meta iif jump confirm_passed";
   }
 
-  /** Returns the chains of one IP family. The statements of {@link #passTo} need them. */
+  /**
+   * Returns the script for the chains of one IP family that check whether a packet for another node
+   * has left this node. The statements from {@link #passTo} depend on these chains.
+   */
   static String chains(Template template, List<Device> devices) {
     String select =
         "$ip daddr @ordinary goto record_passed\n"

@@ -6,25 +6,33 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.snapshot.ServicePort;
 
 /**
- * A TCP SYN or an empty UDP datagram for an announced address, from an address that is not this
- * node's. Another node returns it, so that it arrives like a client's packet. See {@link
- * ProbeRules}.
+ * A test packet that shows whether traffic for an announced address can be passed between nodes. It
+ * is a TCP SYN or an empty UDP datagram from a reserved source address. This node sends it to
+ * another node, whose nftables rules send it back, so that it arrives like a client's packet.
+ * {@link ProbeRules} describes the steps.
  *
- * @param link the interface of this node to send it on
- * @param via the MAC address of the node that returns it
+ * @param link the name of the interface on which this node sends the probe
+ * @param via the MAC address of the node that sends the probe back
+ * @param ttl the initial TTL, which tells the rules what kind of probe this is
  */
 public record PathProbe(String link, MacAddress via, IpAddress address, ServicePort port, int ttl) {
-  /** These are reserved for benchmarks by RFC 2544 and RFC 5180. */
+  /**
+   * The source address of IPv4 probes. Like the IPv6 address below, it is reserved for benchmarks
+   * (RFC 2544 and RFC 5180), so no real client uses it.
+   */
   private static final IpAddress IPV4_SOURCE = IpAddress.parse("198.19.255.254");
 
   private static final IpAddress IPV6_SOURCE = IpAddress.parse("2001:2::fffe");
 
-  /** Whether it goes on to a pod, and so leaves a half-open connection. */
+  /**
+   * Returns whether this probe is delivered to a pod, where it leaves a half-open TCP connection.
+   * All other probes are dropped by the node rules.
+   */
   public boolean reachesPod() {
     return ttl == ProbeRules.REPLY_TTL;
   }
 
-  /** The source address of probes. */
+  /** Returns the source IP address of all probes of an IP family. */
   public static IpAddress source(IpFamily family) {
     return family == IpFamily.IPV4 ? IPV4_SOURCE : IPV6_SOURCE;
   }

@@ -22,27 +22,35 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The path probes of one node.
+ * The probes with which this node tests whether it can serve the spread addresses.
  *
- * @param paths the probes of each path. There are none while no other node can return them
- * @param replies for each interface and family, the probes that a pod may answer
- * @param pods those of them that are sent in every round, to find out which pods answer
+ * @param paths the probes for each combination of interface, IP family and port. A list is empty
+ *     while no other node can send its probes back
+ * @param replies for each interface and IP family, the probes that a pod may answer. One of them is
+ *     sent each time, to find out through which interface replies leave
+ * @param pods those probes in {@code replies} that are sent every time, to find out whether this
+ *     node reaches the pods
  */
 public record PathProbePlan(
     Map<Path, List<PathProbe>> paths,
     Map<LocalView.Path, List<PathProbe>> replies,
     List<PathProbe> pods) {
 
-  /** One working peer is enough, so the failure of a peer does not count against this node. */
+  /**
+   * The number of other nodes through which each probe is sent. A probe succeeds if any of them
+   * sends it back, so a broken peer does not make this node look broken.
+   */
   private static final int PEERS = 3;
 
-  /** The pods of this many addresses are probed in each IP family. */
+  /** The maximum number of spread addresses in each IP family whose pods are probed. */
   private static final int MAX_POD_PROBES = 8;
 
   /**
-   * Plans the probes. One address stands for all with the same port.
+   * Chooses the probes for the spread addresses of a target. If several addresses have the same
+   * interface, IP family and port, only one of them is probed on that port.
    *
-   * @param held addresses on the node's interfaces, whose probes its own programs would receive
+   * @param held the spread addresses that are also configured on this node's interfaces. They are
+   *     not probed, because local programs would receive the probes
    */
   public static PathProbePlan of(
       Target target, Map<String, SpeakerReport> reports, Set<IpAddress> held) {
@@ -50,7 +58,8 @@ public record PathProbePlan(
     Map<LocalView.Path, List<PathProbe>> replies = new HashMap<>();
     Set<IpAddress> sampled = sample(target);
     List<PathProbe> pods = new ArrayList<>();
-    // An address for which this node is verified is known to its peers, unlike a new one.
+    // Prefer addresses for which the allocator has already verified this node. The other nodes have
+    // the nftables rules for those, but may not have the rules for a new address yet.
     List<SpreadAddress> entries =
         target.addresses().values().stream()
             .filter(entry -> !held.contains(entry.address()))
@@ -79,7 +88,8 @@ public record PathProbePlan(
         ServicePort port = new ServicePort(Ports.TCP, entry.probePort());
         PathProbe probe =
             new PathProbe(self.link(), peers.get(0), address, port, ProbeRules.REPLY_TTL);
-        // A node that is left out keeps probing, so that it can get its share back.
+        // Also probe the pods if this node has lost its share of the traffic because it may be
+        // unable to reply (ONE_WAY), so that it gets the share back when it recovers.
         if (sampled.contains(address)
             && (self.isActive() || self.proof() == Backend.Proof.ONE_WAY)) {
           pods.add(probe);
@@ -94,8 +104,9 @@ public record PathProbePlan(
   }
 
   /**
-   * The addresses whose pods are probed. All nodes choose the same, so that their results can be
-   * compared. Those with the most nodes come first, which prefers policy Cluster.
+   * Returns the spread addresses whose pods are probed. All nodes choose the same ones, so that the
+   * allocator can compare their results. Addresses that are spread over the most nodes come first,
+   * which favors {@code externalTrafficPolicy: Cluster}.
    */
   private static Set<IpAddress> sample(Target target) {
     Comparator<SpreadAddress> byNodes =
@@ -113,7 +124,11 @@ public record PathProbePlan(
         .collect(Collectors.toSet());
   }
 
-  /** The next nodes after this one that can return a probe, the verified ones first. */
+  /**
+   * Returns the MAC addresses of up to three other nodes that can send back a probe for a spread
+   * address. Nodes whose own probes work come first. Otherwise the order is that of the node names,
+   * starting after this node.
+   */
   private static List<MacAddress> peers(
       SpreadAddress entry, Backend self, Map<String, SpeakerReport> reports, LocalView view) {
     List<Backend> ring = new ArrayList<>(entry.backends());
@@ -134,7 +149,10 @@ public record PathProbePlan(
         .toList();
   }
 
-  /** A node without the address's rules would deliver the probe to a pod. */
+  /**
+   * Returns whether another node is known to have the nftables rules that send back probes for an
+   * address. A node without them would deliver the probe to a pod.
+   */
   private static boolean returnsProbes(DataPathStatus status, Backend peer, IpAddress address) {
     return status.settled()
         && !status.legacy()

@@ -20,15 +20,27 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Draws the result of each path from the probes that were sent and the kernel's sightings. A result
- * changes only on evidence: a probe that arrived, or several that should have. Not thread-safe;
- * times are those of {@link System#nanoTime}.
+ * Decides whether traffic for spread addresses can reach this node, for each combination of
+ * interface, IP family and port. It compares the {@link PathProbe} packets that were sent with
+ * those that the kernel has recorded. A result changes only if a probe has arrived, or if three in
+ * a row should have arrived within 4 s. It therefore stays the same while no probes are sent.
+ *
+ * <p>The replies of pods also test the pod network. Their TTL distinguishes a pod on this node from
+ * a pod on another node, and a {@link ReachHistory} classifies the last ten results. Not
+ * thread-safe; times are those of {@link System#nanoTime}.
  */
 public final class PathVerifier {
-  /** A path fails if this many rounds of probes within a sighting's lifetime left no sighting. */
+  /**
+   * How many times the probes for a port must have been sent without success before the port counts
+   * as failed. Only attempts within {@link ObservedProbe#LIFETIME} count, because the kernel keeps
+   * no older records.
+   */
   private static final int MIN_ROUNDS = 3;
 
-  /** A probe that is younger may still be on its way. */
+  /**
+   * How long a probe may take to come back. A probe that was sent more recently does not count as
+   * lost.
+   */
   private static final Duration TRAVEL_TIME = Duration.ofMillis(400);
 
   private record Round(long at, Map<Path, List<PathProbe>> probes, List<PathProbe> pods) {}
@@ -39,12 +51,18 @@ public final class PathVerifier {
   private final Map<IpAddress, ReachHistory> podHistories = new HashMap<>();
   private Set<ObservedProbe> sightings = Set.of();
 
-  /** The results so far. */
+  /**
+   * Returns the latest probe result for each combination of interface, IP family and port that has
+   * one.
+   */
   public Map<Path, PathResult> results() {
     return Map.copyOf(results);
   }
 
-  /** Which pods answer, for each address with a result. */
+  /**
+   * Returns whether this node's probes reach pods on other nodes, only local pods, or none, for
+   * each spread address that has a result.
+   */
   public Map<IpAddress, PodReach> pods() {
     Map<IpAddress, PodReach> pods = new HashMap<>();
     podHistories.forEach(
@@ -52,23 +70,32 @@ public final class PathVerifier {
     return pods;
   }
 
-  /** Forgets the probes that were sent, because the set of their sightings was replaced. */
+  /**
+   * Discards the list of probes that were sent, but keeps the results. Call this method when the
+   * nftables tables have been replaced: the kernel's records of those probes are gone, so they
+   * would count as lost.
+   */
   public void forgetProbes() {
     rounds.clear();
   }
 
-  /** Forgets everything, because the node has no rules. */
+  /**
+   * Discards the list of sent probes and all results. Call this method when the node has no working
+   * rules for spread addresses.
+   */
   public void reset() {
     rounds.clear();
     results.clear();
     podHistories.clear();
   }
 
-  /** Begins a round, and returns the probes to send. */
+  /** Returns the probes that the caller must send now, and records them as sent. */
   public List<PathProbe> startRound(PathProbePlan plan, long now) {
     rounds.add(new Round(now, plan.paths(), plan.pods()));
     replyProbes.keySet().retainAll(plan.replies().keySet());
-    // Any Service's reply shows the node's routing, so one that answers is kept.
+    // Choose one Service for each interface and IP family, whose reply shows through which
+    // interface this node routes replies. Any Service will do, so keep the last one if it has
+    // answered, and try the next one otherwise.
     plan.replies()
         .forEach(
             (path, candidates) -> {
@@ -83,7 +110,12 @@ public final class PathVerifier {
     return probes;
   }
 
-  /** Takes the kernel's sightings, which were read between {@code readAt} and {@code now}. */
+  /**
+   * Updates the results from the kernel's records of the probes that have arrived.
+   *
+   * @param seen the kernel's records, which were read at some time between {@code readAt} and
+   *     {@code now}
+   */
   public void evaluate(PathProbePlan plan, Set<ObservedProbe> seen, long readAt, long now) {
     rounds.removeIf(round -> now - round.at() >= ObservedProbe.LIFETIME.toNanos());
     countPodReplies(plan, seen);
@@ -114,7 +146,10 @@ public final class PathVerifier {
     }
   }
 
-  /** A sighting that was not there at the last reading is the reply to the last round. */
+  /**
+   * Records for each probed address whether a pod has answered the latest probe. The kernel lists a
+   * reply for 4 s, so only a record that was absent at the previous reading counts.
+   */
   private void countPodReplies(PathProbePlan plan, Set<ObservedProbe> seen) {
     for (PathProbe probe : rounds.isEmpty() ? List.<PathProbe>of() : rounds.getLast().pods()) {
       Set<Stage> stages =
@@ -138,8 +173,9 @@ public final class PathVerifier {
   private PathResult working(Path path, Predicate<Stage> reached) {
     Exit elsewhere = reached.test(Stage.HAS_ROUTE) ? Exit.OTHER_LINK : Exit.NONE;
     Exit route = reached.test(Stage.HAS_ROUTE_ON_LINK) ? Exit.SAME_LINK : elsewhere;
-    // Policy routing can treat replies differently. A Service's pods and policies can suppress
-    // them.
+    // Prefer the interface through which a pod's real reply left to the result of the route lookup,
+    // because policy routing can treat replies differently. Fall back on the lookup if there was no
+    // reply, since a Service's pods or network policies can prevent one.
     Exit replies = exitOfReplies(new LocalView.Path(path.link(), path.family()));
     return new PathResult(
         Delivery.WORKS, reached.test(Stage.ACCEPTED), replies == Exit.NONE ? route : replies);

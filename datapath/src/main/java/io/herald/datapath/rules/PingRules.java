@@ -10,8 +10,11 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The rules that hand pings for announced addresses to the kernel, and drop what kube-proxy has not
- * translated. They apply only to frames for this node's MAC addresses, so one node answers.
+ * Generates the nftables rules that make announced addresses answer ping. They redirect an echo
+ * request to the node itself, whose kernel replies. They also drop all other packets for these
+ * addresses that kube-proxy has not translated, such as those for unused ports. The rules match
+ * only frames for this node's MAC addresses, so only one node answers even if a switch floods the
+ * frame.
  */
 public final class PingRules {
   public static final String TABLE = "inet herald-ping";
@@ -22,16 +25,24 @@ public final class PingRules {
       add set $table open$v { type $type; }
       """;
 
-  /** It needs Linux 5.6, and so exists only if a Service has source ranges. */
+  /**
+   * The declaration of the set of client networks that may ping each address. A set of concatenated
+   * intervals needs Linux 5.6, so it is declared only if a Service has {@code
+   * loadBalancerSourceRanges}.
+   */
   private static final String RANGES =
       "add set $table sources$v { type $type . $type; flags interval; }\n";
 
   private static final String OURS = " ether daddr @own meta pkttype @lease ";
 
   /**
-   * Calico's eBPF data plane translates no packet in the middle of an unknown connection. Such a
-   * packet gets a reset, because its client would otherwise wait for a node that has died. A packet
-   * whose TTL shows a search under way is only dropped, because this node's ring may be reloading.
+   * The rules that discard packets for an announced address that no proxy has translated to a pod.
+   *
+   * <p>A packet from the middle of an unknown TCP connection is answered with a reset. Calico's
+   * eBPF data plane does not translate such packets, so the client would otherwise keep waiting for
+   * a node that has died. The exception is a packet whose TTL shows that nodes are passing it
+   * around in search of its connection. That packet is only dropped, because this node may be
+   * reloading the rules that would pass it on.
    */
   private static final String CLOSED =
       """
@@ -42,11 +53,15 @@ public final class PingRules {
 
   private PingRules() {}
 
-  /** The table's content; empty if no address answers ping. */
+  /**
+   * Returns the sets and chains of the nftables table for ping, or an empty string if no address
+   * answers ping.
+   */
   public static String script(List<ServedAddress> table, Collection<Device> devices) {
     StringBuilder sets = new StringBuilder();
     StringBuilder answer = new StringBuilder();
-    // This spares nearly all forwarded packets the lookups.
+    // Accept translated and answered connections in the first rule, so that nearly all forwarded
+    // packets skip the set lookups.
     StringBuilder closed = new StringBuilder("ct status dnat,seen-reply accept\n");
     for (IpFamily family : IpFamily.values()) {
       List<ServedAddress> all =

@@ -9,29 +9,36 @@ import io.herald.model.spread.Ports;
 import java.util.List;
 
 /**
- * The rules that return other nodes' path probes, and record how far this node's own get. The TTL
- * tells the steps apart: a node returns the even values, and receives the odd ones.
+ * Generates the nftables rules that send other nodes' {@link PathProbe} packets back, and that
+ * record how far this node's own probes get. The TTL identifies each step. A probe for a spread
+ * address travels as follows:
  *
  * <ol>
- *   <li>The speaker sends a probe with TTL 44 to a peer, whose rules return it with 43.
- *   <li>It passes this node's hooks like a client's packet, and is copied to the peer like a packet
- *       in a search, with 42. The original is routed, and dropped in the forward hook.
- *   <li>The peer returns the copy with 41.
+ *   <li>The speaker sends the probe with TTL 44 to another node, whose rules send it back with 43.
+ *   <li>The probe passes this node's hooks like a client's packet. The rules send a copy to the
+ *       other node with TTL 42, in the way that they pass on packets of unknown connections. The
+ *       original is routed, and then dropped in the forward hook.
+ *   <li>The other node sends the copy back with TTL 41.
  * </ol>
  *
- * <p>These probes bypass conntrack, so no Service, pod or policy affects them. A probe for a reply
- * starts with 40, and goes on to a pod.
+ * <p>These probes bypass conntrack, so no Service, pod or network policy affects them. A second
+ * kind of probe starts with TTL 40, comes back with 39, and goes on to a pod. The pod's reply shows
+ * through which interface replies leave.
  *
- * <p>The probe of a {@link Ring} makes the same two round trips, but is copied at every step, so it
- * needs no netdev hook. Its TTL falls from 60 in steps of four, which a node that merely routes it
- * cannot imitate.
+ * <p>A third kind tests the nodes of a {@link Ring}, and makes the same two round trips. Each step
+ * uses {@code dup}, so no netdev hook is needed. The TTL falls from 60 in steps of four, which a
+ * node that merely routes the probe cannot imitate.
  */
 final class ProbeRules {
   static final int PATH_TTL = 44;
   static final int REPLY_TTL = 40;
   static final int RING_TTL = 60;
 
-  /** A node without the rules is unlikely to have a Service for this port. */
+  /**
+   * The destination port of the probes that test the nodes of a {@link Ring}. A node without the
+   * node rules would hand such a probe to kube-proxy, so the port is one that Services are unlikely
+   * to use.
+   */
   static final ServicePort RING_PORT = new ServicePort(Ports.TCP, 1);
 
   static final String SET =
@@ -60,7 +67,10 @@ final class ProbeRules {
       """;
 
   /**
-   * The priority is in the range of the routes, so that the prerouting hook needs only one rule.
+   * The netdev ingress rules for probes. They send another node's probe back (TTL 44, 42 or 40),
+   * and let this node's returning probes in. A returning probe with TTL 43 or 41 gets a packet
+   * priority from the range that marks the packets of spread addresses, so that one rule in the
+   * prerouting hook matches both.
    */
   static final String INGRESS =
       """
@@ -73,12 +83,19 @@ final class ProbeRules {
 
   private ProbeRules() {}
 
-  /** Ends a probe that the kernel has routed. It belongs into the forward hook. */
+  /**
+   * Returns the rule for the forward hook, which records that the kernel has accepted and routed
+   * one of this node's probes, and then drops the probe.
+   */
   static String forwarded() {
     return "$ip saddr $prober ct state untracked " + note(Stage.ACCEPTED) + " drop\n";
   }
 
-  /** The chains of the IP table. Nothing that is sent to the probes' source leaves the node. */
+  /**
+   * Returns the script for the chains that record this node's returning probes and the pods'
+   * replies to them, for one IP family. The chains drop every packet to the probes' source address,
+   * so that no reply leaves the node.
+   */
   static String chains(Template template, List<Device> devices) {
     String arrival =
         template.expand(
@@ -118,7 +135,11 @@ final class ProbeRules {
                 "$ip daddr $prober goto reply"));
   }
 
-  /** The chains that return the probes of rings, and record who has returned this node's own. */
+  /**
+   * Returns the script for the chains that handle the probes among the nodes of a {@link Ring}. The
+   * chains send other nodes' probes back, and record the MAC address of each node that has returned
+   * this node's probe.
+   */
   static String ringChains(Template template, List<Device> devices) {
     String arrival =
         template.expand(

@@ -15,18 +15,34 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Decides which peers belong to one {@link Ring}. A returned probe shows that the peer's kernel
- * runs, that it has the rules, and that the network delivers passed packets. Not thread-safe.
+ * Decides which nodes of a network segment are members of a {@link Ring}, the circle of nodes that
+ * pass a packet on until one knows its connection. A node is a member while it returns this node's
+ * probes. A returned probe shows that the node's kernel runs, that it has the node rules, and that
+ * the network delivers passed packets.
+ *
+ * <p>A silent member stays until the silent-node timeout. Packets for it and for the nodes after it
+ * are lost meanwhile and TCP retransmits them, so a short outage resets no connection. The timeout
+ * does not run while this node may be the one that is cut off. Not thread-safe.
  */
 public final class RingVerifier {
 
-  /** Reports can lack a node or an interface for a while, as when two clusters merge. */
+  /**
+   * How long a peer is kept after it has disappeared from the speakers' status reports. The reports
+   * can lack a node or an interface for a while, for example when two clusters merge.
+   */
   static final Duration UNLISTED_TIMEOUT = Duration.ofMinutes(1);
 
-  /** A member that is silent for this long is no longer verified, although packets wait for it. */
+  /**
+   * How long a peer is still reported as verified after its last returned probe. The allocator uses
+   * that report to decide whether a cordon may move an address. Packets are passed to a silent peer
+   * for longer, until the silent-node timeout.
+   */
   static final Duration VERIFIED_FOR = Duration.ofSeconds(2);
 
-  /** A running speaker has loaded its rules within this time, even on a busy node. */
+  /**
+   * How long a peer with a running speaker may fail to return probes before a packet filter is
+   * suspected. Even on a busy node, a speaker loads its nftables rules within this time.
+   */
   static final Duration LOADING_TIME = Duration.ofSeconds(15);
 
   private static final class Tracked {
@@ -35,14 +51,18 @@ public final class RingVerifier {
     boolean proved;
 
     /**
-     * Whether its speaker has been down since a member left, to which it may still pass packets.
+     * True if this peer's speaker was down when another node timed out, and is still down. The
+     * peer's nftables rules may still pass packets to that other node, so the peer gets no packets
+     * either.
      */
     boolean outdated;
 
     Duration silent = Duration.ZERO;
     Duration unlisted = Duration.ZERO;
 
-    /** How long the peer has returned no probe although its speaker runs and has the node rules. */
+    /**
+     * How long this peer has returned no probe, although its speaker runs and has the node rules.
+     */
     Duration blocked = Duration.ZERO;
 
     Tracked(Ring.Peer peer) {
@@ -56,10 +76,11 @@ public final class RingVerifier {
   private OrdinaryAddresses.Segment segment;
 
   /**
-   * Begins with the peers that are not down as members. They may have connections that an earlier
-   * speaker's rules passed to them, which an empty ring would reset.
+   * Creates a verifier that initially passes packets to every peer that is not known to be down.
+   * After a restart of the speaker, those peers may have connections that depend on this node, and
+   * waiting for the first probes would reset them.
    *
-   * @param timeout how long a member may stay silent
+   * @param timeout how long packets are still passed to a peer that returns no probes
    */
   public RingVerifier(
       String self,
@@ -78,7 +99,11 @@ public final class RingVerifier {
     peers.forEach((node, tracked) -> tracked.member = nodes.status(node) != NodeStatus.NODE_DOWN);
   }
 
-  /** Takes the segment as the plan and the reports now have it. */
+  /**
+   * Replaces the list of nodes on the network segment. An empty argument means that the plan and
+   * the speakers' status reports no longer yield this segment. Peers that are no longer listed are
+   * kept for {@link #UNLISTED_TIMEOUT}.
+   */
   public void update(Optional<OrdinaryAddresses.Segment> next) {
     segment = next.orElse(new OrdinaryAddresses.Segment(segment.probed(), List.of(), Set.of()));
     for (Ring.Peer peer : segment.peers()) {
@@ -86,7 +111,7 @@ public final class RingVerifier {
     }
   }
 
-  /** Returns the probes of one round. */
+  /** Returns one probe for each peer on the network segment. */
   public List<PathProbe> probes() {
     return peers.values().stream()
         .map(
@@ -101,11 +126,13 @@ public final class RingVerifier {
   }
 
   /**
-   * Takes the result of a round. A node that fails a check counts as silent, because its
-   * connections would hang.
+   * Updates the state of each peer from the probes that have come back since the last call. A node
+   * that fails a health check counts as silent even if it returns probes, because its connections
+   * would hang.
    *
-   * @param returned the senders of the probes that came back
-   * @param carrier whether this node's own interface has its carrier
+   * @param returned the source MAC addresses of the probes that came back
+   * @param elapsed the time since the probes were sent
+   * @param carrier whether this node's own interface has a carrier. Without one, no peer times out
    */
   public void evaluate(
       Set<MacAddress> returned, Duration elapsed, NodeView nodes, boolean carrier) {
@@ -146,8 +173,10 @@ public final class RingVerifier {
   }
 
   /**
-   * Returns the ring. Packets arrive from its last member, and also from a member that cannot reach
-   * the nodes between itself and this one.
+   * Returns the current circle of nodes that pass packets to each other. This node expects packets
+   * from the last member, and from members that report passing packets directly to this node
+   * because they cannot reach the nodes in between. All other members are listed as unexpected
+   * senders.
    */
   public Ring ring() {
     List<Ring.Peer> members = select(tracked -> tracked.member);
@@ -160,13 +189,19 @@ public final class RingVerifier {
             .toList());
   }
 
-  /** Returns whether no peer returns probes although one should, as if a filter dropped them. */
+  /**
+   * Returns whether a packet filter seems to drop this node's probes: no peer returns them,
+   * although at least one peer has had a running speaker with the node rules for 15 s.
+   */
   public boolean isBlocked() {
     return provedNodes().isEmpty()
         && !select(tracked -> tracked.blocked.compareTo(LOADING_TIME) >= 0).isEmpty();
   }
 
-  /** Returns the members that have recently returned a probe. */
+  /**
+   * Returns the names of the nodes that have returned a probe within the last 2 s and take part in
+   * passing packets, beginning with the node to which this node passes them.
+   */
   public List<String> provedNodes() {
     return select(tracked -> tracked.member && tracked.proved).stream()
         .map(Ring.Peer::node)

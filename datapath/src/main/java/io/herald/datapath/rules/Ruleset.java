@@ -26,27 +26,46 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What one generation of Herald's tables contains, and the scripts that bring it to a target. A new
- * generation is filled first, and then replaces the old one in a single transaction. After a script
- * has failed, the object must be discarded. Not thread-safe.
+ * Tracks the content of one generation of Herald's nftables tables, such as {@code
+ * herald-spread-2}, and generates the scripts that bring it to a {@link Target}.
+ *
+ * <p>A new generation is filled while the old one still handles the traffic, and then replaces it
+ * in a single transaction. A packet that is between two hooks in that microsecond may not be passed
+ * to the node that has its connection, which resets the connection.
+ *
+ * <p>This object assumes that the kernel accepts every script that it returns, so it must be
+ * discarded if one fails. Not thread-safe.
  */
 public final class Ruleset {
-  /** Limits the addresses per transaction, to bound nft's memory and urgent changes' delay. */
+  /**
+   * The maximum number of spread addresses that one nftables transaction changes. nft needs about a
+   * kilobyte of memory for each set element, and an address has more than 128. A small transaction
+   * also limits how long an urgent change, such as skipping a dead node, has to wait.
+   */
   static final int MAX_BATCH = 50;
 
   private static final String NETDEV = "netdev";
 
   private record Loaded(SpreadAddress entry, String link, List<BucketRoute> routes) {}
 
-  /** How far the kernel has this generation. */
+  /** How far the scripts returned so far have brought this ruleset's nftables tables. */
   private enum Stage {
-    /** No script has created the tables yet. */
+    /** No script has created the nftables tables yet. */
     UNDECLARED,
-    /** The tables exist and are being filled, while packets pass through the old generation. */
+    /**
+     * The tables exist and are being filled, while the previous tables, if any, still handle the
+     * traffic.
+     */
     FILLING,
-    /** Packets pass through these tables, whose sets may still differ from the last target. */
+    /**
+     * Packets pass through the nftables tables, but more transactions may be needed to reach the
+     * latest {@link Target}.
+     */
     UPDATING,
-    /** Packets pass through these tables, and their content matches the last target. */
+    /**
+     * Packets pass through the nftables tables, and their content matches the latest {@link
+     * Target}.
+     */
     COMPLETE
   }
 
@@ -76,7 +95,10 @@ public final class Ruleset {
   /** The argument of the last call of {@link #advanceToward}, or empty before the first call. */
   private Optional<Target> lastTarget = Optional.empty();
 
-  /** Begins a generation that will replace the {@code existing} tables. */
+  /**
+   * Creates an empty ruleset whose nftables tables will replace the {@code existing} ones. The new
+   * tables get the lowest number that none of the existing tables uses.
+   */
   public Ruleset(Schema schema, Set<String> existing) {
     this.schema = schema;
     obsolete = Set.copyOf(existing);
@@ -89,7 +111,10 @@ public final class Ruleset {
     redeclaration = schema.redeclaration(table);
   }
 
-  /** A script that uses every feature that the rules need, for {@code nft --check}. */
+  /**
+   * Returns a script that uses the nftables features that passing packets between nodes requires.
+   * Running it with {@code nft --check} tests whether the kernel supports them.
+   */
   public static String sample() {
     Schema schema =
         new Schema(
@@ -101,7 +126,10 @@ public final class Ruleset {
     return schema.declarations(Schema.TABLE_PREFIX + 0) + schema.rules(Schema.TABLE_PREFIX + 0);
   }
 
-  /** A script that rejects packets before they are routed, for {@code nft --check}. */
+  /**
+   * Returns a script with a rule that rejects packets in the prerouting hook. Running it with
+   * {@code nft --check} tests whether the kernel supports that.
+   */
   public static String rejectSample() {
     return Stream.of(IpFamily.values())
         .map(family -> Schema.tableFamily(family) + " " + Schema.TABLE_PREFIX + 0)
@@ -115,7 +143,10 @@ public final class Ruleset {
         .collect(Collectors.joining());
   }
 
-  /** A script that deletes tables, also if they are gone already. */
+  /**
+   * Returns a script that deletes nftables tables. It adds each table first, so that it also
+   * succeeds if a table is already gone.
+   */
   public static String deletion(Set<String> tables) {
     return tables.stream()
         .sorted()
@@ -123,12 +154,15 @@ public final class Ruleset {
         .collect(Collectors.joining());
   }
 
-  /** The name of this generation's tables. */
+  /** Returns the name that this ruleset's nftables tables share, such as "herald-spread-2". */
   public String table() {
     return table;
   }
 
-  /** The family, table and name of the set that holds the lease of the rules. */
+  /**
+   * Returns the family, table and name of the set whose timeout disables the rules when no speaker
+   * renews them. The set has at most one element, so it is cheap to list.
+   */
   public String leaseSet() {
     return NETDEV + " " + table + " rules_lease";
   }
@@ -137,31 +171,55 @@ public final class Ruleset {
     return schema;
   }
 
-  /** Whether packets pass through this generation. */
+  /**
+   * Returns whether this ruleset's chains are attached to the netfilter hooks, so that packets pass
+   * through them.
+   */
   public boolean isHooked() {
     return stage == Stage.UPDATING || stage == Stage.COMPLETE;
   }
 
-  /** Whether the kernel still has this generation's tables. */
+  /**
+   * Returns whether the kernel has all nftables tables that this ruleset has created so far.
+   *
+   * @param kernelHas tests a table by its family and name, such as "ip herald-spread-2"
+   */
   public boolean exists(Predicate<String> kernelHas) {
     return stage == Stage.UNDECLARED || schema.tables(table).stream().allMatch(kernelHas);
   }
 
-  /** A script that declares the sets again. It fails if the tables were deleted meanwhile. */
+  /**
+   * Returns the prefix for the next script, which declares the existing sets again so that nft need
+   * not read them from the kernel. The prefix makes the transaction fail if the tables have been
+   * deleted. It is empty before the first script, so call this method before {@link
+   * #advanceToward}.
+   */
   public String redeclaration() {
     return stage == Stage.UNDECLARED ? "" : redeclaration;
   }
 
-  /** A script that writes the rules again and renews their leases. */
+  /**
+   * Returns a script that writes all chains again, and renews the timeouts without which the rules
+   * stop working.
+   */
   public String renewal() {
     return schema.rules(table) + ringChains;
   }
 
-  /** The next transaction toward the target, which has this schema; empty when it is reached. */
+  /**
+   * Advances this object by one nftables transaction toward the target, and returns the script of
+   * that transaction. The result is empty if the target has been reached.
+   *
+   * <p>The change is recorded as done before the kernel has seen it. The caller must apply the
+   * script, and must discard this object if that fails.
+   *
+   * @param target the desired state, which must have the same schema as this ruleset
+   */
   public Optional<String> advanceToward(Target target) {
     Optional<Target> previous = lastTarget;
     lastTarget = Optional.of(target);
-    // Most rounds repeat the same object, so no entry has to be compared.
+    // Return early if this target has already been reached. The comparison is usually cheap,
+    // because the caller passes the same object until something changes.
     if (stage == Stage.COMPLETE && previous.equals(lastTarget)) {
       return Optional.empty();
     }
@@ -184,7 +242,9 @@ public final class Ruleset {
     loadPeers(elements, target.peers());
     script += loadRings(target.rings());
     loadOrdinary(elements, target.ordinary());
-    // A change of the view is urgent, so it is not combined with a batch of addresses.
+    // Add a batch of spread addresses only if no other set element changes in this transaction.
+    // Those other changes can be urgent, such as skipping a dead node, and a batch would slow them
+    // down.
     boolean behind = true;
     while (elements.isEmpty() && behind) {
       behind = loadBatch(elements, target);
@@ -196,12 +256,16 @@ public final class Ruleset {
       stage = Stage.COMPLETE;
       return Optional.empty();
     }
-    // The new tables are full, so one transaction deletes the old tables and attaches the new ones.
+    // The new tables have all their elements. Delete the old tables and attach the new ones to the
+    // netfilter hooks in one transaction, so that the node is never without rules.
     stage = Stage.UPDATING;
     return Optional.of(deletion(obsolete) + renewal());
   }
 
-  /** Returns the chains of all rings if any has changed. */
+  /**
+   * Returns the script that rewrites the chain of each {@link Ring}, which passes packets to the
+   * next node. The result is an empty string if no chain has changed since the last call.
+   */
   private String loadRings(Map<LocalView.Path, Ring> rings) {
     StringBuilder chains = new StringBuilder();
     for (Device device : schema.hasRings() ? schema.devices() : List.<Device>of()) {
@@ -218,7 +282,11 @@ public final class Ruleset {
     return ringChains.equals(before) ? "" : ringChains;
   }
 
-  /** An ordinary address is one element, where a spread one has one for each bucket. */
+  /**
+   * Adds the changes to the nftables set {@code ordinary}, which lists the layer 2 addresses whose
+   * connections survive a move. Such an address is one set element, while a spread address has 128,
+   * so 128 times as many fit into one transaction.
+   */
   private void loadOrdinary(Elements elements, Set<IpAddress> wanted) {
     List<IpAddress> changed =
         Stream.concat(ordinary.stream(), wanted.stream())
@@ -250,7 +318,10 @@ public final class Ruleset {
     peers = next;
   }
 
-  /** Returns whether any address differed from the target. */
+  /**
+   * Adds the element changes for up to {@link #MAX_BATCH} spread addresses that differ from the
+   * target. Returns whether there was any such address.
+   */
   private boolean loadBatch(Elements elements, Target target) {
     List<IpAddress> changed =
         Stream.concat(addresses.keySet().stream(), target.addresses().keySet().stream())
@@ -264,8 +335,9 @@ public final class Ruleset {
     if (changed.isEmpty()) {
       return false;
     }
-    // Packets between the hooks carry the old route IDs, so those of this batch stay until the
-    // next.
+    // Delete only the routes that earlier batches left unused. A packet carries its route's ID from
+    // one netfilter hook to the next, so a route must outlive the transaction that removes its last
+    // bucket.
     releaseUnusedRoutes(elements);
     for (IpAddress address : changed) {
       Optional<Loaded> next =
@@ -307,7 +379,10 @@ public final class Ruleset {
     }
   }
 
-  /** The set elements of an address, apart from its buckets. */
+  /**
+   * Returns the nftables set elements that describe a spread address, its ports and its options.
+   * The map entries for its 128 hash buckets are not included.
+   */
   private Set<Elements.Member> members(Loaded loaded) {
     SpreadAddress entry = loaded.entry();
     IpFamily family = entry.address().family();
@@ -344,13 +419,20 @@ public final class Ruleset {
     return members;
   }
 
-  /** Counts the buckets of an address for their routes, and returns the route ID of each. */
+  /**
+   * Adjusts the reference count of the {@link BucketRoute} of each of an address's 128 hash
+   * buckets, and creates the routes that do not exist yet. Returns the route ID for each bucket, or
+   * 128 empty values if {@code loaded} is empty.
+   *
+   * @param change 1 if the address is added, or -1 if it is removed
+   */
   private List<Optional<String>> count(
       Optional<Loaded> loaded, int change, Elements elements, LocalView current) {
     if (loaded.isEmpty()) {
       return Collections.nCopies(SpreadAddress.BUCKETS, Optional.empty());
     }
-    // Equal routes of an address are one object, and hashing a route is slow.
+    // Cache the lookups by object identity. Computing a route's hash code is slow, and the equal
+    // routes of one address are the same object.
     IdentityHashMap<BucketRoute, Numbered> known = new IdentityHashMap<>();
     List<Optional<String>> ids = new ArrayList<>();
     for (BucketRoute route : loaded.get().routes()) {

@@ -10,15 +10,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The fixed part of the ruleset: tables, sets, chains and rules. All that depends on Services is in
- * set elements, so the cost of a packet does not depend on their number.
+ * The fixed part of the nftables rules that pass packets between nodes: the tables, sets, chains
+ * and rules. A change of the schema requires new tables. Everything that depends on Services is in
+ * set elements, so the cost of a packet does not grow with the number of Services.
  *
- * <p>The packet's priority field carries its bucket and then its route from one rule to the next.
- * Network plug-ins use the mark, but nothing uses the priority of a received packet.
+ * <p>The rules use a packet's priority field as a variable, first for its hash bucket and then for
+ * the ID of the bucket's {@link BucketRoute}. The packet mark would conflict with network plugins,
+ * but nothing else uses the priority of a received packet.
  *
- * @param devices the interfaces that have spread addresses or a ring
- * @param spreads whether any address is spread. Otherwise packets pass only one hook
- * @param hasRings whether the connections of ordinary addresses are searched for
+ * @param devices the interfaces on which packets are passed between nodes
+ * @param spreads whether any address is spread. If not, incoming packets pass only the prerouting
+ *     hook
+ * @param hasRings whether packets of layer 2 addresses are passed around a {@link Ring}, so that
+ *     their connections survive a move
  */
 public record Schema(
     List<Device> devices,
@@ -26,21 +30,36 @@ public record Schema(
     Netfilter netfilter,
     boolean spreads,
     boolean hasRings) {
-  /** The prefix of the names of Herald's tables. */
+  /**
+   * The prefix of the names of the nftables tables that pass packets between nodes. A number
+   * follows, as in "herald-spread-2".
+   */
   public static final String TABLE_PREFIX = "herald-spread-";
 
-  /** Without renewal a node stops choosing backends after this time, as its table may be stale. */
+  /**
+   * How long a node keeps forwarding new connections to other nodes after its speaker last renewed
+   * the rules. The time is short, because without a speaker the assignment of connections to nodes
+   * may be outdated.
+   */
   private static final Duration BALANCING_LEASE = Duration.ofMinutes(1);
 
-  /** Without renewal all rules stop working after this time, which is longer than any stand-in. */
+  /**
+   * How long the rules for spread addresses keep working after the speaker last renewed them. A
+   * rollback or a killed speaker therefore leaves no outdated rules in effect. The time is longer
+   * than any stand-in answers for a node whose speaker is down.
+   */
   private static final Duration RULES_LEASE = Duration.ofMinutes(10);
 
-  /** This spares the traffic of ordinary Services the other rules of the forward hook. */
+  /**
+   * The first rule of the chain that drops untranslated packets. It accepts the packets that
+   * kube-proxy has translated, so that normal Service traffic skips the set lookups.
+   */
   private static final String TRANSLATED = "ct status dnat accept\n";
 
   /**
-   * A packet that kube-proxy has not translated would return to the segment, where stale neighbor
-   * entries can send it in a circle.
+   * The rule that drops a packet for a spread address if kube-proxy has not translated it. The node
+   * would otherwise route it back onto the same network, where stale neighbor entries can make it
+   * loop.
    */
   private static final String UNTRANSLATED =
       "$ip daddr @addresses$d iifname $device ether daddr $mac drop\n";
@@ -62,29 +81,41 @@ public record Schema(
     families = Collections.unmodifiableSortedSet(new TreeSet<>(families));
   }
 
-  /** The nftables family of the table that searches for connections of an IP family. */
+  /** Returns the nftables table family for an IP family, which is "ip" or "ip6". */
   public static String tableFamily(IpFamily family) {
     return family == IpFamily.IPV4 ? "ip" : "ip6";
   }
 
-  /** The name of a set of the netdev table for an IP family. */
+  /**
+   * Returns the name of a set for one IP family, such as "ports4". The suffix is needed because the
+   * netdev table holds the sets of both families.
+   */
   public static String set(String name, IpFamily family) {
     return name + (family == IpFamily.IPV4 ? "4" : "6");
   }
 
-  /** The name of one interface's set. */
+  /**
+   * Returns the name of a set for one IP family and one interface, such as "peers4_2" for IPv4 and
+   * the interface index 2.
+   */
   public static String set(String name, IpFamily family, Device device) {
     return set(name, family) + "_" + device.index();
   }
 
-  /** The tables, each as {@code nft list tables} prints it after the word "table". */
+  /**
+   * Returns the nftables tables that this schema needs, each with its family, such as "netdev
+   * herald-spread-1" and "ip herald-spread-1".
+   */
   Set<String> tables(String table) {
     return Stream.concat(Stream.of("netdev"), families.stream().map(Schema::tableFamily))
         .map(family -> family + " " + table)
         .collect(Collectors.toSet());
   }
 
-  /** Creates the tables with their empty sets. They see no packet before {@link #rules}. */
+  /**
+   * Returns a script that creates the nftables tables with their empty sets. No packet passes
+   * through them until the script from {@link #rules} is applied.
+   */
   String declarations(String table) {
     StringBuilder script =
         new StringBuilder(
@@ -111,26 +142,39 @@ public record Schema(
     return script.toString();
   }
 
-  /** Declares the sets again, and fails instead of replacing a deleted table by an empty one. */
+  /**
+   * Returns a script that declares the existing tables and sets again. It also flushes the chains
+   * from {@link #markers}, so that the transaction fails if a table has been deleted, instead of
+   * silently creating an empty one.
+   */
   String redeclaration(String table) {
     return tables(table).stream()
         .map(name -> "flush chain " + name + " present\n")
         .collect(Collectors.joining("", declarations(table), ""));
   }
 
-  /** Creates the empty chains by which {@link #redeclaration} recognizes the tables. */
+  /**
+   * Returns a script that creates an empty chain named {@code present} in each table. The script
+   * from {@link #redeclaration} fails if that chain is missing, which reveals a deleted table.
+   */
   String markers(String table) {
     return tables(table).stream()
         .map(name -> "add chain " + name + " present\n")
         .collect(Collectors.joining());
   }
 
-  /** The time after which the shortest lease in use must be renewed. */
+  /**
+   * Returns how often the nftables rules must be renewed so that they do not expire: every 15 s if
+   * an address is spread, and otherwise every minute.
+   */
   public Duration renewalInterval() {
     return spreads ? BALANCING_LEASE.dividedBy(4) : Duration.ofMinutes(1);
   }
 
-  /** Writes all rules again and renews the leases. */
+  /**
+   * Returns a script that writes the chains and attaches them to the netfilter hooks. It also
+   * renews the timeouts without which the rules stop working.
+   */
   String rules(String table) {
     StringBuilder script = new StringBuilder(spreads ? spreadingRules(table) : "");
     for (IpFamily family : families) {
@@ -172,7 +216,10 @@ public record Schema(
         + lease(table, "balancing_lease", BALANCING_LEASE);
   }
 
-  /** Encodes a route's number as a priority. Its low bits are zero, so no queue favours it. */
+  /**
+   * Encodes the number of a {@link BucketRoute} as a packet priority, such as "4800:10" for 1. The
+   * lowest four bits are zero, because queueing disciplines use them to prioritize packets.
+   */
   static String routeId(int number) {
     return Integer.toHexString(0x4800 + (number >> 12))
         + ":"

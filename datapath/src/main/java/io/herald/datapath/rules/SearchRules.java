@@ -9,19 +9,34 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The rules that pass a packet from node to node until one knows its connection. They run after the
- * conntrack lookup and before NAT.
+ * Generates the nftables rules that pass a packet from node to node until one of them knows its
+ * connection, which is called a search. The rules run in the prerouting hook, after the conntrack
+ * lookup and before NAT. A SYN, or a packet of a known connection, goes on to kube-proxy. If no
+ * node knows the connection, the last one delivers the packet, and the pod answers with a reset.
  *
- * <p>The TTL counts the steps, and only falls, so no packet can loop. The narrow search uses higher
- * values than the wide one, so any node that doubts its table can turn the first into the second.
+ * <p>The packet's TTL counts the remaining hops. It only ever falls, so no packet can loop, even if
+ * the nodes have different rules. A spread address has two kinds of search. The <em>narrow</em>
+ * search asks only the likely nodes, and counts down to 28. The <em>wide</em> search asks up to ten
+ * nodes, and counts from at most 27 down to 16. Any node on the way can therefore turn a narrow
+ * search into a wide one by lowering the TTL, as release 0.1.0 always does.
+ *
+ * <p>For a layer 2 address that is not spread, TCP packets and ICMP errors go once around all nodes
+ * of the network segment ({@link Ring}).
  */
 final class SearchRules {
+
+  /** The TTL at which a packet is no longer passed to another node in search of its connection. */
   static final int WIDE_END = 16;
+
   static final int WIDE_START = WIDE_END + BucketRoute.MAX_RING + 1;
   static final int NARROW_END = WIDE_START + 1;
   static final int NARROW_START = NARROW_END + SpreadAddress.MAX_LISTED - 1;
 
-  /** The TTL with which a search begins in a ring of 24 speakers. */
+  /**
+   * The TTL with which a packet starts when it is passed around 24 nodes in search of its
+   * connection. {@link PingRules} assumes that a TTL from {@link #WIDE_END} to this value belongs
+   * to such a packet.
+   */
   static final int MAX_RING_START = WIDE_END + 24;
 
   static final String SETS =
@@ -38,7 +53,11 @@ final class SearchRules {
       """
           + ttlChains();
 
-  /** A connection is known if kube-proxy has translated it, or if anything here has answered. */
+  /**
+   * The rules that keep a packet on this node instead of passing it to another. They match a
+   * connection that kube-proxy has translated or that this node has answered, an untracked packet,
+   * and a SYN, which starts a new connection.
+   */
   private static final String SELECT =
       """
       ct status dnat,seen-reply return
@@ -47,8 +66,16 @@ final class SearchRules {
       """;
 
   /**
-   * Probes renew the lease too, so the ring works while any speaker runs on the segment. An address
-   * is flooded for a while after too many of its searches have failed.
+   * The declarations of the sets that keep connections alive after a layer 2 address has moved.
+   *
+   * <ul>
+   *   <li>{@code ordinary} lists the addresses.
+   *   <li>{@code flooded} lists an address for 5 s after too many of its packets belonged to no
+   *       connection on any node. Its packets are not passed on during that time.
+   *   <li>{@code ring_lease} turns the rules off when it expires after two minutes. Probes from
+   *       other nodes renew it too, so the rules work while any speaker runs on the network
+   *       segment.
+   * </ul>
    */
   static final String RING_SETS =
       """
@@ -57,7 +84,11 @@ final class SearchRules {
       add set $ip $table ring_lease { type pkt_type; flags dynamic, timeout; timeout 2m; size 4; }
       """;
 
-  /** All of the node's traffic passes here, and nearly all of it ends at the first rule. */
+  /**
+   * The prerouting rules that pick out the TCP packets and ICMP errors of layer 2 addresses, which
+   * may have to be passed to another node. All of the node's incoming traffic passes these rules,
+   * so the first one accepts established connections, which are nearly all of it.
+   */
   private static final String TO_RING =
       """
       ct status dnat,seen-reply accept
@@ -70,8 +101,14 @@ final class SearchRules {
       "iifname $device ether daddr $mac meta pkttype @ring_lease $ip daddr != @flooded goto ring$d\n";
 
   /**
-   * The search ends where it began, because under policy Local only that node may have a pod. The
-   * flood limit counts bytes too, because network cards merge many segments into one packet.
+   * The rules that pass a packet of an unknown connection to the next node of a {@link Ring}, until
+   * the TTL shows that it has gone full circle. The packet ends on the node where it started,
+   * because with {@code externalTrafficPolicy: Local} only that node may have a pod to reset the
+   * connection.
+   *
+   * <p>If too many packets find no connection, the address is added to the set {@code flooded}.
+   * That limit counts bytes as well as packets, because network cards merge many segments into one
+   * packet.
    */
   private static final String AROUND_RING =
       """
@@ -82,20 +119,29 @@ final class SearchRules {
       """;
 
   /**
-   * A member that has lost its rules routes a packet back to the announcing node. The packet is
-   * dropped there until the rules are back, because it would circle until the search ends, and its
-   * connection would be reset without its node having seen it.
+   * The rule that drops a passed packet if it arrives from a node that should have passed it
+   * elsewhere. This happens when a node has lost its nftables rules, and routes the packet back to
+   * the announcing node. The packet would otherwise bounce between them until its hops run out, and
+   * its connection would be reset without the right node having seen it. Dropping it makes the
+   * client retransmit until the rules are back.
    */
   private static final String OUT_OF_ORDER = "$ttl <= %d ether saddr { %s } drop\n";
 
   /**
-   * A node in the middle of a search resets a packet that it could not pass on. Under policy Local
-   * it may have no pod, and kube-proxy would then drop the packet silently.
+   * The rule that resets a connection if this node has received its packet from another node and
+   * cannot pass it on, as when the output firewall drops it. Delivering the packet is not enough:
+   * with {@code externalTrafficPolicy: Local} this node may have no pod, and kube-proxy would drop
+   * the packet silently.
    */
   private static final String RESET_BLOCKED =
       "$ttl > %d $ttl < %d " + PassRules.UNKNOWN_TCP + " reject with tcp reset\n";
 
-  /** With tcp_loose an unknown ACK is new, so an invalid one is of a connection of this node. */
+  /**
+   * The rule that keeps a TCP packet on this node if conntrack classifies it as invalid, for
+   * example because it is outside the window. The rule is used only with {@code
+   * nf_conntrack_tcp_loose}. With that setting, an ACK of an unknown connection counts as new, so
+   * an invalid one must belong to a connection on this node.
+   */
   private static final String OUT_OF_WINDOW =
       "ct state invalid tcp flags & (fin | syn | rst) == 0 return\n";
 
@@ -110,7 +156,10 @@ final class SearchRules {
 
   private SearchRules() {}
 
-  /** The chains that search for the connections of spread addresses. */
+  /**
+   * Returns the script for the chains that pass a packet of a spread address from node to node
+   * until one knows its connection.
+   */
   static String chains(boolean tcpLoose) {
     return ttlChains()
         + chain("$ip $table search_udp", search("udp", WIDE_START, WIDE_END))
@@ -123,7 +172,11 @@ final class SearchRules {
             "$ip saddr $prober goto probe\njump search\nmeta priority set none");
   }
 
-  /** The chains that lead the unknown packets of ordinary addresses to their interface's ring. */
+  /**
+   * Returns the script for the chains that send a packet of a layer 2 address to the {@link Ring}
+   * of its interface, if this node does not know the packet's connection. The script also renews
+   * the timeout of these rules.
+   */
   static String ordinaryChains(Template template, List<Device> devices, boolean tcpLoose) {
     return template.expand("add chain $ip $table ring$d\n", devices)
         + template.expand(
@@ -133,7 +186,10 @@ final class SearchRules {
                 + "flush set $ip $table ring_lease\nadd element $ip $table ring_lease { host }\n");
   }
 
-  /** Returns the chain that passes a packet to the first member of a ring. */
+  /**
+   * Returns the script for the chain that passes a packet of an unknown connection to the next
+   * node, which is the first of {@link Ring#members}. The chain is empty if there is no such node.
+   */
   static String ring(Ring ring, boolean canReject) {
     if (ring.members().isEmpty()) {
       return chain("$ip $table ring$d", "");
@@ -153,7 +209,11 @@ final class SearchRules {
                 start, WIDE_END, pass, canReject ? RESET_BLOCKED.formatted(WIDE_END, start) : ""));
   }
 
-  /** The base chain. A packet that has the route of a spread address does not enter a ring. */
+  /**
+   * Returns the script for the prerouting base chain. A packet that the ingress rules have marked
+   * as belonging to a spread address goes to the chains for spreading. Only the other packets are
+   * considered for a {@link Ring}.
+   */
   static String hook(boolean spreads, boolean hasRings) {
     String toSpread = "meta priority & ff00:0 == " + Schema.routeId(0) + " goto spread\n";
     return chain(
@@ -162,12 +222,18 @@ final class SearchRules {
         (spreads ? toSpread : "") + (hasRings ? TO_RING : ""));
   }
 
-  /** The rules that only the packets of unknown connections pass. */
+  /**
+   * Returns the rules that return from the current chain for a packet that belongs on this node.
+   * The rules after them see only packets of connections that this node does not know.
+   */
   private static String unknown(boolean tcpLoose) {
     return SELECT + (tcpLoose ? OUT_OF_WINDOW : "");
   }
 
-  /** The verdict that sets a packet's TTL. */
+  /**
+   * Returns an nftables verdict that jumps to a chain which sets the packet's TTL to the given
+   * value.
+   */
   static String setTtl(int ttl) {
     return "jump ttl" + ttl;
   }

@@ -20,12 +20,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The state that this node's ruleset should have.
+ * The desired state of the nftables rules that pass packets between this node and the others. A
+ * {@link Ruleset} generates the scripts that lead to it.
  *
- * @param nodes the MAC addresses of all nodes. A frame from one of them is not balanced again
- * @param peers the next hop of each backend, to which its path probes are returned
- * @param addresses the spread addresses of which this node is a backend
- * @param ordinary the addresses whose connections are searched for in the rings
+ * @param nodes the MAC addresses of all nodes. A packet from one of them is not forwarded to the
+ *     owner of its hash bucket a second time
+ * @param peers the IP address to which each other node's probes are sent back
+ * @param addresses the spread addresses for which the allocator lists this node
+ * @param ordinary the layer 2 addresses whose connections must survive a move
+ * @param rings the nodes that may have those connections, for each interface and IP family
+ * @param view this speaker's own observations, such as the nodes that it considers dead
  */
 public record Target(
     Schema schema,
@@ -35,10 +39,18 @@ public record Target(
     Set<IpAddress> ordinary,
     Map<LocalView.Path, Ring> rings,
     LocalView view) {
-  /** A node that sends path probes to an interface of this one. */
+  /**
+   * The source MAC address of another node's probes, with the local interface and the IP family on
+   * which those probes arrive.
+   */
   record Peer(Device device, IpFamily family, MacAddress mac) {}
 
-  /** The target for the node {@code view.self()}. */
+  /**
+   * Computes the desired nftables state for the node {@code view.self()}.
+   *
+   * @param table the allocator's table of spread addresses
+   * @param ordinary the layer 2 addresses whose connections must survive a move
+   */
   public static Target of(
       List<SpreadAddress> table,
       Set<IpAddress> ordinary,
@@ -54,7 +66,8 @@ public record Target(
                 .toList());
     SortedMap<String, Device> devices = new TreeMap<>();
     SortedMap<IpAddress, SpreadAddress> addresses = new TreeMap<>();
-    // Nearly all addresses have the same backends.
+    // Collect the distinct nodes behind each interface first, so that each is processed once.
+    // Nearly all spread addresses list the same nodes.
     Map<String, Set<Backend>> backends = new HashMap<>();
     for (SpreadAddress entry : table) {
       Device device = entry.backend(view.self()).map(Backend::link).map(own::get).orElse(null);
@@ -111,7 +124,10 @@ public record Target(
         view);
   }
 
-  /** The addresses for which the table still lists this node as not verified. */
+  /**
+   * Returns the spread addresses for which the allocator has not yet confirmed that packets can be
+   * passed to this node.
+   */
   public Set<IpAddress> unverified() {
     return addresses.values().stream()
         .filter(entry -> !localBackend(entry).pathVerified())

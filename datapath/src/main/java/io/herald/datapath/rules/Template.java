@@ -9,17 +9,26 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Expands the variables in nftables scripts, so that one text serves both IP families. */
+/**
+ * Expands variables such as {@code $ip} and {@code $ttl} in nftables scripts, so that one text
+ * serves both IPv4 and IPv6. Besides those in {@link #KEYWORDS}, {@code $table} is the table's
+ * name, and {@code $prober} is the source address of Herald's probes.
+ */
 final class Template {
   /**
-   * The hook for dropping untranslated packets. kube-proxy also leaves those for a Service without
-   * endpoints untranslated, and must reject them first, at priority 0.
+   * The netfilter hook and priority at which Herald drops packets that kube-proxy has not
+   * translated. It comes after kube-proxy's filter at priority 0, because kube-proxy also leaves
+   * the packets for a Service without endpoints untranslated, and must be able to reject them
+   * first.
    */
   static final String AFTER_FILTERS = "forward priority 500";
 
   private static final Pattern VARIABLE = Pattern.compile("\\$([a-zA-Z]+)");
 
-  /** Each line has a variable, its value for IPv4, and its value for IPv6. */
+  /**
+   * The variables that depend on the IP family. Each line has a variable's name, its value for
+   * IPv4, and its value for IPv6.
+   */
   private static final String KEYWORDS =
       """
       v              | 4                         | 6
@@ -53,7 +62,11 @@ final class Template {
     return new Template(values);
   }
 
-  /** Adds an interface: its name, its MAC address, and {@code $d}, the suffix of its own sets. */
+  /**
+   * Returns a template with three more variables for an interface: {@code $device} is its quoted
+   * name, {@code $mac} its MAC address, and {@code $d} the suffix of its own sets and chains, such
+   * as "4_2".
+   */
   Template on(Device device) {
     Map<String, String> more = new HashMap<>(values);
     more.put("device", '"' + device.name() + '"');
@@ -68,12 +81,18 @@ final class Template {
         .replaceAll(name -> Matcher.quoteReplacement(values.get(name.group(1))));
   }
 
-  /** Expands a text once for each interface. */
+  /**
+   * Returns one copy of the text for each interface, with the variables expanded for that
+   * interface.
+   */
   String expand(String text, List<Device> devices) {
     return devices.stream().map(device -> on(device).expand(text)).collect(Collectors.joining());
   }
 
-  /** A script that creates a chain or replaces its rules, of which each line holds one. */
+  /**
+   * Returns a script that creates an nftables chain, or replaces its rules if it exists. Each line
+   * of {@code rules} is one rule.
+   */
   static String chain(String name, String rules) {
     return "add chain %1$s\nflush chain %1$s\n".formatted(name)
         + rules
@@ -82,23 +101,34 @@ final class Template {
             .collect(Collectors.joining());
   }
 
-  /** The same for a base chain. */
+  /**
+   * Returns a script that creates an nftables base chain of type filter, or replaces its rules if
+   * it exists.
+   *
+   * @param hook the hook and priority, such as "forward priority 500"
+   */
   static String chain(String name, String hook, String rules) {
     return "add chain %s { type filter hook %s; }\n".formatted(name, hook) + chain(name, rules);
   }
 
-  /** A script that adds elements to a set. It is empty if there are none. */
+  /**
+   * Returns a script that adds elements to an nftables set, or an empty string if there are no
+   * elements.
+   */
   static String elements(String set, Stream<?> elements) {
     String list = elements.map(Object::toString).distinct().collect(Collectors.joining(", "));
     return list.isEmpty() ? "" : "add element " + set + " { " + list + " }\n";
   }
 
-  /** Joins the parts of a concatenated key. */
+  /** Joins values into an nftables concatenation, such as "10.0.0.1 . 6 . 80". */
   static String key(Object... parts) {
     return Stream.of(parts).map(Object::toString).collect(Collectors.joining(" . "));
   }
 
-  /** A script that creates a base chain for address translation. */
+  /**
+   * Returns a script that creates an nftables base chain of type nat, or replaces its rules if it
+   * exists.
+   */
   static String natChain(String name, String hook, String rules) {
     return "add chain %s { type nat hook %s; }\n".formatted(name, hook) + chain(name, rules);
   }

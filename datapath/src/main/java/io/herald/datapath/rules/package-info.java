@@ -1,4 +1,7 @@
-/** Turns the spreading table into nftables scripts. Pure; datapath/DESIGN.md explains the rules. */
+/**
+ * Generates the nftables scripts of the node rules, and evaluates the probes that test them. The
+ * classes do no I/O.
+ */
 @NullMarked
 package io.herald.datapath.rules;
 
