@@ -147,29 +147,7 @@ final class Frr implements AutoCloseable {
     for (Part neighbor : desired.stream().filter(applied::lacksOnlyReceipt).toList()) {
       confirm(neighbor);
     }
-    List<Refusal> refusals = new ArrayList<>();
-    for (int round = 0; round < MAX_ROUNDS; round++) {
-      ConfigDiff diff = applied.diff(desired);
-      if (diff.all().stream()
-          .allMatch(change -> change.isNetwork() || isSettled(change, refusals))) {
-        // Reading is slow with thousands of networks, and they affect nothing else.
-        send(diff.all().stream().filter(Change::isNetwork).toList(), refusals);
-        return refusals;
-      }
-      runRound(diff, desired, refusals);
-    }
-    for (Change change : differences(desired)) {
-      if (!isSettled(change, refusals)) {
-        String verb = change.desired().isPresent() ? "lacks" : "keeps";
-        String line = change.part().lines().stream().findFirst().orElse(change.part().key());
-        refusals.add(
-            new Refusal(
-                change.part(),
-                "FRR %s %s, even after several attempts"
-                    .formatted(verb, quoted(change.part(), line))));
-      }
-    }
-    return refusals;
+    return new ApplyRun(desired).run();
   }
 
   /** Whether another round would not help, because FRR has refused the part or its neighbor. */
@@ -178,65 +156,112 @@ final class Frr implements AutoCloseable {
         .anyMatch(refusal -> refusal.covers(change) || change.part().isWithin(refusal.part()));
   }
 
-  private void runRound(ConfigDiff diff, List<Part> desired, List<Refusal> refusals)
-      throws IOException {
-    connectBfdd();
-    List<Part> leaving = removedNeighbors(diff.all());
-    if (!leaving.isEmpty()) {
-      Withdrawal.from(leaving, client(Daemon.BGPD));
-    }
-    ConfigLines before = applied.shown();
-    List<Change> removals = diff.removals();
-    send(diff.updates(), refusals);
-    if (!diff.updates().stream().allMatch(Change::isNetwork)) {
-      read();
-      removals = applied.diff(desired).removals();
-    }
-    if (!removals.isEmpty()) {
-      removeAll(
-          removals.stream().map(Change::part).toList(), ConfigLines.of(desired), before, refusals);
-    }
-  }
+  /**
+   * One call of {@link Frr#apply}, which works in rounds: each round sends the current diff and
+   * reads FRR's configuration again.
+   */
+  private final class ApplyRun {
+    private final List<Part> desired;
 
-  private void removeAll(
-      List<Part> parts, ConfigLines wanted, ConfigLines before, List<Refusal> refusals)
-      throws IOException {
-    List<Part> steps =
-        parts.stream()
-            .map(
-                part ->
-                    part.kind().isExtra()
-                            && !ExtraRemoval.isNeeded(part, wanted, before, applied.shown())
-                        ? part.withoutRemoval()
-                        : part)
-            .toList();
-    List<Part> bfd = steps.stream().filter(BfdShutdown::isNeededBefore).toList();
-    if (!bfd.isEmpty() && daemons.containsKey(Daemon.BFDD)) {
-      BfdShutdown.announce(bfd, client(Daemon.BGPD), client(Daemon.BFDD));
+    /**
+     * The parts that FRR has refused so far in this call. {@link #send} adds to the list, and does
+     * not send those parts again, apart from {@code network} lines. {@link #removeAll} takes the
+     * extra lines off the list when they deserve another try.
+     */
+    private final List<Refusal> refusals = new ArrayList<>();
+
+    ApplyRun(List<Part> desired) {
+      this.desired = desired;
     }
-    send(steps.stream().map(Change::removal).toList(), refusals);
-    read();
-    for (Part extra : steps.stream().filter(part -> part.kind().isExtra()).toList()) {
-      // A new line may have been rejected only because it contradicted this one.
-      refusals.removeIf(refusal -> refusal.part().kind().isExtra());
-      applied.distrustUnshown();
-      if (ExtraRemoval.hasChangedDefault(extra, applied.shown())) {
-        configure(extra, List.of(extra.firstLine()));
-        read();
+
+    List<Refusal> run() throws IOException {
+      for (int round = 0; round < MAX_ROUNDS; round++) {
+        ConfigDiff diff = applied.diff(desired);
+        if (diff.all().stream()
+            .allMatch(change -> change.isNetwork() || isSettled(change, refusals))) {
+          // Reading is slow with thousands of networks, and they affect nothing else.
+          send(diff.all().stream().filter(Change::isNetwork).toList());
+          return refusals;
+        }
+        runRound(diff);
+      }
+      refuseRemainingDifferences();
+      return refusals;
+    }
+
+    private void refuseRemainingDifferences() {
+      for (Change change : differences(desired)) {
+        if (!isSettled(change, refusals)) {
+          String verb = change.desired().isPresent() ? "lacks" : "keeps";
+          String line = change.part().lines().stream().findFirst().orElse(change.part().key());
+          refusals.add(
+              new Refusal(
+                  change.part(),
+                  "FRR %s %s, even after several attempts"
+                      .formatted(verb, quoted(change.part(), line))));
+        }
       }
     }
-  }
 
-  private void send(List<Change> changes, List<Refusal> refusals) throws IOException {
-    for (List<Change> batch : batches(changes)) {
-      Change change = batch.get(0);
-      if (change.isNetwork()) {
-        applyNetworks(batch).stream().filter(one -> !refusals.contains(one)).forEach(refusals::add);
-      } else if (change.desired().isEmpty()) {
-        remove(change.part());
-      } else if (refusals.stream().noneMatch(refusal -> refusal.covers(change))) {
-        replace(change.old(), change.part())
-            .ifPresent(text -> refusals.add(new Refusal(change.part(), text)));
+    private void runRound(ConfigDiff diff) throws IOException {
+      connectBfdd();
+      List<Part> leaving = removedNeighbors(diff.all());
+      if (!leaving.isEmpty()) {
+        new Withdrawal(client(Daemon.BGPD)).withdraw(leaving);
+      }
+      ConfigLines before = applied.shown();
+      List<Change> removals = diff.removals();
+      send(diff.updates());
+      if (!diff.updates().stream().allMatch(Change::isNetwork)) {
+        read();
+        removals = applied.diff(desired).removals();
+      }
+      if (!removals.isEmpty()) {
+        removeAll(removals.stream().map(Change::part).toList(), before);
+      }
+    }
+
+    private void removeAll(List<Part> parts, ConfigLines before) throws IOException {
+      ConfigLines wanted = ConfigLines.of(desired);
+      List<Part> steps =
+          parts.stream()
+              .map(
+                  part ->
+                      part.kind().isExtra()
+                              && !ExtraRemoval.isNeeded(part, wanted, before, applied.shown())
+                          ? part.withoutRemoval()
+                          : part)
+              .toList();
+      List<Part> bfd = steps.stream().filter(BfdShutdown::isNeededBefore).toList();
+      if (!bfd.isEmpty() && daemons.containsKey(Daemon.BFDD)) {
+        BfdShutdown.announce(bfd, client(Daemon.BGPD), client(Daemon.BFDD));
+      }
+      send(steps.stream().map(Change::removal).toList());
+      read();
+      for (Part extra : steps.stream().filter(part -> part.kind().isExtra()).toList()) {
+        // A new line may have been rejected only because it contradicted this one.
+        refusals.removeIf(refusal -> refusal.part().kind().isExtra());
+        applied.distrustUnshown();
+        if (ExtraRemoval.hasChangedDefault(extra, applied.shown())) {
+          configure(extra, List.of(extra.firstLine()));
+          read();
+        }
+      }
+    }
+
+    private void send(List<Change> changes) throws IOException {
+      for (List<Change> batch : batches(changes)) {
+        Change change = batch.get(0);
+        if (change.isNetwork()) {
+          applyNetworks(batch).stream()
+              .filter(refusal -> !refusals.contains(refusal))
+              .forEach(refusals::add);
+        } else if (change.desired().isEmpty()) {
+          remove(change.part());
+        } else if (refusals.stream().noneMatch(refusal -> refusal.covers(change))) {
+          replace(change.old(), change.part())
+              .ifPresent(text -> refusals.add(new Refusal(change.part(), text)));
+        }
       }
     }
   }
@@ -343,7 +368,7 @@ final class Frr implements AutoCloseable {
       configure(part, part.removal());
       forget(part);
     }
-    return rejection.map(one -> refusal(part, one.line(), one.reason()));
+    return rejection.map(rejected -> refusal(part, rejected.line(), rejected.reason()));
   }
 
   private void confirm(Part part) throws IOException {

@@ -45,27 +45,57 @@ public final class FrrRouter implements Router {
 
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
 
+  private enum Phase {
+    /** No routing has arrived yet, so FRR keeps what the previous speaker configured. */
+    WAITING_FOR_ROUTING,
+    /** The router keeps FRR in line with the latest routing. */
+    RUNNING,
+    /** {@link FrrRouter#leave} is removing Herald's configuration, and new routings are ignored. */
+    LEAVING
+  }
+
+  /** What the router knows about the configuration of the FRR to which it is connected. */
+  private sealed interface SyncState {}
+
+  /**
+   * The state in which FRR needs a full reconciliation, because the connection is new, a neighbor
+   * is missing, or somebody else has changed Herald's configuration.
+   */
+  private record OutOfSync() implements SyncState {}
+
+  /** A state in which a routing has been sent to FRR, and no drift has been detected since. */
+  private sealed interface Applied extends SyncState {
+    NodeRouting routing();
+  }
+
+  /**
+   * The state after a routing was sent to FRR without reading its configuration first. A full
+   * reconciliation verifies the result 1 s after {@code sentAt}.
+   */
+  private record Unverified(NodeRouting routing, long sentAt) implements Applied {}
+
+  /** The state after a full reconciliation: FRR has the routing, except for what it refused. */
+  private record Reconciled(NodeRouting routing) implements Applied {}
+
   private final FrrSettings settings;
   private final RouterListener listener;
   private final Zebra zebra;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(work -> Threads.daemon("frr", work));
 
-  private volatile @Nullable NodeRouting latest;
-  private boolean withdrawn;
+  private volatile NodeRouting latest = NodeRouting.NONE;
+  private volatile Phase phase = Phase.WAITING_FOR_ROUTING;
 
-  // The fields below are accessed only by the thread.
+  // Only the router's thread uses the fields below, except that close() reads frr after that
+  // thread has ended.
+
+  /** The open connection to FRR's daemons, or null if there is none. */
   private @Nullable Frr frr;
-  private @Nullable NodeRouting applied;
 
-  /** Whether the applied routing has been read back from FRR. */
-  private boolean verified;
-
-  private long appliedAt;
+  private SyncState state = new OutOfSync();
   private Rendering rendering = Rendering.NONE;
   private int batchSize = Frr.BATCH_SIZE;
-  private long connectedAt;
-  private long lostAt = System.nanoTime() - IDLE_INTERVAL.toNanos();
+  private long lastConnectAttempt = System.nanoTime() - IDLE_INTERVAL.toNanos();
   private long polledAt;
   private long retryAt;
   private Duration retry;
@@ -94,10 +124,11 @@ public final class FrrRouter implements Router {
   @Override
   public void apply(NodeRouting routing) {
     synchronized (this) {
-      if (withdrawn) {
+      if (phase == Phase.LEAVING) {
         return;
       }
       latest = routing;
+      phase = Phase.RUNNING;
     }
     try {
       // In a burst, the first run applies the newest routing and the others have nothing to do.
@@ -111,7 +142,7 @@ public final class FrrRouter implements Router {
   public void leave() {
     apply(NodeRouting.NONE);
     synchronized (this) {
-      withdrawn = true;
+      phase = Phase.LEAVING;
     }
     try {
       thread.submit(this::work).get(settings.answerTimeout().toMillis(), TimeUnit.MILLISECONDS);
@@ -125,9 +156,8 @@ public final class FrrRouter implements Router {
   /** Never throws, because the executor would not run it again. */
   private void work() {
     try {
-      NodeRouting desired = latest;
-      if (desired != null) {
-        drive(desired);
+      if (phase != Phase.WAITING_FOR_ROUTING) {
+        drive(latest);
       }
     } catch (IOException e) {
       if (e instanceof SocketTimeoutException) {
@@ -150,38 +180,37 @@ public final class FrrRouter implements Router {
   private void drive(NodeRouting desired) throws IOException {
     long now = System.nanoTime();
     if (frr == null) {
-      if (desired.peers().isEmpty() && now - lostAt < IDLE_INTERVAL.toNanos()) {
+      if (desired.peers().isEmpty() && now - lastConnectAttempt < IDLE_INTERVAL.toNanos()) {
         report("");
         report(List.of());
         return;
       }
-      lostAt = now;
+      lastConnectAttempt = now;
       frr =
           Frr.connect(
               settings.sockets(), settings.answerTimeout(), batchSize, settings.exclusive());
       batchSize = Frr.BATCH_SIZE;
       log.atInfo().addKeyValue("folder", settings.sockets()).log("found FRR");
-      connectedAt = now;
-      applied = null;
+      state = new OutOfSync();
     }
     Duration startupTimeout = settings.exclusive() ? EXCLUSIVE_STARTUP : SHARED_STARTUP;
-    boolean mayBeLoading = frr.isBlank() && now - connectedAt < startupTimeout.toNanos();
-    if (mayBeLoading || (applied == null && frr.isStarting())) {
+    boolean mayBeLoading = frr.isBlank() && now - lastConnectAttempt < startupTimeout.toNanos();
+    if (mayBeLoading || (state instanceof OutOfSync && frr.isStarting())) {
       frr.read();
       return;
     }
-    boolean changed = !desired.equals(applied);
-    if (changed && applied != null && refused.isEmpty()) {
+    boolean changed = !isApplied(desired);
+    if (changed && state instanceof Applied && refused.isEmpty()) {
       // Fast path: clients are waiting for this change, so do not read the configuration first.
       rendering = render(desired, frr);
       frr.apply(rendering.parts());
-      applied = desired;
-      appliedAt = now;
-      verified = false;
+      state = new Unverified(desired, now);
     }
-    boolean shouldVerify = !verified && (withdrawn || now - appliedAt >= VERIFY_DELAY.toNanos());
+    boolean shouldVerify =
+        state instanceof Unverified unverified
+            && (phase == Phase.LEAVING || now - unverified.sentAt() >= VERIFY_DELAY.toNanos());
     boolean shouldRetry = !refused.isEmpty() && now - retryAt >= 0;
-    if (!desired.equals(applied) || shouldVerify || shouldRetry) {
+    if (!isApplied(desired) || shouldVerify || shouldRetry) {
       retry = shouldRetry && !changed ? backOff(retry) : settings.retryInterval();
       reconcile(frr, desired);
       retryAt = System.nanoTime() + retry.toNanos();
@@ -190,6 +219,10 @@ public final class FrrRouter implements Router {
       polledAt = now;
       poll(frr);
     }
+  }
+
+  private boolean isApplied(NodeRouting desired) {
+    return state instanceof Applied applied && desired.equals(applied.routing());
   }
 
   private static Duration backOff(Duration retry) {
@@ -203,8 +236,7 @@ public final class FrrRouter implements Router {
     rendering = render(desired, frr);
     prepareZebra();
     List<Refusal> refusals = frr.apply(rendering.parts());
-    applied = desired;
-    verified = true;
+    state = new Reconciled(desired);
     refused = refusals;
     driftCheckAt = System.nanoTime() + DRIFT_INTERVAL.toNanos();
     List<String> problems = new ArrayList<>(rendering.problems());
@@ -237,7 +269,7 @@ public final class FrrRouter implements Router {
         current.stream().anyMatch(session -> session.state().equals(Sessions.MISSING));
     if (missing && System.nanoTime() - retryAt >= 0) {
       log.info("FRR has lost some neighbors; reapplying the configuration");
-      applied = null;
+      state = new OutOfSync();
     }
     report(current);
     if (System.nanoTime() - driftCheckAt >= 0) {
@@ -247,21 +279,15 @@ public final class FrrRouter implements Router {
 
   /** Detects drift. A reload resets FRR to its configuration file, which may be outdated. */
   private void checkDrift(Frr frr) throws IOException {
-    NodeRouting desired = applied;
-    if (desired != null) {
+    if (state instanceof Applied applied) {
       frr.read();
-      if (differs(frr, render(desired, frr))) {
+      if (frr.differences(render(applied.routing(), frr).parts()).stream()
+          .anyMatch(change -> !Frr.isSettled(change, refused))) {
         log.info("Herald's configuration in FRR was changed externally; reapplying it");
-        applied = null;
+        state = new OutOfSync();
       }
     }
     driftCheckAt = System.nanoTime() + DRIFT_INTERVAL.toNanos();
-  }
-
-  /** Returns whether FRR differs from {@code wanted}, ignoring the parts that it rejected. */
-  private boolean differs(Frr frr, Rendering wanted) {
-    return frr.differences(wanted.parts()).stream()
-        .anyMatch(change -> !Frr.isSettled(change, refused));
   }
 
   private void disconnect(String cause) {
@@ -269,9 +295,8 @@ public final class FrrRouter implements Router {
       frr.close();
       frr = null;
     }
-    NodeRouting desired = latest;
     // A node without BGP peers does not need FRR.
-    report(desired == null || desired.peers().isEmpty() ? "" : cause);
+    report(latest.peers().isEmpty() ? "" : cause);
     report(Sessions.unknown(rendering.peers()));
   }
 

@@ -126,10 +126,8 @@ final class InstanceParser {
         }
       } else if (network.matches()) {
         parts.add(Part.network(key(), family, network.group(1), network.group(2)));
-      } else if (line.startsWith("address-family ")) {
-        family = line;
-        addOther(line);
       } else {
+        family = line.startsWith("address-family ") ? line : family;
         addOther(line);
       }
     }

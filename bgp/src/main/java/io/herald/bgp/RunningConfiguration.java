@@ -31,11 +31,6 @@ final class RunningConfiguration {
 
   private final Set<String> made;
 
-  /** Parses the output of {@code show running-config} from bgpd and bfdd. */
-  RunningConfiguration(String text) {
-    this(text, Set.of(), false);
-  }
-
   /**
    * Parses the output, and treats the neighbors with the keys in {@code made} as Herald's even
    * without a marker. A reload of FRR removes lines one by one, and can remove the description of a

@@ -31,16 +31,12 @@ final class Withdrawal {
 
   private final VtyClient bgpd;
 
-  private Withdrawal(VtyClient bgpd) {
+  Withdrawal(VtyClient bgpd) {
     this.bgpd = bgpd;
   }
 
   /** Blocks until the routes are withdrawn from these neighbors, or until the timeout. */
-  static void from(List<Part> neighbors, VtyClient bgpd) throws IOException {
-    new Withdrawal(bgpd).withdraw(neighbors);
-  }
-
-  private void withdraw(List<Part> neighbors) throws IOException {
+  void withdraw(List<Part> neighbors) throws IOException {
     Map<String, Integer> updatesBefore = new HashMap<>();
     JsonObject before = sessions();
     for (Part neighbor : neighbors) {

@@ -56,7 +56,7 @@ class RunningConfigurationTest {
 
   @Test
   void heraldsParts_areRecognized_andOthersAreNot() {
-    RunningConfiguration running = new RunningConfiguration(TEXT);
+    RunningConfiguration running = parse(TEXT);
     assertThat(running.parts)
         .extracting(Part::key)
         .containsExactlyInAnyOrder(
@@ -76,7 +76,7 @@ class RunningConfigurationTest {
   void heraldsInstance_withAForeignNeighbor_mustNotBeRemoved() {
     String shared =
         TEXT.replace(" neighbor eth1 p", " neighbor 10.0.0.8 remote-as 1\n neighbor eth1 p");
-    RunningConfiguration running = new RunningConfiguration(shared);
+    RunningConfiguration running = parse(shared);
     assertThat(running.others).containsOnlyKeys("", "red");
     assertThat(running.parts).extracting(Part::key).doesNotContain("router bgp 64512");
   }
@@ -86,7 +86,7 @@ class RunningConfigurationTest {
   void neighborCreatedByHerald_isRecognizedWithoutItsMarker() {
     String text = "router bgp 64512\n neighbor 10.0.0.1 remote-as 65001\n!\n";
     String key = "router bgp 64512 neighbor 10.0.0.1";
-    assertThat(new RunningConfiguration(text).parts).isEmpty();
+    assertThat(parse(text).parts).isEmpty();
     RunningConfiguration running = new RunningConfiguration(text, Set.of(key), false);
     assertThat(running.parts).extracting(Part::key).containsExactly(key);
     assertThat(running.others.get("").neighbors()).isEmpty();
@@ -106,7 +106,7 @@ class RunningConfigurationTest {
   })
   void foreignInstance_isRecognizedInEveryNotation(String header, String vrf, long asn) {
     RunningConfiguration running =
-        new RunningConfiguration(header + "\n neighbor 10.0.0.7 remote-as 65007\n!\nexit\n");
+        parse(header + "\n neighbor 10.0.0.7 remote-as 65007\n!\nexit\n");
     assertThat(running.parts).isEmpty();
     assertThat(running.others).containsOnlyKeys(vrf);
     assertThat(running.others.get(vrf).asn()).isEqualTo(asn);
@@ -116,8 +116,7 @@ class RunningConfigurationTest {
   @ParameterizedTest
   @ValueSource(strings = {"64512 as-notation dot", "0.64512 as-notation dot+"})
   void heraldsParts_haveTheSameKeys_inEveryNotation(String number) {
-    RunningConfiguration running =
-        new RunningConfiguration(TEXT.replace("router bgp 64512", "router bgp " + number));
+    RunningConfiguration running = parse(TEXT.replace("router bgp 64512", "router bgp " + number));
     assertThat(running.parts)
         .extracting(Part::key)
         .contains(
@@ -136,8 +135,12 @@ class RunningConfigurationTest {
       })
   void heraldsInstance_withAForeignLine_mustNotBeRemoved(String line) {
     String shared = TEXT.replace(" neighbor herald p", " " + line + "\n neighbor herald p");
-    RunningConfiguration running = new RunningConfiguration(shared);
+    RunningConfiguration running = parse(shared);
     assertThat(running.others).containsOnlyKeys("", "red");
     assertThat(running.parts).extracting(Part::key).doesNotContain("router bgp 64512");
+  }
+
+  private static RunningConfiguration parse(String text) {
+    return new RunningConfiguration(text, Set.of(), false);
   }
 }
