@@ -153,8 +153,7 @@ final class ExtraConfiguration {
   }
 
   boolean definesRouteMap(String name) {
-    return parts.stream()
-        .anyMatch(part -> part.lines().get(0).startsWith("route-map " + name + " "));
+    return parts.stream().anyMatch(part -> part.firstLine().startsWith("route-map " + name + " "));
   }
 
   private void read(String line) {

@@ -181,8 +181,8 @@ public final class FrrRouter implements Router {
     long now = System.nanoTime();
     if (frr == null) {
       if (desired.peers().isEmpty() && now - lastConnectAttempt < IDLE_INTERVAL.toNanos()) {
-        report("");
-        report(List.of());
+        reportProblem("");
+        reportSessions(List.of());
         return;
       }
       lastConnectAttempt = now;
@@ -243,7 +243,7 @@ public final class FrrRouter implements Router {
     List<String> extras = new ArrayList<>(rendering.refusedExtras());
     refusals.forEach(
         refusal -> (refusal.part().kind().isExtra() ? extras : problems).add(refusal.text()));
-    report(String.join("; ", problems));
+    reportProblem(String.join("; ", problems));
     reportExtras(extras);
   }
 
@@ -271,7 +271,7 @@ public final class FrrRouter implements Router {
       log.info("FRR has lost some neighbors; reapplying the configuration");
       state = new OutOfSync();
     }
-    report(current);
+    reportSessions(current);
     if (System.nanoTime() - driftCheckAt >= 0) {
       checkDrift(frr);
     }
@@ -296,11 +296,11 @@ public final class FrrRouter implements Router {
       frr = null;
     }
     // A node without BGP peers does not need FRR.
-    report(latest.peers().isEmpty() ? "" : cause);
-    report(Sessions.unknown(rendering.peers()));
+    reportProblem(latest.peers().isEmpty() ? "" : cause);
+    reportSessions(Sessions.unknown(rendering.peers()));
   }
 
-  private void report(String cause) {
+  private void reportProblem(String cause) {
     if (!cause.equals(problem)) {
       problem = cause;
       notifyListener(() -> listener.problem(cause));
@@ -314,7 +314,7 @@ public final class FrrRouter implements Router {
     }
   }
 
-  private void report(List<Session> current) {
+  private void reportSessions(List<Session> current) {
     if (!current.equals(sessions)) {
       sessions = current;
       notifyListener(() -> listener.sessions(current));

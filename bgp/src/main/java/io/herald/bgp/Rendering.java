@@ -91,7 +91,7 @@ record Rendering(
             parts.add(
                 Part.policy(
                     "route-map " + Markers.outbound(peer.name()) + " deny 65535", List.of())));
-    parts.addAll(routeMaps.policies());
+    parts.addAll(routeMaps.policies);
     // Without a neighbor, the extra lines would create an unwanted instance.
     ExtraConfiguration extra =
         new ExtraConfiguration(
@@ -101,7 +101,7 @@ record Rendering(
         .forEach(instance -> parts.add(withoutOverridden(instance, extra)));
     parts.addAll(extraInstances(extra, peers, others));
     extra.parts.stream().filter(ExtraConfiguration::isRestartTime).forEach(parts::add);
-    parts.addAll(routeMaps.networks());
+    parts.addAll(routeMaps.networks);
     peers.forEach(peer -> parts.addAll(PeerRendering.render(peer, extra)));
     for (BgpPeer peer : peers) {
       ForeignInstance other = others.get(peer.vrf());
@@ -160,8 +160,7 @@ record Rendering(
 
   private static boolean describes(Part extra, BgpPeer peer) {
     return extra
-        .lines()
-        .get(0)
+        .firstLine()
         .matches("(no )?neighbor \\Q" + PeerRendering.neighbor(peer) + "\\E description\\b.*");
   }
 

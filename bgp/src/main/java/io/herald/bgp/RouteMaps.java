@@ -110,8 +110,8 @@ final class RouteMaps {
     }
   }
 
-  private final List<Part> policies = new ArrayList<>();
-  private final List<Part> networks = new ArrayList<>();
+  final List<Part> policies = new ArrayList<>();
+  final List<Part> networks = new ArrayList<>();
 
   RouteMaps(Collection<BgpPeer> peers, Collection<Route> routes) {
     Map<Network, Treatment> treatments = treatments(peers, routes);
@@ -179,13 +179,5 @@ final class RouteMaps {
             "route-map " + Markers.tagging(number) + " permit 1",
             List.of("set tag " + (TAG_BASE + number))));
     return policies;
-  }
-
-  List<Part> policies() {
-    return policies;
-  }
-
-  List<Part> networks() {
-    return networks;
   }
 }
