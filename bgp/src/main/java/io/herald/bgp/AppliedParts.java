@@ -9,16 +9,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What one connection knows about Herald's parts in FRR. Not thread-safe. */
+/**
+ * The configuration that Herald has in FRR, as far as one connection to FRR knows it. This class
+ * combines what Herald has sent with what FRR shows in its running configuration, and computes the
+ * diff to the desired configuration. Not thread-safe.
+ */
 final class AppliedParts {
   private final boolean exclusive;
   private final Map<String, Part> parts = new HashMap<>();
 
-  /** The lines that FRR first showed for each applied part. FRR may reword what it is sent. */
+  /**
+   * The lines that FRR showed when each {@link Part} was first read back, by the part's key. Later
+   * reads are compared with these lines, because FRR may display a line in other words than Herald
+   * sent.
+   */
   private final Map<String, Set<String>> firstShown = new HashMap<>();
 
   /**
-   * The extras that FRR has accepted but has not shown since: defaults, and lines that it rewords.
+   * The {@code bgpextras} lines that FRR has accepted, but that have not appeared in its running
+   * configuration since. FRR hides lines that state a default, and rewords some others. These lines
+   * count as present, so that Herald does not send them again and again.
    */
   private final Set<Part> unshown = new HashSet<>();
 
@@ -30,7 +40,10 @@ final class AppliedParts {
     this.exclusive = exclusive;
   }
 
-  /** Takes the output of {@code show running-config}. */
+  /**
+   * Replaces the recorded state with the output of {@code show running-config}. A {@link Part} that
+   * somebody else has changed is marked, so that the next diff sends it again.
+   */
   void update(String text) {
     Map<String, Part> applied = Map.copyOf(parts);
     RunningConfiguration running = new RunningConfiguration(text, applied.keySet(), exclusive);
@@ -49,7 +62,10 @@ final class AppliedParts {
     foreignInstances = Map.copyOf(running.others);
   }
 
-  /** Lines added externally to a neighbor or an instance are tolerated; missing lines are not. */
+  /**
+   * Returns whether FRR still has a {@link Part} as Herald applied it. Somebody else may add lines
+   * to a neighbor or a BGP instance, but a missing line counts as a change.
+   */
   private boolean isUnchanged(Part applied, Part now, Set<String> lines) {
     Set<String> first = firstShown.computeIfAbsent(applied.key(), key -> Set.copyOf(lines));
     return switch (applied.kind()) {
@@ -60,7 +76,11 @@ final class AppliedParts {
     };
   }
 
-  /** Compares with the desired parts. A receipt does not prove that FRR still has its line. */
+  /**
+   * Returns the changes that turn FRR's configuration into the desired one. A {@code bgpextras}
+   * line is sent again if FRR has only its ownership marker, because somebody may have removed the
+   * line itself.
+   */
   ConfigDiff diff(List<Part> desired) {
     List<Part> extras = desired.stream().filter(part -> part.kind().isExtra()).toList();
     if (!extras.equals(wantedExtras)) {
@@ -82,7 +102,11 @@ final class AppliedParts {
     return ConfigDiff.between(present.values(), own);
   }
 
-  /** An extra line that the node's FRR has anyway gets no receipt, so that it is never removed. */
+  /**
+   * Returns whether this is a {@code bgpextras} line that a shared FRR already has in its own
+   * configuration. Herald neither sends such a line nor marks it as its own, so it never removes
+   * the line.
+   */
   private boolean isForeign(Part part) {
     return !exclusive
         && part.kind() == Kind.EXTRA
@@ -91,7 +115,11 @@ final class AppliedParts {
         && parts.values().stream().noneMatch(part::isWithin);
   }
 
-  /** Whether FRR has exactly this neighbor, but without a receipt. */
+  /**
+   * Returns whether FRR already has this neighbor with the desired settings, and only its ownership
+   * marker is missing. An earlier release of Herald leaves neighbors in this state. Adding the
+   * marker then avoids a reset of the session.
+   */
   boolean lacksOnlyReceipt(Part part) {
     Part known = part.kind() == Kind.NEIGHBOR ? parts.get(part.key()) : null;
     return known != null && known.identity().equals(PeerRendering.withoutReceipt(part).identity());
@@ -112,7 +140,11 @@ final class AppliedParts {
     firstShown.remove(part.key());
   }
 
-  /** A negation can take other lines along, so those that cannot be checked are sent again. */
+  /**
+   * Makes the next diff resend the {@code bgpextras} lines that FRR accepts but does not display.
+   * Call it after a {@code no} command, which may have removed such lines as a side effect that
+   * Herald cannot see.
+   */
   void distrustUnshown() {
     unshown.clear();
   }

@@ -16,14 +16,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes from FRR's running configuration to the desired one. Additions come before removals,
- * so that a prefix that only moves is never withdrawn, and a neighbor never lacks its filters.
+ * The changes that turn FRR's running configuration into the desired one. Additions come before
+ * removals, so that a prefix whose attributes change is never withdrawn, and a neighbor is never
+ * without its route maps.
  *
- * @param updates the additions and replacements, after the removal of what is in their way
- * @param removals the removal of everything else
+ * @param updates the additions and replacements, preceded by the removals that must happen first
+ * @param removals the remaining removals, which are applied after the updates
  */
 record ConfigDiff(List<Change> updates, List<Change> removals) {
-  /** Adds {@code desired}, removes {@code old}, or replaces one with the other. */
+  /**
+   * One change to FRR's configuration: an addition if only {@code desired} is present, a removal if
+   * only {@code old} is, and a replacement if both are.
+   */
   record Change(Optional<Part> old, Optional<Part> desired) {
     static Change removal(Part part) {
       return new Change(Optional.of(part), Optional.empty());
@@ -48,7 +52,8 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
         continue;
       }
       if (next == null) {
-        // These go first: FRR allows one instance per VRF, and extras may define the same neighbor.
+        // Remove an unwanted BGP instance or neighbor before anything is added. FRR allows only one
+        // instance per VRF, and new bgpextras lines may define a neighbor with the same address.
         dropContents(part, remaining, updates);
         updates.add(Change.removal(part));
         remaining.remove(part.key());
@@ -84,7 +89,7 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
     return Stream.concat(updates.stream(), removals.stream()).toList();
   }
 
-  /** Returns the instances, and then the neighbors. */
+  /** Returns the BGP instances among these parts, followed by the neighbors. */
   private static List<Part> owners(Collection<Part> parts) {
     return parts.stream()
         .filter(part -> part.kind() == Kind.INSTANCE || part.kind() == Kind.NEIGHBOR)
@@ -102,7 +107,11 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
     return other != null && part.identity().equals(other.identity());
   }
 
-  /** The contents go with their instance or neighbor, but the receipts of extra lines do not. */
+  /**
+   * Removes the lines inside a BGP instance or neighbor from {@code remaining}, because FRR deletes
+   * them together with that {@code owner}. The ownership markers of {@code bgpextras} lines are
+   * stored outside the owner, so their removal is added to {@code updates}.
+   */
   private static void dropContents(Part owner, Map<String, Part> remaining, List<Change> updates) {
     for (Part part : remaining.values().stream().filter(one -> one.isWithin(owner)).toList()) {
       remaining.remove(part.key());
@@ -112,7 +121,11 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
     }
   }
 
-  /** Returns the keys of the extras that differ, and of later ones that may override them. */
+  /**
+   * Returns the keys of the {@code bgpextras} lines that must be sent. These are the new and
+   * changed lines, and all later lines for the same setting or list, so that the last line still
+   * wins.
+   */
   private static Set<String> changedExtras(Map<String, Part> present, List<Part> desired) {
     Set<String> subjects = new HashSet<>();
     Set<String> keys = new HashSet<>();
@@ -127,9 +140,14 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
   }
 
   /**
-   * Returns the extras that new ones cannot overwrite. FRR would append an unnumbered entry to the
-   * old ones of its list, and keep the old lines of a route map entry whose action changes. A new
-   * session would also open with an old graceful restart time.
+   * Returns the old {@code bgpextras} lines that must be removed before the new ones are sent,
+   * because the new ones would not overwrite them. There are three cases:
+   *
+   * <ul>
+   *   <li>FRR appends a list entry without a sequence number after the old entries of its list.
+   *   <li>FRR keeps the old lines of a route map entry that changes between permit and deny.
+   *   <li>A new session would open with the old graceful restart time.
+   * </ul>
    */
   private static List<Part> obstacles(
       Map<String, Part> present, Map<String, Part> wanted, Set<String> changed) {

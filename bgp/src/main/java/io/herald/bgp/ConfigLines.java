@@ -11,7 +11,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Lines of FRR's configuration by their context, to compare what is wanted with what is shown. */
+/**
+ * A set of FRR configuration lines, grouped by their context: the enclosing lines, such as {@code
+ * router bgp 64512}. Lines are normalized, so that the desired configuration can be compared with
+ * the running one.
+ */
 final class ConfigLines {
   private static final Pattern STRUCTURE = Pattern.compile("|!|end|exit.*");
   private static final Pattern SEQUENCE = Pattern.compile(" seq \\d+");
@@ -21,7 +25,10 @@ final class ConfigLines {
 
   private ConfigLines() {}
 
-  /** Parses the output of {@code show running-config}, in which each level has one more space. */
+  /**
+   * Parses the output of {@code show running-config}, which indents each level of nesting by one
+   * more space.
+   */
   static ConfigLines parse(String text) {
     ConfigLines all = new ConfigLines();
     List<String> path = new ArrayList<>();
@@ -36,14 +43,20 @@ final class ConfigLines {
     return all;
   }
 
-  /** Collects the lines that these parts send. */
+  /**
+   * Returns the lines that Herald sends to FRR to create these parts, except for {@code network}
+   * lines.
+   */
   static ConfigLines of(Collection<Part> parts) {
     ConfigLines all = new ConfigLines();
     parts.stream().filter(part -> part.kind() != Part.Kind.NETWORK).forEach(all::add);
     return all;
   }
 
-  /** There can be thousands of these, and they are compared as parts. */
+  /**
+   * Returns whether this is one of Herald's {@code network} lines. The parser skips them, because
+   * there can be thousands, and {@link ConfigDiff} compares them separately.
+   */
   private static boolean isHeraldsNetwork(String line) {
     return line.startsWith("network ") && line.contains(" route-map " + Markers.HERALD + "-");
   }
@@ -68,7 +81,11 @@ final class ConfigLines {
     return byContext.getOrDefault(context(path), Set.of());
   }
 
-  /** A list entry without a sequence number matches one with any number. */
+  /**
+   * Returns whether the line is present in the context {@code path}. A list entry without a
+   * sequence number, as in {@code ip prefix-list a permit ...}, matches the same entry with any
+   * number, because FRR numbers it.
+   */
   boolean has(List<String> path, String line) {
     String wanted = normalize(line);
     return in(path).contains(wanted)
@@ -77,12 +94,18 @@ final class ConfigLines {
                 .anyMatch(own -> SEQUENCE.matcher(own).replaceFirst("").equals(wanted)));
   }
 
-  /** Whether the part's first line is here, with exactly its other lines below it. */
+  /**
+   * Returns whether this configuration contains a block such as a route map entry exactly as given:
+   * the block's first line is present, and the lines nested below it are the same.
+   */
   boolean has(Part part) {
     return has(part.path(), part.firstLine()) && body(part).equals(of(List.of(part)).body(part));
   }
 
-  /** Returns the lines below the part's first line. */
+  /**
+   * Returns the lines that this configuration has nested below the first line of {@code part}, such
+   * as the {@code match} and {@code set} lines of a route map entry.
+   */
   Set<String> body(Part part) {
     return in(below(part.path(), part.firstLine()));
   }
@@ -91,7 +114,11 @@ final class ConfigLines {
     return Stream.concat(path.stream(), Stream.of(line)).toList();
   }
 
-  /** FRR accepts the lines for IPv4 directly below {@code router bgp} too. */
+  /**
+   * Returns the canonical form of a list of enclosing lines. It omits {@code address-family ipv4
+   * unicast}, because FRR treats an IPv4 line directly below {@code router bgp} as if it were in
+   * that address family.
+   */
   static List<String> context(List<String> path) {
     return path.stream()
         .map(ConfigLines::normalize)
@@ -112,7 +139,6 @@ final class ConfigLines {
     return line.startsWith("no ") ? positive(line) : "no " + line;
   }
 
-  /** Returns the line without a leading {@code no}. */
   static String positive(String line) {
     return line.startsWith("no ") ? line.substring("no ".length()) : line;
   }

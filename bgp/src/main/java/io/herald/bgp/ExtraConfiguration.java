@@ -14,25 +14,43 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Parses the raw FRR lines of the ConfigMap {@code bgpextras} into parts that can be removed again.
+ * Parses the raw FRR lines of the ConfigMap {@code bgpextras}, which the code calls extras or extra
+ * lines. Each line, or each block such as a route map entry, becomes a {@link Part} that Herald can
+ * add and remove by itself.
  */
 final class ExtraConfiguration {
 
-  /** Matches lines that only enter a context. */
+  /**
+   * Matches the lines that only open a context for the lines that follow, such as {@code router bgp
+   * 64512}. Each line in such a context is added and removed separately.
+   */
   private static final Pattern CONTAINER = Pattern.compile("router bgp .*|address-family .*|bfd");
 
-  /** Matches lines that form one part together with the lines below them. */
+  /**
+   * Matches the first line of a block that is added and removed as a whole: a route map entry, a
+   * BFD profile or a BFD peer.
+   */
   private static final Pattern UNIT = Pattern.compile("(route-map|profile|peer) .*");
 
-  /** Matches lines that are nested in a container. */
+  /**
+   * Matches the lines that open a block inside another one: {@code address-family} inside {@code
+   * router bgp}, and {@code profile} or {@code peer} inside {@code bfd}.
+   */
   private static final Pattern INNER = Pattern.compile("(address-family|profile|peer) .*");
 
-  /** Matches an entry of a prefix, access or community list: the list, and the entry's number. */
+  /**
+   * Matches an entry of a prefix, access or community list. Group 1 is the list's type and name,
+   * and group 2 is the entry's sequence number, if it has one.
+   */
   private static final Pattern ENTRY =
       Pattern.compile(
           "((?:(?:ip|ipv6|mac|bgp|bgp as-path) )?[a-z-]+-list(?: standard| expanded)? \\S+)( seq \\d+)? (?:permit|deny) .*");
 
-  /** Matches lines that turn BFD on as a side effect, which their negation does not undo. */
+  /**
+   * Matches a neighbor's BFD option, such as {@code neighbor X bfd profile P}. An option also turns
+   * BFD on, but its negation does not turn BFD off. The parser therefore adds the line {@code
+   * neighbor X bfd}, whose removal does.
+   */
   private static final Pattern BFD_OPTION = Pattern.compile("(neighbor \\S+ bfd) .*");
 
   private static final Pattern RESTART_TIME =
@@ -53,7 +71,13 @@ final class ExtraConfiguration {
 
   private final boolean faultyPrefixIndex;
 
-  /** See {@link Frr#hasFaultyPrefixIndex} for the second parameter. */
+  /**
+   * Parses the text of {@code bgpextras}.
+   *
+   * @param faultyPrefixIndex whether to add {@code no route-map NAME optimization} for each route
+   *     map that matches a prefix list. This avoids a bug of FRR up to 8.4; see {@link
+   *     Frr#hasFaultyPrefixIndex}.
+   */
   ExtraConfiguration(String text, boolean faultyPrefixIndex) {
     this.faultyPrefixIndex = faultyPrefixIndex;
     boolean indented = false;
@@ -79,7 +103,11 @@ final class ExtraConfiguration {
     parts = withListOrder(byKey.values());
   }
 
-  /** FRR numbers entries as they arrive, so an entry's identity includes those before it. */
+  /**
+   * Makes the checksum of each list entry depend on the entries before it, in lists that have
+   * entries without a sequence number. FRR numbers such entries as they arrive, so all entries
+   * after an edit must count as changed and be sent again.
+   */
   private static List<Part> withListOrder(Collection<Part> parts) {
     Map<String, String> previous = new HashMap<>();
     parts.stream()
@@ -100,15 +128,19 @@ final class ExtraConfiguration {
   }
 
   /**
-   * Whether a part sets the graceful restart time. FRR sends it only when a session opens, so it
-   * has to be in place before the neighbors are created.
+   * Returns whether this {@code bgpextras} line sets the graceful restart time. FRR tells a
+   * neighbor that time only when a session opens, so the line must be applied before the neighbors
+   * are created.
    */
   static boolean isRestartTime(Part part) {
     return !part.path().isEmpty()
         && RESTART_TIME.matcher(ConfigLines.normalize(part.firstLine())).matches();
   }
 
-  /** Returns the line that decides an instance's graceful restart time, which is the last one. */
+  /**
+   * Returns the {@code bgpextras} line that sets the graceful restart time of a BGP instance. If
+   * there are several, the last one wins.
+   */
   Optional<String> restartTime(String instance) {
     return parts.stream()
         .filter(
@@ -123,12 +155,19 @@ final class ExtraConfiguration {
     return entry.matches() && entry.group(2) == null;
   }
 
-  /** Returns what a part configures. Among the parts with one subject, the order can matter. */
+  /**
+   * Returns a name for the list, route map entry or setting that a {@code bgpextras} line
+   * configures, including the line's context. Lines with the same subject can override each other,
+   * so their order matters.
+   */
   static String subject(Part part) {
     return ConfigLines.context(part.path()) + subject(part.firstLine());
   }
 
-  /** Returns the words that name a list, a route map entry or a setting. */
+  /**
+   * Returns the words of a line that name a list, a route map entry or a setting, without the
+   * value. For example, the subject of {@code neighbor X weight 5} is {@code neighbor X weight}.
+   */
   static String subject(String line) {
     String plain = ConfigLines.positive(ConfigLines.normalize(line));
     Matcher entry = ENTRY.matcher(plain);
@@ -144,7 +183,12 @@ final class ExtraConfiguration {
         .collect(Collectors.joining(" "));
   }
 
-  /** Whether a line in this context sets or negates what the regular expression matches. */
+  /**
+   * Returns whether a {@code bgpextras} line sets or negates a setting.
+   *
+   * @param context the enclosing lines, such as {@code router bgp 64512}
+   * @param setting a regular expression for the line, without a leading {@code no}
+   */
   boolean overrides(List<String> context, String setting) {
     return parts.stream()
         .filter(
@@ -193,7 +237,11 @@ final class ExtraConfiguration {
     }
   }
 
-  /** A repeated line counts once, and a repeated header continues its block. */
+  /**
+   * Adds a parsed line or block to the result. A repeated line is kept only once. If a block
+   * repeats the first line of an earlier one, such as {@code route-map a permit 10}, the two are
+   * merged.
+   */
   private void add(List<String> context, List<String> lines) {
     Part part = part(context, lines);
     Part earlier = byKey.get(part.key());
@@ -205,7 +253,9 @@ final class ExtraConfiguration {
   }
 
   private static Part part(List<String> path, List<String> lines) {
-    // The password is not needed to remove the line, and must not be recorded in FRR.
+    // Leave passwords out of the key, the removal command and the checksum. The key and the
+    // checksum are stored in FRR as an ownership marker, and FRR removes a line without its
+    // password.
     String first = withoutPassword(lines.get(0));
     List<String> place = new ArrayList<>(path);
     place.add(first);
@@ -218,7 +268,10 @@ final class ExtraConfiguration {
         Markers.checksum(withoutPassword(String.join("\n", lines))));
   }
 
-  /** Returns the context and the first line of a part, without a password. */
+  /**
+   * Returns the context and the first line of a {@code bgpextras} entry as one string without
+   * passwords, such as {@code router bgp 64512 >> neighbor X weight 5}.
+   */
   static String place(Part part) {
     return part.key().substring(KEY_PREFIX.length());
   }
@@ -227,7 +280,11 @@ final class ExtraConfiguration {
     return text.replaceAll("( password) .*", "$1");
   }
 
-  /** Restores the first line of a part from its {@linkplain OwnershipMarkers receipt}. */
+  /**
+   * Rebuilds a {@code bgpextras} entry from the text of its {@linkplain OwnershipMarkers ownership
+   * marker} in FRR. The result has the entry's context, first line and checksum, which suffices to
+   * compare and remove it.
+   */
   static Part fromDescription(String description) {
     String identity = description.replaceFirst(" .*", "");
     List<String> place = List.of(description.replaceFirst("\\S* ", "").split(PATH_SEPARATOR));

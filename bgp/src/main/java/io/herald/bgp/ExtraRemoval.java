@@ -4,15 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides how to undo an extra line. FRR's {@code no} is not always the inverse of a line. Pure.
+ * Decides how to undo a line that was removed from the ConfigMap {@code bgpextras}. Putting {@code
+ * no} in front of a line does not always undo it in FRR.
  */
 final class ExtraRemoval {
   private ExtraRemoval() {}
 
   /**
-   * Whether the line must be negated. FRR ignores the value in most negations, so negating a line
-   * that was just overwritten would remove its successor.
+   * Returns whether an obsolete {@code bgpextras} line must be undone with a {@code no} command.
+   * That is not so if a new line has already overwritten it. FRR ignores the value in most
+   * negations, so {@code no neighbor X weight 5} would also remove a new {@code neighbor X weight
+   * 7}.
    *
+   * @param wanted the lines of the desired configuration
    * @param before what FRR showed before the new lines were sent
    */
   static boolean isNeeded(Part extra, ConfigLines wanted, ConfigLines before, ConfigLines now) {
@@ -21,7 +25,9 @@ final class ExtraRemoval {
     if (wanted.in(path).contains(line) || wanted.has(path, ConfigLines.negation(line))) {
       return false;
     }
-    // FRR merges some lines with their successors, and then shows one that nobody has sent.
+    // The old line counts as overwritten if it has disappeared, and FRR shows only old or desired
+    // lines for the same setting. Any other line means that FRR has merged the old line with the
+    // new one, so the old one must still be negated.
     boolean overwritten =
         before.has(path, line)
             && !now.has(path, line)
@@ -34,11 +40,14 @@ final class ExtraRemoval {
   }
 
   /**
-   * Returns the commands to try in turn, since some negations take fewer arguments than the line.
+   * Returns the {@code no} commands that may undo a {@code bgpextras} line, to be tried in order.
+   * Each has one argument fewer than the last, because FRR accepts some negations only without the
+   * line's values.
    */
   static List<String> attempts(Part extra) {
     String command = ConfigLines.normalize(extra.removal().get(0));
-    // Outside an instance, a shorter command would delete a whole list or route map.
+    // Shorten the command only for a setting inside "router bgp". At the top level, a shorter
+    // command would delete a whole list or route map.
     boolean isSetting = extra.kind() == Part.Kind.EXTRA && !extra.path().isEmpty();
     int shortest = ("no " + ExtraConfiguration.subject(command)).length();
     List<String> attempts = new ArrayList<>(List.of(command));
@@ -49,7 +58,13 @@ final class ExtraRemoval {
     return attempts;
   }
 
-  /** FRR shows no defaults. If it shows the negation, the line only stated the default. */
+  /**
+   * Returns whether negating a {@code bgpextras} line has turned off one of FRR's defaults. FRR
+   * does not display defaults, so if it displays the negation, the original line only stated the
+   * default. The caller must then send the original line again.
+   *
+   * @param after what FRR shows after the negation
+   */
   static boolean hasChangedDefault(Part extra, ConfigLines after) {
     return extra.removal().stream().anyMatch(negation -> after.has(extra.path(), negation));
   }

@@ -18,7 +18,10 @@ record ForeignInstance(
     neighbors = Set.copyOf(neighbors);
   }
 
-  /** Returns whether the header could be parsed. Otherwise Herald adds nothing to the instance. */
+  /**
+   * Returns whether Herald could parse the instance's {@code router bgp} line. If not, Herald adds
+   * no neighbors to the instance.
+   */
   boolean isReadable() {
     return asn != 0;
   }

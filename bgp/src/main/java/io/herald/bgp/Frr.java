@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to FRR's daemons that tracks Herald's parts of their configuration. After a daemon
- * restarts, every method throws and a new connection is needed.
+ * A connection to FRR's daemons bgpd and bfdd, which applies Herald's configuration and tracks what
+ * FRR has of it. After a daemon has restarted, the methods that talk to it throw an {@link
+ * IOException}, and the caller must connect again.
  */
 final class Frr implements AutoCloseable {
 
@@ -33,10 +34,17 @@ final class Frr implements AutoCloseable {
 
   private static final Pattern UP_TO_8_4 = Pattern.compile("frr version (7|8\\.[0-4])\\b.*");
 
-  /** A line can undo others, which the next round restores. */
+  /**
+   * The maximum number of times that {@link #apply} sends a diff and reads the result. One round
+   * may not suffice, because a command can remove other lines as a side effect, which the next
+   * round restores.
+   */
   private static final int MAX_ROUNDS = 4;
 
-  /** Networks are sent in batches, because a round trip takes milliseconds on a busy node. */
+  /**
+   * The number of {@code network} lines that are sent to bgpd without waiting for an answer.
+   * Waiting for each would be slow, because a round trip takes milliseconds on a busy node.
+   */
   static final int BATCH_SIZE = 200;
 
   private final int maxBatchSize;
@@ -53,9 +61,10 @@ final class Frr implements AutoCloseable {
   }
 
   /**
-   * Connects and reads the running configuration.
+   * Connects to FRR's daemons and reads their running configuration.
    *
-   * @param maxBatchSize how many networks are sent at once
+   * @param sockets the directory with the daemons' sockets
+   * @param maxBatchSize how many {@code network} lines are sent without waiting for an answer
    * @param exclusive whether only Herald uses this FRR
    */
   static Frr connect(Path sockets, Duration timeout, int maxBatchSize, boolean exclusive)
@@ -72,7 +81,10 @@ final class Frr implements AutoCloseable {
     }
   }
 
-  /** bfdd is optional: it runs only where BFD is used. */
+  /**
+   * Connects to bfdd if it is running and not connected yet. A failure is ignored, because only
+   * nodes that use BFD need bfdd.
+   */
   private void connectBfdd() {
     if (!daemons.containsKey(Daemon.BFDD) && Files.exists(bfddSocket)) {
       try {
@@ -114,15 +126,19 @@ final class Frr implements AutoCloseable {
   }
 
   /**
-   * Returns whether FRR drops a prefix from a route map's index when any list entry with it is
-   * removed, as it does up to version 8.4. The index must be turned off only there, because FRR 10
-   * then denies every route.
+   * Returns whether FRR is version 8.4 or older, and so has a bug in the prefix index that speeds
+   * up route maps. Removing one prefix list entry drops its prefix from the index, even if another
+   * entry has the same prefix. Herald turns the index off only in these versions, because FRR 10
+   * denies every route without it.
    */
   boolean hasFaultyPrefixIndex() {
     return applied.shown().in(List.of()).stream().anyMatch(UP_TO_8_4.asMatchPredicate());
   }
 
-  /** Returns what would have to change, as of the last read. */
+  /**
+   * Returns the changes that FRR needs to reach the desired configuration. It uses the last {@link
+   * #read}, and sends nothing.
+   */
   List<Change> differences(List<Part> desired) {
     return applied.diff(desired).all();
   }
@@ -132,9 +148,18 @@ final class Frr implements AutoCloseable {
     return applied.foreignInstances();
   }
 
-  /** A part that FRR rejects, lacks or does not remove. The text says which, without passwords. */
+  /**
+   * A piece of configuration that could not be applied: FRR rejected it, still lacks it, or did not
+   * remove it.
+   *
+   * @param text the message for users, without passwords
+   */
   record Refusal(Part part, String text) {
-    /** The settings of a refused neighbor are neither sent nor reported. */
+    /**
+     * Returns whether a change concerns the refused configuration itself or, if a neighbor was
+     * refused, one of Herald's settings for that neighbor. Such a change is neither sent nor
+     * reported separately.
+     */
     boolean covers(Change change) {
       Part other = change.part();
       return other.key().equals(part.key())
@@ -142,7 +167,10 @@ final class Frr implements AutoCloseable {
     }
   }
 
-  /** Sends changes and reads the result until FRR has {@code desired}, and returns what differs. */
+  /**
+   * Changes FRR's configuration to {@code desired}, and returns what could not be applied. It sends
+   * the diff and reads the result up to four times, until nothing differs.
+   */
   List<Refusal> apply(List<Part> desired) throws IOException {
     for (Part neighbor : desired.stream().filter(applied::lacksOnlyReceipt).toList()) {
       confirm(neighbor);
@@ -150,7 +178,10 @@ final class Frr implements AutoCloseable {
     return new ApplyRun(desired).run();
   }
 
-  /** Whether another round would not help, because FRR has refused the part or its neighbor. */
+  /**
+   * Returns whether FRR has already refused this change, or the neighbor or BGP instance that it
+   * belongs to. Trying the change again at once would not help.
+   */
   static boolean isSettled(Change change, List<Refusal> refusals) {
     return refusals.stream()
         .anyMatch(refusal -> refusal.covers(change) || change.part().isWithin(refusal.part()));
@@ -164,9 +195,10 @@ final class Frr implements AutoCloseable {
     private final List<Part> desired;
 
     /**
-     * The parts that FRR has refused so far in this call. {@link #send} adds to the list, and does
-     * not send those parts again, apart from {@code network} lines. {@link #removeAll} takes the
-     * extra lines off the list when they deserve another try.
+     * The configuration that FRR has refused so far in this call. {@link #send} adds to the list,
+     * and later rounds do not send those lines again, except for {@code network} lines. After
+     * removing a {@code bgpextras} line, {@link #removeAll} takes all {@code bgpextras} lines off
+     * the list, so that they are retried.
      */
     private final List<Refusal> refusals = new ArrayList<>();
 
@@ -179,7 +211,9 @@ final class Frr implements AutoCloseable {
         ConfigDiff diff = applied.diff(desired);
         if (diff.all().stream()
             .allMatch(change -> change.isNetwork() || isSettled(change, refusals))) {
-          // Reading is slow with thousands of networks, and they affect nothing else.
+          // Only "network" lines are left to send, so send them without reading the result. They
+          // affect no other lines, and reading the configuration is slow if it has thousands of
+          // them.
           send(diff.all().stream().filter(Change::isNetwork).toList());
           return refusals;
         }
@@ -239,7 +273,8 @@ final class Frr implements AutoCloseable {
       send(steps.stream().map(Change::removal).toList());
       read();
       for (Part extra : steps.stream().filter(part -> part.kind().isExtra()).toList()) {
-        // A new line may have been rejected only because it contradicted this one.
+        // Let the next round retry all refused bgpextras lines. FRR may have rejected one only
+        // because it contradicted the line that has just been removed.
         refusals.removeIf(refusal -> refusal.part().kind().isExtra());
         applied.distrustUnshown();
         if (ExtraRemoval.hasChangedDefault(extra, applied.shown())) {
@@ -266,7 +301,11 @@ final class Frr implements AutoCloseable {
     }
   }
 
-  /** Groups consecutive networks of one context. Every other change is a batch of its own. */
+  /**
+   * Splits the changes into batches, keeping their order. Consecutive {@code network} lines of the
+   * same BGP instance and address family share a batch, and every other change is a batch of its
+   * own.
+   */
   private List<List<Change>> batches(List<Change> changes) {
     List<List<Change>> all = new ArrayList<>();
     for (Change change : changes) {
@@ -284,7 +323,11 @@ final class Frr implements AutoCloseable {
     return all;
   }
 
-  /** Pipelining is safe: if the context cannot be entered, FRR rejects the network lines too. */
+  /**
+   * Adds and removes a batch of {@code network} lines, and returns the additions that FRR rejects.
+   * It is safe to send them without waiting for answers: if the preceding {@code router bgp} line
+   * fails, FRR rejects the {@code network} lines too.
+   */
   private List<Refusal> applyNetworks(List<Change> changes) throws IOException {
     List<String> lines = new ArrayList<>(changes.get(0).part().path());
     int first = lines.size();
@@ -316,7 +359,10 @@ final class Frr implements AutoCloseable {
     return refusals;
   }
 
-  /** Returns the neighbors that are removed for good, as opposed to recreated. */
+  /**
+   * Returns the neighbors that these changes remove permanently, by themselves or with their BGP
+   * instance. Neighbors that are only recreated with new settings are not included.
+   */
   private List<Part> removedNeighbors(List<Change> changes) {
     return changes.stream()
         .filter(change -> change.desired().isEmpty())
@@ -340,7 +386,8 @@ final class Frr implements AutoCloseable {
       remove(old.get());
     }
     Optional<String> refusal = create(desired);
-    // Roll back, unless the old part was only read from FRR and its lines are unknown.
+    // If FRR refused the new lines, restore the old ones. That is impossible if the old lines are
+    // unknown, as for a neighbor that an earlier speaker created.
     if (refusal.isPresent() && old.isPresent() && !old.get().lines().isEmpty()) {
       boolean restored = create(old.get()).isEmpty();
       if (!restored && desired.kind().isExtra() && !applied.shown().has(old.get())) {
@@ -364,7 +411,8 @@ final class Frr implements AutoCloseable {
     if (rejection.isEmpty()) {
       confirm(part);
     } else if (rejection.get().index() > part.path().size()) {
-      // If the part's first line had failed, its removal would delete something else.
+      // FRR accepted the first line but rejected a later one, so remove the incomplete block. If
+      // the first line had failed, the removal command could delete something that is not Herald's.
       configure(part, part.removal());
       forget(part);
     }
@@ -379,7 +427,8 @@ final class Frr implements AutoCloseable {
   }
 
   private void remove(Part part) throws IOException {
-    // Entering an instance that is gone would create it.
+    // Send no removal command if the enclosing block no longer exists, because entering "router
+    // bgp" would create the instance again.
     boolean hasContext =
         part.path().isEmpty() || applied.shown().has(List.of(), part.path().get(0));
     if (part.removal().isEmpty() || !hasContext || !daemons.containsKey(part.kind().daemon)) {
@@ -392,7 +441,8 @@ final class Frr implements AutoCloseable {
         return;
       }
     }
-    // A line that FRR keeps also keeps its receipt, so that it is reported and tried again.
+    // FRR rejected every removal command. Drop the ownership marker only if the line is gone
+    // anyway. Otherwise the marker stays, so that Herald reports the line and tries again.
     if (part.kind().isExtra() && !applied.shown().has(part.path(), part.firstLine())) {
       forget(part);
     }
@@ -406,13 +456,19 @@ final class Frr implements AutoCloseable {
     applied.removed(part);
   }
 
-  /** Sends lines in the part's context. */
+  /**
+   * Enters the context of {@code part}, such as {@code router bgp 64512}, and sends the lines
+   * there. Returns the first line that FRR rejects, if any.
+   */
   private Optional<Rejection> configure(Part part, List<String> lines) throws IOException {
     return client(part.kind().daemon)
         .configure(Stream.concat(part.path().stream(), lines.stream()).toList());
   }
 
-  /** Omits passwords, because the text appears in logs and events. */
+  /**
+   * Returns the message for a line that FRR has rejected with {@code answer}. Passwords are
+   * redacted, because the message appears in logs and events.
+   */
   static String refusal(Part part, String line, String answer) {
     return "FRR refuses %s: %s"
         .formatted(quoted(part, line), SecretText.redact(answer.replaceAll("\\s+", " ")));
@@ -427,7 +483,8 @@ final class Frr implements AutoCloseable {
   String neighbors() throws IOException {
     VtyClient bfd = daemons.get(Daemon.BFDD);
     if (bfd != null) {
-      // This no-op detects that bfdd has stopped and lost its profiles.
+      // Send a command without effect, which throws if bfdd has stopped. The caller then connects
+      // again, and restores the BFD profiles that bfdd has lost.
       bfd.ask("enable");
     }
     return daemons.get(Daemon.BGPD).ask("show bgp vrf all neighbors json").text();

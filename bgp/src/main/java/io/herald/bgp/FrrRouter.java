@@ -19,38 +19,58 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reconciles the node's FRR with the desired routing, through the sockets of its daemons.
+ * Keeps the node's FRR configured with the desired BGP peers and routes, through the sockets of
+ * FRR's daemons.
  *
- * <p>One thread does all the work. It runs when the desired routing changes, and periodically to
- * detect a restart of FRR. In both cases it sends the diff from FRR's running configuration.
+ * <p>One thread does all the work. It sends FRR a diff whenever the desired routing changes. It
+ * also polls the sessions, and repairs the configuration after FRR has restarted or somebody else
+ * has changed it. Lines that FRR refuses are reported, and retried with exponential backoff.
+ *
+ * <p>An FRR that is starting may still be loading its own files. The router therefore waits until
+ * watchfrr reports that they are loaded, and gives an FRR without any BGP configuration a short
+ * delay.
  */
 public final class FrrRouter implements Router {
 
   private static final Logger log = LoggerFactory.getLogger(FrrRouter.class);
 
-  /** The time that a new sidecar FRR gets to learn the node's addresses from zebra. */
+  /**
+   * The time to wait before configuring a sidecar FRR that has just started, so that bgpd first
+   * receives the node's addresses from zebra.
+   */
   private static final Duration EXCLUSIVE_STARTUP = Duration.ofSeconds(1);
 
-  /** The time that a shared FRR gets to load its files, in case it has no watchfrr to ask. */
+  /**
+   * The time to wait before configuring a node's own FRR that has no BGP configuration. That FRR
+   * may still be loading its files, and Herald cannot tell unless watchfrr runs.
+   */
   private static final Duration SHARED_STARTUP = Duration.ofSeconds(5);
 
-  /** The interval between connection attempts while the node has no peers. */
+  /** The interval between attempts to connect to FRR while the node has no BGP peers. */
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
 
-  /** The interval between checks for external changes to the configuration. */
+  /**
+   * The interval between checks whether somebody else has changed Herald's configuration in FRR.
+   */
   private static final Duration DRIFT_INTERVAL = Duration.ofSeconds(5);
 
-  /** The delay between a change and reading it back, as more changes may follow. */
+  /**
+   * The delay between sending a change to FRR and reading the configuration back to verify it. A
+   * burst of changes thus causes only one read.
+   */
   private static final Duration VERIFY_DELAY = Duration.ofSeconds(1);
 
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
 
+  /** The stages of the router's life cycle, in order. */
   private enum Phase {
-    /** No routing has arrived yet, so FRR keeps what the previous speaker configured. */
+    /** No peers and routes have been set yet, so FRR keeps what the previous speaker configured. */
     WAITING_FOR_ROUTING,
-    /** The router keeps FRR in line with the latest routing. */
+    /** The router keeps FRR configured with the latest peers and routes. */
     RUNNING,
-    /** {@link FrrRouter#leave} is removing Herald's configuration, and new routings are ignored. */
+    /**
+     * {@link FrrRouter#leave} is removing Herald's configuration, and further updates are ignored.
+     */
     LEAVING
   }
 
@@ -63,7 +83,10 @@ public final class FrrRouter implements Router {
    */
   private record OutOfSync() implements SyncState {}
 
-  /** A state in which a routing has been sent to FRR, and no drift has been detected since. */
+  /**
+   * A state in which peers and routes have been sent to FRR, and no external change to them has
+   * been detected since.
+   */
   private sealed interface Applied extends SyncState {
     NodeRouting routing();
   }
@@ -113,7 +136,10 @@ public final class FrrRouter implements Router {
     this.retry = settings.retryInterval();
   }
 
-  /** Starts the router. FRR need not be running yet, and is left alone until the first apply. */
+  /**
+   * Starts the router's thread. FRR need not be running yet, and is not contacted before the first
+   * call of {@link #apply}.
+   */
   public static Router start(FrrSettings settings, RouterListener listener) {
     FrrRouter router = new FrrRouter(settings, listener);
     long tick = Math.max(1, settings.pollInterval().toMillis() / 4);
@@ -131,7 +157,8 @@ public final class FrrRouter implements Router {
       phase = Phase.RUNNING;
     }
     try {
-      // In a burst, the first run applies the newest routing and the others have nothing to do.
+      // Wake the router's thread. After a burst of calls, the first task applies the newest
+      // routing, and the remaining tasks find nothing to do.
       thread.execute(this::work);
     } catch (RejectedExecutionException e) {
       log.debug("ignoring a routing update after shutdown", e);
@@ -153,7 +180,10 @@ public final class FrrRouter implements Router {
     }
   }
 
-  /** Never throws, because the executor would not run it again. */
+  /**
+   * Runs one iteration of the router's loop. After any failure, it reports the problem and closes
+   * the connection to FRR. It never throws, because the executor would then stop scheduling it.
+   */
   private void work() {
     try {
       if (phase != Phase.WAITING_FOR_ROUTING) {
@@ -161,17 +191,17 @@ public final class FrrRouter implements Router {
       }
     } catch (IOException e) {
       if (e instanceof SocketTimeoutException) {
-        // FRR does not guarantee answers to pipelined commands, so the next connection sends them
-        // one at a time.
+        // Make the next connection send commands one at a time. The timeout may mean that FRR has
+        // dropped commands that were sent before it had answered the previous one.
         batchSize = 1;
       }
       disconnect(
           "FRR does not answer in %s: %s; check that bgpd runs and Herald may open its socket"
               .formatted(settings.sockets(), e.getMessage()));
     } catch (RuntimeException | Error e) {
-      String cause = "cannot drive FRR: " + e;
+      String cause = "unexpected error while configuring FRR: " + e;
       if (!cause.equals(problem)) {
-        log.error("cannot drive FRR; trying again", e);
+        log.error("unexpected error while configuring FRR; trying again", e);
       }
       disconnect(cause);
     }
@@ -201,7 +231,8 @@ public final class FrrRouter implements Router {
     }
     boolean changed = !isApplied(desired);
     if (changed && state instanceof Applied && refused.isEmpty()) {
-      // Fast path: clients are waiting for this change, so do not read the configuration first.
+      // Fast path: send the change without reading FRR's configuration first, because clients are
+      // waiting for the route. A full reconciliation follows, and reports any refused lines.
       rendering = render(desired, frr);
       frr.apply(rendering.parts());
       state = new Unverified(desired, now);
@@ -230,7 +261,10 @@ public final class FrrRouter implements Router {
     return twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
   }
 
-  /** Reads FRR's configuration and sends the diff. */
+  /**
+   * Runs a full reconciliation: reads FRR's configuration, sends the diff to the desired routing,
+   * and reports what could not be applied.
+   */
   private void reconcile(Frr frr, NodeRouting desired) throws IOException {
     frr.read();
     rendering = render(desired, frr);
@@ -277,7 +311,11 @@ public final class FrrRouter implements Router {
     }
   }
 
-  /** Detects drift. A reload resets FRR to its configuration file, which may be outdated. */
+  /**
+   * Reads FRR's configuration, and requests a full reconciliation if it no longer matches what
+   * Herald applied. A reload of FRR causes such drift, because it restores the configuration file.
+   * Lines that FRR has refused do not count.
+   */
   private void checkDrift(Frr frr) throws IOException {
     if (state instanceof Applied applied) {
       frr.read();
@@ -295,7 +333,7 @@ public final class FrrRouter implements Router {
       frr.close();
       frr = null;
     }
-    // A node without BGP peers does not need FRR.
+    // Report the failure only if the node has BGP peers, because it does not need FRR otherwise.
     reportProblem(latest.peers().isEmpty() ? "" : cause);
     reportSessions(Sessions.unknown(rendering.peers()));
   }
@@ -331,7 +369,7 @@ public final class FrrRouter implements Router {
 
   @Override
   public void close() {
-    // Do not interrupt the thread, which could leave a neighbor half configured.
+    // Let the router's thread finish its work. An interrupt could leave a neighbor half configured.
     thread.shutdown();
     try {
       if (!thread.awaitTermination(settings.answerTimeout().toMillis(), TimeUnit.MILLISECONDS)) {

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Where a node's FRR is found, and how often it is polled.
+ * The settings for configuring and polling a node's FRR.
  *
  * @param sockets the directory with the daemons' sockets, such as {@code bgpd.vty}
  * @param exclusive whether only Herald uses this FRR, as with the sidecar
- * @param pollInterval the interval between polls of the sessions
+ * @param pollInterval the interval between polls of the BGP sessions
  * @param answerTimeout how long a daemon may take to answer one command
- * @param retryInterval the initial delay before a rejected part is retried
+ * @param retryInterval the initial delay before lines that FRR has rejected are sent again
  * @param routerId the router ID to use if no BGPPeer sets one; empty to let FRR choose
  */
 public record FrrSettings(

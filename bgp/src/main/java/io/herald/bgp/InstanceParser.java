@@ -11,16 +11,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses one {@code router bgp} block of the running configuration and finds Herald's lines in it.
- * The keys of its parts do not depend on the notation of the AS number.
+ * Parses one {@code router bgp} block of FRR's running configuration, and finds Herald's neighbors
+ * and {@code network} lines in it. The results are the same whether FRR shows the AS number as
+ * {@code 65546} or as {@code 1.10}.
  */
 final class InstanceParser {
 
-  /** FRR 9 and later can append {@code as-notation}. */
+  /**
+   * Matches the first line of a BGP instance. Group 1 is the AS number and group 2 the VRF. FRR 9
+   * and later can append {@code as-notation}.
+   */
   private static final Pattern HEADER =
       Pattern.compile("router bgp (\\S+)(?: vrf (\\S+))?(?: as-notation \\S+)?");
 
-  /** A view is a routing table without a VRF, so it cannot conflict with Herald's peers. */
+  /**
+   * Matches the first line of a BGP view. Herald ignores views: they belong to no VRF, so they
+   * cannot conflict with Herald's peers.
+   */
   private static final Pattern VIEW = Pattern.compile("router bgp \\S+ view .*");
 
   private static final Pattern VRF = Pattern.compile(".* vrf (\\S+).*");
@@ -29,7 +36,10 @@ final class InstanceParser {
   private static final Pattern NETWORK =
       Pattern.compile("network (\\S+) route-map (" + Markers.HERALD + "-\\d+)");
 
-  /** Matches lines that only structure the block. */
+  /**
+   * Matches the lines that configure nothing: separators, and the lines that enter or leave an
+   * address family.
+   */
   private static final Pattern STRUCTURE =
       Pattern.compile("|!|exit|address-family ipv[46] unicast|exit-address-family");
 
@@ -42,16 +52,25 @@ final class InstanceParser {
   private final long asn;
   private final Set<String> neighbors = new HashSet<>();
 
-  /** The lines that belong neither to a neighbor nor to Herald. */
+  /**
+   * The lines of the {@code router bgp} block that neither configure a neighbor nor are among those
+   * that Herald generates. They come from an administrator or from {@code bgpextras}.
+   */
   private final Set<String> otherLines = new HashSet<>();
 
   private boolean marked;
   private boolean checksNetworks = true;
 
-  /** Herald's parts of the block. */
+  /**
+   * Herald's neighbors, their BFD settings and Herald's {@code network} lines in this {@code router
+   * bgp} block.
+   */
   final List<Part> parts = new ArrayList<>();
 
-  /** The settings of the instance and of each of Herald's sessions, by part key. */
+  /**
+   * The lines that are checked for external changes, by {@link Part#key}: Herald's settings of the
+   * BGP instance, and the session settings of each of Herald's neighbors.
+   */
   final Map<String, Set<String>> lines = new HashMap<>();
 
   private InstanceParser(String header, String vrf, long asn) {
@@ -60,7 +79,11 @@ final class InstanceParser {
     this.asn = asn;
   }
 
-  /** Parses a block. Returns empty for a view, or a block that is not a BGP instance. */
+  /**
+   * Parses one top-level block of FRR's running configuration. Returns empty if the block is not a
+   * BGP instance, or is a BGP view. Neighbors whose keys are in the given set count as Herald's
+   * even without Herald's description.
+   */
   static Optional<InstanceParser> read(String header, List<String> body, Set<String> made) {
     if (!header.startsWith("router bgp ") || VIEW.matcher(header).matches()) {
       return Optional.empty();
@@ -74,7 +97,10 @@ final class InstanceParser {
     return Optional.of(new InstanceParser(header, vrf.matches() ? vrf.group(1) : "", 0));
   }
 
-  /** Returns an instance without lines, or empty if the line is not a readable header. */
+  /**
+   * Parses only the AS number and the VRF of a {@code router bgp} line. Returns empty for any other
+   * line, or if the AS number cannot be read.
+   */
   static Optional<InstanceParser> ofHeader(String header) {
     Matcher known = HEADER.matcher(header);
     if (!known.matches()) {
@@ -169,11 +195,13 @@ final class InstanceParser {
   }
 
   /**
-   * Returns the instance as a foreign one, or empty if Herald created it and it contains only
-   * Herald's lines. Herald may then remove it with its last neighbor.
+   * Returns the BGP instance as one that Herald does not own, or empty if Herald owns it and may
+   * remove it with its last neighbor. Herald owns an instance that it created, unless somebody else
+   * has added lines to it in a shared FRR.
    *
-   * @param extras the instance's lines from the extra configuration
-   * @param exclusive whether only Herald uses this FRR, so that unknown lines are reworded extras
+   * @param extras the {@code bgpextras} lines that Herald has applied to the instance
+   * @param exclusive whether only Herald uses this FRR. Unknown lines are then {@code bgpextras}
+   *     lines that FRR has reworded.
    */
   Optional<ForeignInstance> asForeign(Set<String> extras, boolean exclusive) {
     Set<String> foreign = new HashSet<>(neighbors);

@@ -4,16 +4,29 @@ import io.herald.model.net.IpFamily;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 
-/** The names that identify Herald's parts in an FRR configuration that others may share. */
+/**
+ * The names and lines by which Herald recognizes its own configuration in an FRR that others may
+ * use too. Herald treats every route map and BFD profile whose name begins with {@code herald-} as
+ * its own, and removes it when it is unused.
+ */
 final class Markers {
 
-  /** The prefix of route map names, BFD profile names and neighbor descriptions. */
+  /**
+   * The prefix of the names of Herald's route maps and BFD profiles, and of the descriptions of its
+   * neighbors.
+   */
   static final String HERALD = "herald";
 
-  /** This empty peer group marks a BGP instance that Herald created. */
+  /**
+   * The line that marks a BGP instance as created by Herald. It defines a peer group without
+   * members, which has no effect.
+   */
   static final String INSTANCE = "neighbor " + HERALD + " peer-group";
 
-  /** The route map that denies all routes. */
+  /**
+   * The name of the route map that denies all routes. It is the default inbound filter of Herald's
+   * neighbors.
+   */
   static final String INBOUND = HERALD + "-in";
 
   private static final int MAX_PROFILE_LENGTH = 63;
@@ -25,7 +38,10 @@ final class Markers {
     return HERALD + "-to-" + peer;
   }
 
-  /** Returns the name of the route map that tags all prefixes with the same attributes. */
+  /**
+   * Returns the name of a route map that sets a tag, such as {@code herald-17}. All prefixes with
+   * the same BGP attributes use the same {@code number}; see {@link RouteMaps}.
+   */
   static String tagging(int number) {
     return HERALD + "-" + number;
   }

@@ -5,13 +5,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * FRR outlives the speaker, and rewords what it is sent. So Herald notes what it has applied in the
- * descriptions of unused route maps: each extra line, and a checksum of each session's settings.
+ * Records in FRR's own configuration what Herald has applied, so that a restarted speaker can tell
+ * which lines are Herald's and whether they are up to date. The lines alone do not show this,
+ * because FRR rewords some of them.
+ *
+ * <p>An ownership marker is the description of a route map that nothing uses. Each {@code
+ * bgpextras} line has a marker that names the line, and each neighbor has one with a checksum of
+ * its session settings.
  */
 final class OwnershipMarkers {
   private static final String EXTRA = "route-map " + Markers.HERALD + "-extra-";
 
-  /** Earlier releases know only the prefix above, and delete the others as unused route maps. */
+  /**
+   * The prefix of the ownership markers of {@code bgpextras} lines for bfdd. It differs from {@link
+   * #EXTRA} for the sake of downgrades: earlier releases know only that prefix, and simply delete
+   * other markers as unused route maps.
+   */
   private static final String EXTRA_BFD = "route-map " + Markers.HERALD + "-bfd-extra-";
 
   private static final String SESSION = "route-map " + Markers.HERALD + "-session-";
@@ -19,7 +28,10 @@ final class OwnershipMarkers {
 
   private OwnershipMarkers() {}
 
-  /** Returns the route map entry for a part, if it needs one. */
+  /**
+   * Returns the first line of the route map that holds the ownership marker of a neighbor or a
+   * {@code bgpextras} line. Returns empty for other kinds of configuration, which have no marker.
+   */
   static Optional<String> header(Part part) {
     return switch (part.kind()) {
       case EXTRA -> header(EXTRA, ExtraConfiguration.place(part));
@@ -33,7 +45,10 @@ final class OwnershipMarkers {
     return Optional.of(prefix + Markers.checksum(name) + " deny 1");
   }
 
-  /** Returns the commands for bgpd that note the part. They contain no password. */
+  /**
+   * Returns the bgpd commands that create the ownership marker of a neighbor or a {@code bgpextras}
+   * line. They contain no password.
+   */
   static List<String> lines(Part part) {
     String text =
         part.kind().isExtra()
@@ -46,7 +61,10 @@ final class OwnershipMarkers {
     return header.startsWith(EXTRA) || header.startsWith(EXTRA_BFD);
   }
 
-  /** Returns the note in the body of a route map entry. */
+  /**
+   * Returns the text of an ownership marker, which is the {@code description} among the lines of
+   * its route map entry.
+   */
   static Optional<String> text(Collection<String> body) {
     return body.stream()
         .filter(line -> line.startsWith(DESCRIPTION))

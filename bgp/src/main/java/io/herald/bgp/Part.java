@@ -4,13 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A part of FRR's configuration that is added and removed as a whole.
+ * A piece of FRR's configuration that Herald adds and removes as a whole, such as a neighbor, a
+ * route map entry or a {@code network} line.
  *
- * @param key identifies the part among those that FRR can hold at the same time
- * @param path the lines that enter its context, such as {@code router bgp 64512}
- * @param lines the commands that create it
- * @param removal the commands that remove it
- * @param identity a fingerprint of the lines, to compare with the running configuration
+ * @param key identifies the part: two parts with the same key cannot be in FRR at the same time
+ * @param path the lines that enter the part's context, such as {@code router bgp 64512}
+ * @param lines the commands that create the part
+ * @param removal the commands that remove the part
+ * @param identity a fingerprint of the contents. A part is sent again if FRR's copy has another
+ *     one.
  */
 record Part(
     Kind kind,
@@ -27,24 +29,37 @@ record Part(
     BFDD
   }
 
-  /** Parts are removed in the reverse of this order, so that none is missing while it is in use. */
+  /**
+   * The kinds of FRR configuration, ordered so that each comes before the kinds that use it.
+   * Removals run in the reverse order, so that a route map, for example, stays until no neighbor
+   * refers to it.
+   */
   enum Kind {
     BFD_PROFILE(Daemon.BFDD, true),
     POLICY(Daemon.BGPD, false),
     INSTANCE(Daemon.BGPD, true),
-    /** Networks precede neighbors, so that a neighbor's first update is complete. */
+    /**
+     * A {@code network} line, which originates a prefix. These lines are created before the
+     * neighbors, so that a neighbor's first update contains all routes.
+     */
     NETWORK(Daemon.BGPD, true),
     NEIGHBOR(Daemon.BGPD, false),
-    /** A line that every neighbor has, and that can change while its session stays up. */
+    /**
+     * A neighbor's setting that can change without resetting the session, such as its connect timer
+     * or its route maps. It is only ever overwritten, and disappears with the neighbor.
+     */
     SETTING(Daemon.BGPD, true),
-    /** A neighbor's use of a BFD profile. */
+    /** The lines that turn BFD on for a neighbor and select its BFD profile. */
     BFD(Daemon.BGPD, true),
     EXTRA(Daemon.BGPD, true),
     EXTRA_BFD(Daemon.BFDD, true);
 
     final Daemon daemon;
 
-    /** Whether new lines overwrite the old ones, so that no removal is needed. */
+    /**
+     * True if sending the new lines replaces the old ones in FRR. If false, the old version must be
+     * removed first.
+     */
     final boolean overwritten;
 
     Kind(Daemon daemon, boolean overwritten) {
@@ -76,7 +91,11 @@ record Part(
         String.join("\n", body.stream().sorted().toList()));
   }
 
-  /** Returns a prefix that a BGP instance originates, tagged by a route map. */
+  /**
+   * Returns the {@code network} line that makes a BGP instance originate a prefix.
+   *
+   * @param mark the name of the route map that tags the prefix
+   */
   static Part network(String instance, String family, String prefix, String mark) {
     return new Part(
         Kind.NETWORK,
@@ -87,17 +106,27 @@ record Part(
         mark);
   }
 
-  /** Returns a part that exists in FRR, but whose contents are unknown. */
+  /**
+   * Returns a block that exists in FRR, but of which only the first line is known. It differs from
+   * every desired block, so it is either sent again or removed.
+   */
   static Part unknown(Kind kind, String header, List<String> path) {
     return new Part(kind, header, path, List.of(), List.of("no " + header), UNKNOWN);
   }
 
-  /** Returns this part marked as changed externally, so that it is applied again. */
+  /**
+   * Returns a copy that differs from every desired part, so that the next diff sends the lines
+   * again. It stands for configuration that somebody else has changed in FRR.
+   */
   Part altered() {
     return new Part(kind, key, path, lines, removal, UNKNOWN);
   }
 
-  /** Returns this part for removal with its neighbor or instance, which needs no command. */
+  /**
+   * Returns a copy without removal commands, for a {@code bgpextras} line that has been overwritten
+   * or disappears with its neighbor or BGP instance. Removing the copy deletes only the line's
+   * ownership marker.
+   */
   Part withoutRemoval() {
     return new Part(kind, key, path, lines, List.of(), identity);
   }
@@ -106,7 +135,10 @@ record Part(
     return new Part(kind, key, path, others, removal, identity);
   }
 
-  /** Returns a neighbor's identity without its password. */
+  /**
+   * Returns the first line of {@link #identity}. For a neighbor, this is the checksum of its
+   * session settings, without the password that follows in the second line.
+   */
   String checksum() {
     return identity.lines().findFirst().orElse("");
   }
@@ -120,7 +152,10 @@ record Part(
     return lines.get(0);
   }
 
-  /** Returns whether this part belongs to an instance or a neighbor, and so is removed with it. */
+  /**
+   * Returns whether these lines belong to {@code owner}, a BGP instance or a neighbor, so that FRR
+   * deletes them together with it.
+   */
   boolean isWithin(Part owner) {
     if (path.isEmpty()) {
       return false;
@@ -139,7 +174,7 @@ record Part(
     return kind.isExtra() ? ConfigLines.normalize(path.get(0)) : path.get(0);
   }
 
-  /** Omits the lines, which may contain passwords. */
+  /** Returns the kind and the key, but not the lines, which may contain passwords. */
   @Override
   public String toString() {
     return kind + " " + key;

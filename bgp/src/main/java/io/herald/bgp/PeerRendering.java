@@ -15,13 +15,23 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Renders one BGP peer as an FRR neighbor. */
+/**
+ * Renders one BGPPeer as the configuration of an FRR neighbor. A change to a setting that needs a
+ * new session makes Herald remove the neighbor and create it again. Other settings are changed
+ * while the session stays up.
+ */
 final class PeerRendering {
 
-  /** FRR's default of 180 s would keep a dead node's routes for twice as long. */
+  /**
+   * The hold time of a BGPPeer that sets none. With FRR's default of 180 s, routers would keep a
+   * dead node's routes for twice as long.
+   */
   private static final Duration HOLD_TIME = Duration.ofSeconds(90);
 
-  /** With FRR's default, a restarted router could be without routes for 120 s. */
+  /**
+   * The interval between connection attempts for a BGPPeer that sets no {@code connectTime}. With
+   * FRR's default, a router that has restarted could be without the node's routes for 120 s.
+   */
   private static final Duration CONNECT_TIME = Duration.ofSeconds(10);
 
   /** Matches the settings of a neighbor that take effect only in a new session. */
@@ -33,18 +43,25 @@ final class PeerRendering {
               + "|\\S*addpath\\S*|route-\\S+-client|extended-optional-parameters)( .*)?");
 
   /**
-   * Keeps a copy of the received routes, so that a changed filter applies to them. A router with
-   * FRR 8.4 ignores requests to send them again unless the session has graceful restart. For the
-   * same reason, only a new session fills the copy.
+   * The setting that makes FRR keep a copy of the routes that a neighbor sends, so that a changed
+   * inbound filter can be applied to them. Route refresh is no substitute: a neighbor that runs FRR
+   * 8.4 ignores it unless the session has graceful restart. For the same reason, the copy fills
+   * only in a new session, so turning this setting on resets the session.
    */
   private static final String KEEP_RECEIVED = "soft-reconfiguration inbound";
 
-  /** The description of a neighbor while it is being created. */
+  /**
+   * The word in a neighbor's description while Herald is still creating the neighbor. A speaker
+   * that finds it in FRR creates the neighbor again.
+   */
   static final String UNFINISHED = "unfinished";
 
   private PeerRendering() {}
 
-  /** Returns the neighbor, followed by those of its settings that can change without a reset. */
+  /**
+   * Returns the FRR configuration for a peer: first the neighbor itself, and then separately each
+   * setting that can change without resetting the session.
+   */
   static List<Part> render(BgpPeer peer, ExtraConfiguration extra) {
     String instance = Markers.instance(peer.myAsn(), peer.vrf());
     List<String> lines = lines(peer, extra);
@@ -75,7 +92,10 @@ final class PeerRendering {
     return parts;
   }
 
-  /** Returns Herald's and the extra lines whose change needs a new session. */
+  /**
+   * Returns those lines of a neighbor whose change requires a new session, both Herald's own and
+   * those from {@code bgpextras}.
+   */
   private static List<String> sessionLines(Part neighbor, ExtraConfiguration extra) {
     ConfigLines own = ConfigLines.of(List.of(neighbor));
     return Stream.concat(
@@ -94,7 +114,11 @@ final class PeerRendering {
     return SESSION_SETTING.matcher(ConfigLines.normalize(line)).matches();
   }
 
-  /** A setting that an extra line overrides is left out, so that the two do not alternate. */
+  /**
+   * Returns a neighbor's settings that can change while its session stays up, such as its route
+   * maps and its BFD profile. A setting that a {@code bgpextras} line overrides is left out,
+   * because Herald would otherwise keep switching between the two values.
+   */
   private static List<Part> liveSettings(BgpPeer peer, String instance, ExtraConfiguration extra) {
     String prefix = "neighbor " + neighbor(peer) + " ";
     List<Part> parts = new ArrayList<>();
@@ -134,7 +158,7 @@ final class PeerRendering {
     return new Part(Part.Kind.SETTING, path + line, path, List.of(line), List.of(), line);
   }
 
-  /** Returns the part that makes a neighbor use one of Herald's BFD profiles. */
+  /** Returns the lines that turn BFD on for a neighbor, with one of Herald's BFD profiles. */
   static Part bfd(String instance, String neighbor, String profile) {
     String line = "neighbor " + neighbor + " bfd";
     return new Part(
@@ -151,7 +175,9 @@ final class PeerRendering {
   }
 
   /**
-   * Earlier releases recreate a neighbor unless its description has the checksum of these lines.
+   * Returns the commands that create the peer's neighbor in FRR. The last one sets a description
+   * with a checksum of the settings. Keep these commands stable: after a downgrade, an earlier
+   * release resets the session unless it computes the same checksum.
    */
   private static List<String> lines(BgpPeer peer, ExtraConfiguration extra) {
     String neighbor = neighbor(peer);
@@ -175,7 +201,8 @@ final class PeerRendering {
       }
       lines.add("exit-address-family");
     }
-    // The temporary description marks the neighbor as Herald's, in case the speaker dies midway.
+    // Give the neighbor a temporary description right after its first line. If the speaker dies
+    // midway, the next one then recognizes the incomplete neighbor as Herald's.
     String description = prefix + "description " + Markers.HERALD + " ";
     String identity = Markers.checksum(String.join("\n", lines)) + " " + peer.name();
     lines.add(1, description + UNFINISHED);
@@ -188,17 +215,22 @@ final class PeerRendering {
     return lines;
   }
 
-  /** Returns the neighbor as it is read from FRR if an earlier release has created it. */
+  /**
+   * Returns the neighbor as Herald would read it from FRR if an earlier release had created it.
+   * Those releases wrote no ownership marker for neighbors, so the checksum is the one in the
+   * neighbor's description.
+   */
   static Part withoutReceipt(Part neighbor) {
     String description = neighbor.lines().get(neighbor.lines().size() - 1);
     return neighbor.withChecksum(description.replaceFirst(".*? description \\S+ ", ""));
   }
 
   /**
-   * Returns the part for one of Herald's neighbors.
+   * Returns the {@link Part} for one of Herald's neighbors.
    *
-   * @param checksum stands for the settings of its session, except the password
-   * @param password empty if there is none
+   * @param checksum a checksum of the settings whose change requires a new session, except the
+   *     password
+   * @param password the session's password, or an empty string
    */
   static Part part(
       String instance,
@@ -221,8 +253,10 @@ final class PeerRendering {
   }
 
   /**
-   * MetalLB's users accept routes by defining its inbound route map in the extra configuration. If
-   * FRR rejects that, the map is missing, and FRR denies all routes.
+   * Returns the name of the peer's inbound route map. As with MetalLB, this is {@code ADDRESS-in}
+   * if {@code bgpextras} defines that route map, and otherwise Herald's map that denies all routes.
+   * If FRR rejects the user's definition, the neighbor refers to a missing map, and FRR denies all
+   * routes too.
    */
   private static String inbound(BgpPeer peer, ExtraConfiguration extra) {
     String name = neighbor(peer) + (peer.vrf().isEmpty() ? "" : "-" + peer.vrf()) + "-in";
@@ -246,12 +280,14 @@ final class PeerRendering {
       if (peer.ebgpMultiHop()) {
         settings.add("ebgp-multihop");
       } else if (!at.address().isIpv4()) {
-        // A node whose address is a /128 has no subnet that contains the neighbor.
+        // Do not require an IPv6 neighbor to be in a connected subnet. A node whose address is a
+        // /128 has no subnet that contains the neighbor.
         settings.add("disable-connected-check");
       }
     }
-    // By default FRR advertises graceful restart helper mode. Some routers mistake that for the
-    // full capability, and keep a dead node's routes for two minutes.
+    // Disable graceful restart explicitly unless the peer enables it. By default FRR advertises
+    // helper mode, which some routers mistake for the full capability. They would then keep a dead
+    // node's routes for two minutes.
     settings.add(peer.gracefulRestart() ? "graceful-restart" : "graceful-restart-disable");
     peer.bfdProfile()
         .ifPresent(

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Validates a BGPPeer as a node would, without needing FRR. */
+/**
+ * Validates BGPPeers with the same rules that a speaker applies, but without FRR, so that {@code
+ * kubectl herald} can check them.
+ */
 public final class PeerRules {
 
   private PeerRules() {}
@@ -20,12 +23,19 @@ public final class PeerRules {
     return refusals(List.of(peer)).values().stream().findFirst();
   }
 
-  /** Returns the valid peers that one node cannot have with the others, by name. */
+  /**
+   * Returns the peers that a node would refuse if it had all of these, by name, with the reasons.
+   * For example, two peers in one VRF must not differ in {@code myASN}. Peers that are invalid by
+   * themselves are ignored.
+   */
   public static Map<String, PeerRefusal> conflicts(List<BgpPeer> peers) {
     return refusals(peers.stream().filter(peer -> refusal(peer).isEmpty()).toList());
   }
 
-  /** Returns a node's routing as if the peers' Secrets and BFD profiles existed. */
+  /**
+   * Returns a node's routing with these peers and no routes, in which placeholders stand for the
+   * peers' Secrets and BFD profiles. The peers can thus be checked without reading those objects.
+   */
   static NodeRouting assumedRouting(List<BgpPeer> peers, String extras) {
     List<BfdProfile> profiles =
         peers.stream().flatMap(peer -> peer.bfdProfile().stream()).map(PeerRules::profile).toList();

@@ -19,17 +19,27 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Selects the peers that one FRR can have together. In a conflict, the first by name wins. */
+/**
+ * Selects the BGPPeers that can be configured together in one FRR, and records why the other peers
+ * are refused. If two peers conflict, the one whose name sorts first wins.
+ */
 final class PeerSelection {
 
-  /** Matches a Kubernetes object name, which cannot inject an FRR command. */
+  /**
+   * Matches a valid Kubernetes object name. A peer's name appears in FRR commands, and such a name
+   * cannot inject another command.
+   */
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
 
-  /** Linux allows any 15 bytes except slash and space, but the name must be one word to FRR. */
+  /**
+   * Matches the name of an interface or a VRF. This is stricter than Linux, which allows any 15
+   * bytes except slash and space, because FRR must read the name as one word.
+   */
   private static final Pattern INTERFACE = Pattern.compile("[!-~&&[^/\"?]]{1,15}");
 
-  private static final String ONLY_ONE = ", and a node can have one";
-  private static final String SAME_OR_VRF = "give both the same, or another spec.vrf";
+  private static final String ONLY_ONE = ", and a node can have only one per VRF";
+  private static final String SAME_OR_VRF =
+      "give both BGPPeers the same value, or give one of them another spec.vrf";
 
   private final Set<String> profiles;
   private final Map<String, ForeignInstance> foreignInstances;
@@ -40,7 +50,11 @@ final class PeerSelection {
   final List<BgpPeer> chosen = new ArrayList<>();
   final Map<String, PeerRefusal> refused = new TreeMap<>();
 
-  /** {@code foreignInstances} holds the BGP instances that Herald does not own, by VRF. */
+  /**
+   * Selects among the peers of {@code routing}.
+   *
+   * @param foreignInstances the BGP instances in FRR that Herald does not own, by VRF
+   */
   PeerSelection(NodeRouting routing, Map<String, ForeignInstance> foreignInstances) {
     this.foreignInstances = foreignInstances;
     this.profiles =
@@ -71,7 +85,10 @@ final class PeerSelection {
     neighbors.add(neighborKey(peer));
   }
 
-  /** Rejects text that could inject a word or a line into FRR's configuration. */
+  /**
+   * Returns a refusal if the peer's name, interface, VRF or password is unusable, above all if it
+   * could inject a word or a line into FRR's configuration.
+   */
   private static Optional<PeerRefusal> badText(BgpPeer peer) {
     if (!NAME.matcher(peer.name()).matches()) {
       return refuse("", "metadata.name is not a valid Kubernetes name", "rename it");
@@ -81,7 +98,7 @@ final class PeerSelection {
       return refuse("interface", "is not an interface name", "give one, such as eth0");
     }
     if (peer.vrf().equals("default")) {
-      return refuse("vrf", "is default", "remove it, which means the same");
+      return refuse("vrf", "must not be \"default\"", "remove it, which selects the default VRF");
     }
     if (!peer.vrf().isEmpty() && !INTERFACE.matcher(peer.vrf()).matches()) {
       return refuse("vrf", "is not a VRF name", "give one, such as red");
@@ -105,7 +122,7 @@ final class PeerSelection {
           "bfdProfile", printable(peer.bfdProfile().get()) + " does not exist", "create it");
     }
     if (peer.routerId().isPresent() && !peer.routerId().get().isIpv4()) {
-      return refuse("routerID", "is not an IPv4 address", "give one");
+      return refuse("routerID", "is not an IPv4 address", "give one, such as 192.168.1.10");
     }
     boolean hasLocalAsn = peer.localAsn().filter(asn -> asn != peer.myAsn()).isPresent();
     if (hasLocalAsn && PeerRendering.isInternal(peer)) {
@@ -130,16 +147,19 @@ final class PeerSelection {
     return Optional.empty();
   }
 
-  /** Rejects a peer that conflicts with a foreign instance or with a peer chosen earlier. */
+  /**
+   * Returns a refusal if the peer conflicts with a peer that is already selected, or with a BGP
+   * instance in FRR that Herald does not own.
+   */
   private Optional<PeerRefusal> conflict(BgpPeer peer) {
     ForeignInstance other = foreignInstances.get(peer.vrf());
     String neighbor = PeerRendering.neighbor(peer) + inVrf(peer);
     if (other != null && !other.isReadable()) {
       return refuse(
           "",
-          "the FRR that runs on this node has \"%s\", which Herald cannot read: it leaves it alone,"
+          "the FRR that runs on this node has \"%s\", which Herald cannot read, so Herald"
                   .formatted(printable(other.header()))
-              + " and has no session there",
+              + " leaves that BGP instance alone and opens no session in it",
           "give that FRR an AS number in plain notation");
     }
     if (other != null && other.asn() != peer.myAsn()) {
@@ -147,13 +167,13 @@ final class PeerSelection {
           "myASN",
           "is %d, but the FRR that runs on this node has AS %d%s"
               .formatted(peer.myAsn(), other.asn(), inVrf(peer)),
-          "give that one");
+          "give that AS number");
     }
     if (other != null && other.neighbors().contains(PeerRendering.neighbor(peer))) {
       return refuse(
           "",
           "the FRR that runs on this node already has the neighbor " + neighbor,
-          "remove it there");
+          "remove that neighbor from FRR's own configuration");
     }
     BgpPeer first = firstInVrf.get(peer.vrf());
     if (first != null && first.myAsn() != peer.myAsn()) {

@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A node's desired routing, rendered as parts of FRR's configuration.
+ * The FRR configuration that a node should have for its peers and routes.
  *
- * @param parts the parts, in the order in which they are created
- * @param peers the peers that were selected
- * @param problems what was left out, and why
- * @param refusedExtras the lines of the extra configuration that were left out, and why
+ * @param parts the pieces of configuration, in the order in which they are created
+ * @param peers the BGPPeers that are included
+ * @param problems messages about peers that were left out or cannot work
+ * @param refusedExtras messages about {@code bgpextras} lines that were left out
  */
 record Rendering(
     List<Part> parts, List<BgpPeer> peers, List<String> problems, List<String> refusedExtras) {
@@ -26,12 +26,13 @@ record Rendering(
   static final String NO_IMPORT_CHECK = "no bgp network import-check";
 
   /**
-   * By default, FRR 8.4 pauses for a second in a new session, and loses the withdrawals of that
-   * time.
+   * The setting that makes FRR send updates as soon as a session opens. By default, FRR 8.4 pauses
+   * for a second in a new session, and can lose a withdrawal during that time. The neighbor would
+   * then keep the route until the session is reset.
    */
   private static final String NO_COALESCING = "coalesce-time 0";
 
-  /** The settings of an instance that Herald creates, besides its router ID. */
+  /** The settings that Herald gives to a BGP instance that it creates, besides the router ID. */
   static final List<String> INSTANCE_SETTINGS =
       List.of(
           "no bgp default ipv4-unicast",
@@ -54,19 +55,22 @@ record Rendering(
     refusedExtras = List.copyOf(refusedExtras);
   }
 
-  /** Renders for an FRR that only Herald uses. */
+  /**
+   * Renders a node's routing for an FRR that only Herald uses and that is newer than version 8.4.
+   */
   static Rendering of(
       NodeRouting routing, Map<String, ForeignInstance> others, Optional<IpAddress> routerId) {
     return of(routing, others, routerId, true, false);
   }
 
   /**
-   * Renders the routing of one node.
+   * Renders the peers and routes of one node as FRR configuration.
    *
-   * @param others the BGP instances that Herald does not own, by VRF
+   * @param others the BGP instances in FRR that Herald does not own, by VRF
    * @param routerId the router ID to use if no peer sets one; empty to let FRR choose
    * @param exclusive whether only Herald uses this FRR
-   * @param faultyPrefixIndex the result of {@link Frr#hasFaultyPrefixIndex}
+   * @param faultyPrefixIndex whether to work around a bug in the route maps of FRR up to 8.4; see
+   *     {@link Frr#hasFaultyPrefixIndex}
    */
   static Rendering of(
       NodeRouting routing,
@@ -92,7 +96,8 @@ record Rendering(
                 Part.policy(
                     "route-map " + Markers.outbound(peer.name()) + " deny 65535", List.of())));
     parts.addAll(routeMaps.policies);
-    // Without a neighbor, the extra lines would create an unwanted instance.
+    // Ignore bgpextras on a node without peers, where its lines would create an unwanted BGP
+    // instance.
     ExtraConfiguration extra =
         new ExtraConfiguration(
             peers.isEmpty() ? "" : routing.extraConfiguration(), faultyPrefixIndex);
@@ -117,7 +122,7 @@ record Rendering(
     for (Part part : extra.parts) {
       if (peers.stream().anyMatch(peer -> describes(part, peer))) {
         refusedExtras.add(
-            "\"%s\": Herald knows its neighbors by their descriptions; remove the line"
+            "\"%s\": Herald sets this neighbor's description itself, to recognize it; remove the line"
                 .formatted(part.lines().get(0)));
       } else if (!isDefinition(part) && !ExtraConfiguration.isRestartTime(part)) {
         parts.add(part);
@@ -126,24 +131,38 @@ record Rendering(
     return new Rendering(parts, peers, problems, refusedExtras);
   }
 
-  /** Route maps and lists come first, since FRR looks their names up when a line refers to them. */
+  /**
+   * Returns whether a {@code bgpextras} entry is at the top level, as route maps and lists are.
+   * These entries are sent first, because FRR looks up a name at the moment when another line
+   * refers to it.
+   */
   private static boolean isDefinition(Part extra) {
     return extra.path().isEmpty();
   }
 
-  /** Leaves out the settings that an extra line overrides, so that the two do not alternate. */
+  /**
+   * Returns the BGP instance without those of Herald's settings that a {@code bgpextras} line
+   * overrides. Herald would otherwise keep switching between the two values.
+   */
   private static Part withoutOverridden(Part instance, ExtraConfiguration extra) {
     List<String> lines = new ArrayList<>(instance.lines());
     lines.removeIf(line -> extra.overrides(List.of(instance.key()), anyValueOf(line)));
     return instance(lines);
   }
 
-  /** Returns a regular expression for a setting with any number or address as its value. */
+  /**
+   * Returns a regular expression that matches the line's setting with any number or IPv4 address as
+   * its value. For {@code coalesce-time 0}, it also matches {@code coalesce-time 500}.
+   */
   private static String anyValueOf(String line) {
     return ConfigLines.positive(line).replaceFirst(" [0-9.]+$", "") + "( [0-9.]+)?";
   }
 
-  /** Marks the instances that only extra lines need, so that they are removed with those. */
+  /**
+   * Returns the BGP instances that {@code bgpextras} lines configure in VRFs without a peer or an
+   * existing instance. Herald creates them and marks them as its own, so that it can remove them
+   * together with those lines.
+   */
   private static List<Part> extraInstances(
       ExtraConfiguration extra, List<BgpPeer> peers, Map<String, ForeignInstance> others) {
     Map<String, Part> byVrf = new TreeMap<>();
@@ -168,7 +187,10 @@ record Rendering(
     return peer.bfdProfile().equals(Optional.of(profile.name()));
   }
 
-  /** Sets every value explicitly, so that older values are overwritten. */
+  /**
+   * Renders a BFD profile. Every value is set explicitly, even a default, so that the lines
+   * overwrite an older version of the profile in FRR.
+   */
   private static Part bfdProfile(BfdProfile profile) {
     String header = "profile " + Markers.bfdProfile(profile.name());
     List<String> lines =
@@ -191,7 +213,10 @@ record Rendering(
         String.join("\n", lines));
   }
 
-  /** Returns an instance for each VRF that does not have a foreign one. */
+  /**
+   * Returns a {@code router bgp} block for each VRF that has peers, unless FRR already has an
+   * instance there that Herald does not own.
+   */
   private static List<Part> instances(
       List<BgpPeer> peers,
       Map<String, ForeignInstance> others,

@@ -21,23 +21,35 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Renders the networks, and the route maps that decide which neighbor gets which prefix and with
- * which attributes.
+ * Renders the {@code network} lines, and the route maps that decide which neighbor gets which
+ * prefix and with which attributes.
  *
- * <p>Prefixes with the same attributes for all neighbors share a number. The {@code network} line
- * tags a prefix with that number, and each neighbor's route map matches the tag. Changing a route
- * therefore takes one line and has immediate effect, whereas FRR waits for seconds after a change
- * to a route map or a prefix list.
+ * <p>Prefixes that have the same attributes for every neighbor share a number. A prefix's {@code
+ * network} line tags it with that number, and each neighbor's outbound route map matches the tag
+ * and sets the attributes. Changing a route therefore usually takes one line and has immediate
+ * effect, whereas FRR waits for seconds after a change to a route map or a prefix list.
+ *
+ * <p>LOCAL_PREF is set only for iBGP neighbors. If a prefix has several routes for one peer, it
+ * gets the communities of all of them, and the highest LOCAL_PREF.
  */
 final class RouteMaps {
 
-  /** Sequence number 65535 is reserved for the final deny entry. */
+  /**
+   * The highest number for a set of BGP attributes. The number is also the sequence number of a
+   * route map entry, and 65535 is reserved for the final entry that denies all other routes.
+   */
   private static final int MAX_NUMBER = 65534;
 
-  /** A tag is this base plus the number, far from the tags that administrators use. */
+  /**
+   * The start of the range of Herald's route tags, far above the tags that administrators commonly
+   * use. A prefix's tag is this value plus the number of its set of BGP attributes.
+   */
   private static final long TAG_BASE = 4_200_000_000L;
 
-  /** Sorts as FRR does, so that its running configuration can be compared. */
+  /**
+   * Orders communities as FRR displays them, so that a rendered {@code set community} line equals
+   * the one in the running configuration.
+   */
   private static final Comparator<BgpCommunity> BY_VALUE =
       Comparator.comparing((BgpCommunity community) -> community.parts().size())
           .thenComparing(community -> community.parts().get(0))
@@ -79,7 +91,10 @@ final class RouteMaps {
 
   /** The attributes of one prefix for each peer that receives it, by the peer's name. */
   private record Treatment(SortedMap<String, Attributes> byPeer) {
-    /** Tags are hashed from this text. Changing it would make an update rewrite every route. */
+    /**
+     * Returns the attributes as text, whose hash determines the route tag. Do not change the
+     * format: an update of Herald would then rewrite every route in FRR.
+     */
     String fingerprint() {
       return byPeer.entrySet().stream()
           .map(
@@ -147,7 +162,11 @@ final class RouteMaps {
     return new Attributes(PeerRendering.isInternal(peer) ? route.localPref() : 0, communities);
   }
 
-  /** Numbers are derived from a hash of the attributes, so they are stable across restarts. */
+  /**
+   * Assigns each distinct set of BGP attributes a number from 1 to 65534, which names its route map
+   * entries and its tag. The number is a hash of the attributes, or the next free one after a
+   * collision, so a restarted speaker arrives at the same numbers.
+   */
   private static Map<Treatment, Integer> number(Collection<Treatment> treatments) {
     Map<String, Treatment> byFingerprint = new TreeMap<>();
     treatments.stream().distinct().forEach(one -> byFingerprint.put(one.fingerprint(), one));
@@ -173,7 +192,8 @@ final class RouteMaps {
           policies.add(
               Part.policy("route-map " + Markers.outbound(peer) + " permit " + number, body));
         });
-    // Set the tag last, after the route maps that match it.
+    // Create the route map that sets the tag last, so that the neighbors' entries that match the
+    // tag already exist.
     policies.add(
         Part.policy(
             "route-map " + Markers.tagging(number) + " permit 1",

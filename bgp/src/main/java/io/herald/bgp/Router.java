@@ -2,19 +2,26 @@ package io.herald.bgp;
 
 import io.herald.model.routing.NodeRouting;
 
-/** The node's FRR, as Herald uses it. */
+/** The BGP router (FRR) on this node, which the speaker configures with peers and routes. */
 public interface Router extends AutoCloseable {
 
-  /** Sets the desired routing without blocking. It stays in effect even if FRR restarts. */
+  /**
+   * Sets the peers and routes that FRR should have, and returns without waiting for FRR. They are
+   * applied again if FRR restarts.
+   */
   void apply(NodeRouting routing);
 
   /**
-   * Removes Herald's configuration from FRR, routes first, when no speaker will replace this one.
-   * Blocks for a few seconds at most. Later calls of {@link #apply} have no effect.
+   * Withdraws the node's routes, and then removes Herald's configuration from FRR. Call it only if
+   * no replacement speaker will start on this node. It blocks for at most {@link
+   * FrrSettings#answerTimeout}, and later calls of {@link #apply} have no effect.
    */
   void leave();
 
-  /** Leaves FRR unchanged, so that the routes outlive the speaker. */
+  /**
+   * Disconnects from FRR without changing its configuration, so that the routes stay advertised
+   * while the speaker is replaced.
+   */
   @Override
   void close();
 }

@@ -15,12 +15,18 @@ final class RouterId {
 
   private static final Logger log = LoggerFactory.getLogger(RouterId.class);
 
-  /** The first octet is from 1 to 126, which every router accepts as a host address. */
+  /**
+   * The highest first octet of a generated router ID. Every router accepts an ID whose first octet
+   * is from 1 to 126, because it is a valid host address.
+   */
   private static final int FIRST_OCTETS = 126;
 
   private RouterId() {}
 
-  /** Returns an ID derived from the node's name, or empty if the node has an IPv4 address. */
+  /**
+   * Returns a router ID derived from the node's name, or empty if the node has an IPv4 address that
+   * FRR can use as its ID.
+   */
   static Optional<IpAddress> fallback(String node) {
     try {
       boolean hasIpv4 =
@@ -34,7 +40,10 @@ final class RouterId {
     }
   }
 
-  /** Hashes the name, so that the ID is stable and unlikely to collide. */
+  /**
+   * Returns a router ID that is a hash of the node's name, so that it survives restarts and is
+   * unlikely to equal another node's.
+   */
   static IpAddress of(String node) {
     CRC32 hash = new CRC32();
     hash.update(node.getBytes(StandardCharsets.UTF_8));

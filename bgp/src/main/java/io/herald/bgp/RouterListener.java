@@ -8,9 +8,15 @@ public interface RouterListener {
   /** Receives the state of all sessions whenever one has changed. */
   void sessions(List<Session> sessions);
 
-  /** Reports that FRR rejects a part or does not answer. An empty cause clears the problem. */
+  /**
+   * Receives the reason why FRR does not have the desired configuration, for example that it
+   * rejects a line or does not answer. An empty string means that the problem is over.
+   */
   void problem(String cause);
 
-  /** Reports the lines of the extra configuration that were rejected, and why. */
+  /**
+   * Receives a message for each {@code bgpextras} line that could not be applied, whenever that
+   * list changes.
+   */
   void refusedExtras(List<String> refusals);
 }

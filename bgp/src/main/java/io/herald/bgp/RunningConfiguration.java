@@ -10,7 +10,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Parses FRR's running configuration into Herald's parts and foreign BGP instances. */
+/**
+ * Parses FRR's running configuration. It finds the configuration that belongs to Herald, and the
+ * BGP instances that Herald does not own.
+ */
 final class RunningConfiguration {
 
   private static final Pattern POLICY =
@@ -19,10 +22,13 @@ final class RunningConfiguration {
 
   final List<Part> parts = new ArrayList<>();
 
-  /** The instances that Herald does not own, by VRF. */
+  /** The BGP instances that Herald does not own, by VRF. */
   final Map<String, ForeignInstance> others = new HashMap<>();
 
-  /** The lines that FRR shows for route maps, instances and neighbors, by part key. */
+  /**
+   * The lines that FRR shows for Herald's route maps, BGP instances and neighbors, by {@link
+   * Part#key}. They are used to detect external changes.
+   */
   final Map<String, Set<String>> lines = new HashMap<>();
 
   final ConfigLines shown;
@@ -32,16 +38,20 @@ final class RunningConfiguration {
   private final Set<String> made;
 
   /**
-   * Parses the output, and treats the neighbors with the keys in {@code made} as Herald's even
-   * without a marker. A reload of FRR removes lines one by one, and can remove the description of a
-   * neighbor that Herald is recreating at that moment.
+   * Parses the output of {@code show running-config} from bgpd and bfdd.
+   *
+   * <p>Herald normally recognizes its neighbors by their descriptions. The given set has the keys
+   * of what Herald is known to have applied, and those neighbors count as Herald's even without a
+   * description. This is needed because a reload of FRR removes lines one by one, and can remove
+   * the description of a neighbor that Herald is recreating at that moment.
    */
   RunningConfiguration(String text, Set<String> made, boolean exclusive) {
     shown = ConfigLines.parse(text);
     this.made = Set.copyOf(made);
     List<String> block = new ArrayList<>();
     for (String line : text.lines().toList()) {
-      // FRR does not indent some of the separators within a block.
+      // An indented line continues the current block. So does "!", because FRR does not indent some
+      // of the separators within a block.
       boolean continues = line.startsWith(" ") || line.equals("!");
       if (!continues && !block.isEmpty()) {
         read(block);
@@ -72,7 +82,11 @@ final class RunningConfiguration {
     }
   }
 
-  /** Gives a neighbor the checksum from its receipt. Other receipts remain as unused route maps. */
+  /**
+   * Returns a neighbor with the checksum that its ownership marker stores, and takes the marker's
+   * route map out of {@link #parts}. The markers of missing or unfinished neighbors stay in that
+   * list, so they are removed as unused route maps. Anything but a neighbor is returned unchanged.
+   */
   private Part takeReceipt(Part part) {
     Optional<String> header = OwnershipMarkers.header(part);
     if (header.isEmpty() || part.checksum().equals(PeerRendering.UNFINISHED)) {

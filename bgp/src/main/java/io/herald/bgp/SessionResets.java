@@ -10,18 +10,29 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Predicts which sessions of a node an edit interrupts, from the parts that FRR would get. Pure.
+ * Predicts which of a node's BGP sessions an edit of the BGPPeers or of {@code bgpextras}
+ * interrupts, for {@code kubectl herald plan}. It compares the rendered configurations, and does
+ * not contact FRR.
  */
 public final class SessionResets {
-  /** Matches the settings of an instance whose change makes FRR reset its sessions. */
+  /**
+   * Matches the settings of a BGP instance whose change makes FRR reset all sessions of that
+   * instance.
+   */
   private static final Pattern FOR_ALL_SESSIONS =
       Pattern.compile(
           "bgp ((router-id|cluster-id|confederation|shutdown|reject-as-sets).*|graceful-restart(-disable)?)");
 
-  /** Matches the settings of a neighbor for which FRR itself resets the session. */
+  /**
+   * Matches the settings of a neighbor that Herald changes in place, but whose change makes FRR
+   * itself reset the session.
+   */
   private static final Pattern FOR_ONE_SESSION = Pattern.compile("neighbor \\S+ soo .*");
 
-  /** What happens to a session. */
+  /**
+   * What an edit does to a BGP session: the session is either reset and opened again, or closed
+   * permanently.
+   */
   public enum Effect {
     RESET,
     CLOSED
@@ -30,7 +41,9 @@ public final class SessionResets {
   private SessionResets() {}
 
   /**
-   * Returns the effects by the BGPPeers' old names. Different Secrets count as different passwords.
+   * Returns the sessions that are reset or closed when the peers and the text of {@code bgpextras}
+   * change to the next ones. The keys are the BGPPeers' names before the edit. Secrets are not
+   * read, so naming another Secret counts as a new password.
    */
   public static Map<String, Effect> between(
       List<BgpPeer> peers, String extras, List<BgpPeer> nextPeers, String nextExtras) {

@@ -8,16 +8,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Parses bgpd's description of its neighbors. */
+/** Parses the state of the BGP sessions from bgpd's JSON output. */
 final class Sessions {
 
-  /** These reset reasons only reflect that Herald was configuring the neighbor. */
+  /**
+   * FRR's reasons for a session's last reset that are not shown to users. FRR records them while
+   * Herald is still configuring the neighbor, so they indicate no fault.
+   */
   private static final Set<String> IGNORED_REASONS =
       Set.of("", "Admin. shutdown", "No AFI/SAFI activated for peer");
 
-  /** Explains FRR's reason "Waiting for NHT" (next-hop tracking). */
+  /**
+   * The text that users see in place of FRR's reset reason "Waiting for NHT" (next-hop tracking).
+   */
   private static final String NO_ROUTE =
-      "FRR has no route to it; a default route counts only if zebra has"
+      "FRR has no route to the neighbor; a default route counts only if zebra has"
           + " \"ip nht resolve-via-default\" or its ipv6 equivalent";
 
   private static final String ESTABLISHED = "Established";
@@ -25,7 +30,8 @@ final class Sessions {
   private Sessions() {}
 
   /**
-   * Returns the sessions with these peers. A peer that bgpd does not know is {@code Missing}.
+   * Returns one session for each peer. If bgpd has no neighbor for a peer, the session's state is
+   * {@code Missing}.
    *
    * @param json the output of {@code show bgp vrf all neighbors json}
    */
@@ -40,12 +46,18 @@ final class Sessions {
         .toList();
   }
 
-  /** bgpd returns no text when it has no neighbors. */
+  /**
+   * Parses bgpd's JSON output about its neighbors. Empty text, which bgpd returns if it has no
+   * neighbors, becomes an empty object.
+   */
   static JsonObject parse(String json) {
     return Json.parse(json.isEmpty() ? "{}" : json);
   }
 
-  /** Returns the sessions to report while FRR cannot be reached. */
+  /**
+   * Returns a session in the state {@code Unknown} for each peer, to be reported while FRR cannot
+   * be reached.
+   */
   static List<Session> unknown(List<BgpPeer> peers) {
     return peers.stream().map(peer -> session(peer, "Unknown", "", 0, Optional.empty())).toList();
   }

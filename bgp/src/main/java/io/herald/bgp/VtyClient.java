@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Talks to an FRR daemon as vtysh does. A command ends with a zero byte, and its answer with three
- * zero bytes and a status. Unlike vtysh's arguments, the socket does not expose passwords.
+ * A client for the Unix socket of one FRR daemon, with the protocol that vtysh uses. A command ends
+ * with a zero byte, and its answer ends with three zero bytes and a status byte. Herald does not
+ * run vtysh, whose command line would expose passwords to other processes.
  */
 final class VtyClient implements AutoCloseable {
 
@@ -47,8 +48,9 @@ final class VtyClient implements AutoCloseable {
   static VtyClient connect(Path socket, Duration timeout) throws IOException {
     SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
     try {
-      // A blocking call would wait forever once the accept queue of a hung daemon is full. A local
-      // socket connects or fails at once.
+      // Connect without blocking, since a blocking call would wait forever once the accept queue of
+      // a hung daemon is full. A Unix socket connects or fails at once, so there is nothing to wait
+      // for.
       channel.configureBlocking(false);
       if (!channel.connect(UnixDomainSocketAddress.of(socket))) {
         throw new IOException(socket.getFileName() + " accepts no connection; is FRR overloaded?");
@@ -73,7 +75,10 @@ final class VtyClient implements AutoCloseable {
   /** A line that the daemon did not accept, with its position among those that were sent. */
   record Rejection(int index, String line, String reason) {}
 
-  /** Sends lines from the top level of the configuration, and stops at the first rejected one. */
+  /**
+   * Enters configuration mode and sends the lines one by one. It stops at the first line that the
+   * daemon rejects, and returns that rejection.
+   */
   Optional<Rejection> configure(List<String> lines) throws IOException {
     beginConfiguring();
     Optional<Rejection> rejection = Optional.empty();
@@ -90,7 +95,7 @@ final class VtyClient implements AutoCloseable {
   void beginConfiguring() throws IOException {
     Answer answer = ask("configure terminal");
     if (!answer.isSuccess()) {
-      throw new IOException("it cannot be configured now: " + answer.text());
+      throw new IOException(name + " refuses to enter configuration mode: " + answer.text());
     }
   }
 
@@ -98,7 +103,10 @@ final class VtyClient implements AutoCloseable {
     return ask(List.of(command)).get(0);
   }
 
-  /** Pipelines several commands. Each is executed even if an earlier one failed. */
+  /**
+   * Sends all commands at once, and returns their answers in order. The daemon executes each
+   * command even if an earlier one has failed.
+   */
   List<Answer> ask(List<String> commands) throws IOException {
     return ask(commands, timeout);
   }

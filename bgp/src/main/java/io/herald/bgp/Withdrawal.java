@@ -15,14 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Withdraws the node's routes from neighbors before their sessions are removed. With graceful
- * restart they would otherwise keep sending traffic to this node for two minutes.
+ * Withdraws the node's routes from BGP neighbors that are about to be removed. With graceful
+ * restart, a neighbor would otherwise keep the routes after the session has ended, and send traffic
+ * to this node for two more minutes.
  */
 final class Withdrawal {
 
   private static final Logger log = LoggerFactory.getLogger(Withdrawal.class);
 
-  /** A slower neighbor keeps its routes, because other changes are blocked in the meantime. */
+  /**
+   * The longest wait for FRR to send the withdrawals. It is short because no other change reaches
+   * FRR in the meantime. A neighbor that takes longer is removed anyway, and may keep the routes.
+   */
   private static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -35,7 +39,10 @@ final class Withdrawal {
     this.bgpd = bgpd;
   }
 
-  /** Blocks until the routes are withdrawn from these neighbors, or until the timeout. */
+  /**
+   * Withdraws all routes from these neighbors, and blocks until FRR has sent the withdrawals, for
+   * about 3 s at most.
+   */
   void withdraw(List<Part> neighbors) throws IOException {
     Map<String, Integer> updatesBefore = new HashMap<>();
     JsonObject before = sessions();
@@ -68,14 +75,18 @@ final class Withdrawal {
     }
   }
 
-  /** Denies all outbound routes without resetting the session. */
+  /**
+   * Sets the neighbor's outbound route map to one that denies everything, so that FRR withdraws all
+   * routes without resetting the session.
+   */
   private void denyAll(Part neighbor) throws IOException {
     Matcher place = place(neighbor);
     bgpd.ask("configure terminal");
     if (bgpd.ask(neighbor.path().get(0)).isSuccess()) {
       for (String family : List.of("ipv4", "ipv6")) {
         bgpd.ask("address-family " + family + " unicast");
-        // FRR rejects this for a family that the session does not carry, which is harmless.
+        // Set the route map and ignore the answer. FRR rejects the command for an address family
+        // that the session does not carry, which is harmless.
         bgpd.ask("neighbor " + place.group(2) + " route-map " + Markers.INBOUND + " out");
         bgpd.ask("exit-address-family");
       }

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures zebra for Herald's neighbors. This is done only in an FRR that Herald has to itself,
- * because it could change the routes of a shared one.
+ * Configures FRR's daemon zebra so that bgpd can reach Herald's neighbors. This is done only in an
+ * FRR that Herald has to itself, because it could change the routes of a shared one.
  *
  * <ul>
  *   <li>Neighbors may be reached through a default route. This is off by default before FRR 9.1, so
@@ -27,9 +27,11 @@ import org.slf4j.LoggerFactory;
  *       and other hosts on the link must not use the node as their default router.
  * </ul>
  *
- * <p>From FRR 10 on, some of these lines belong to mgmtd, so all are sent to it if it runs.
+ * <p>These lines are harmless without a neighbor, so they are never removed. From FRR 10 on, some
+ * of them belong to mgmtd, so all are sent to mgmtd if it runs.
  *
- * <p>BGP works without zebra, so errors are only logged and the next poll tries again.
+ * <p>BGP works without zebra, so errors are only logged, and the next call of {@link #prepare}
+ * tries again.
  */
 final class Zebra implements AutoCloseable {
 
@@ -46,12 +48,16 @@ final class Zebra implements AutoCloseable {
     this.timeout = timeout;
   }
 
-  /** Sends the lines that these peers need, and sends them again after zebra has restarted. */
+  /**
+   * Sends zebra the lines that these peers need and that it has not received yet. After zebra has
+   * restarted, all lines are sent again.
+   */
   void prepare(Collection<BgpPeer> peers) {
     Set<List<String>> desired =
         peers.stream().flatMap(Zebra::lines).collect(Collectors.toUnmodifiableSet());
     try {
-      // The containers start in any order, so mgmtd can appear after zebra has rejected its lines.
+      // Switch to mgmtd's socket as soon as it exists, and send all lines again. The containers
+      // start in any order, so zebra may already have rejected the lines that belong to mgmtd.
       Path preferred = preferredSocket();
       if (!preferred.equals(socket)) {
         close();
@@ -63,7 +69,8 @@ final class Zebra implements AutoCloseable {
       if (client == null) {
         return;
       }
-      // This also detects that zebra has stopped.
+      // Send a command without effect, which throws if the daemon has stopped. The next call then
+      // connects again and resends all lines.
       client.ask("enable");
       for (List<String> lines : desired) {
         if (!sent.contains(lines)) {
@@ -100,7 +107,8 @@ final class Zebra implements AutoCloseable {
     for (String line : lines) {
       VtyClient.Answer answer = zebra.ask(line);
       if (!answer.isSuccess()) {
-        // This happens with FRR 10 when mgmtd is not running.
+        // Log the rejected line and continue. The zebra of FRR 10 rejects some lines that belong to
+        // mgmtd, and gets them only while mgmtd is not running.
         log.atInfo()
             .addKeyValue("line", line)
             .addKeyValue("answer", answer.text())

@@ -1,5 +1,6 @@
 /**
- * BGP on a node: Herald decides what is announced, and FRR speaks BGP and BFD.
+ * Configures FRR on a node. Herald decides which routes are advertised, and FRR runs the protocols
+ * BGP and BFD.
  *
  * <p><b>Transport.</b> Herald sends lines to {@code bgpd.vty} and {@code bfdd.vty}, the Unix
  * sockets that vtysh uses. Each line gets an answer, so a rejected line is reported with FRR's
@@ -9,15 +10,16 @@
  *
  * <p><b>Reconciliation.</b> Herald compares FRR's running configuration with the desired one and
  * sends the diff: one line for one route, or everything after FRR has restarted. A restarted
- * speaker recognizes its neighbors by their descriptions, and leaves their sessions alone. An FRR
- * without any BGP configuration first gets a short delay, because it may still be loading its
- * files.
+ * speaker recognizes Herald's neighbors by their descriptions, and leaves their sessions alone.
+ * Herald waits briefly before it configures an FRR without any BGP configuration, which may still
+ * be loading its files.
  *
- * <p>A neighbor is recreated only for a setting that needs a new session. A part that FRR rejects
- * is rolled back, reported, and retried with exponential backoff from 5 s to 5 minutes. A rejected
- * neighbor keeps its old settings.
+ * <p>A neighbor is recreated only for a setting that needs a new session. A change that FRR rejects
+ * is rolled back, reported, and retried with exponential backoff from 5 s to 5 minutes. A neighbor
+ * whose new settings are rejected keeps its old ones.
  *
- * <p>{@code RouteMaps} explains how a route gets its attributes.
+ * <p>Start reading at {@code FrrRouter}. {@code RouteMaps} explains how a route gets its
+ * attributes.
  */
 @NullMarked
 package io.herald.bgp;

@@ -43,9 +43,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A speaker's actor for the pools that follow the network. It talks to DHCP servers, listens to
- * routers, and reports the results. It needs neither the API server nor the allocator. Without such
- * a pool, it has no timer and no capture.
+ * The actor on each speaker that does the network I/O for pools with {@code spec.dhcp} or {@code
+ * spec.ipv6Prefix}. It obtains and renews DHCP leases, observes IPv6 router advertisements, and
+ * publishes the results in a {@link PoolReport}. It keeps working without the API server and the
+ * allocator. If there is no such pool, it runs no timer and captures no packets.
  */
 public final class PoolAgent {
   private static final Logger log = LoggerFactory.getLogger(PoolAgent.class);
@@ -54,7 +55,10 @@ public final class PoolAgent {
 
   public sealed interface Command {}
 
-  /** Another host claims an address that this node announces. */
+  /**
+   * The message that a host outside the cluster uses an address that this node announces. If the
+   * address is leased, the agent asks the DHCP server about it at once.
+   */
   public record Conflict(IpAddress address) implements Command {}
 
   private record Demanded(PoolDemand demand) implements Command {}
@@ -66,10 +70,11 @@ public final class PoolAgent {
   private record Tick() implements Command {}
 
   /**
-   * The actor's surroundings.
+   * The dependencies of the {@link PoolAgent}.
    *
-   * @param planned whether any node is meant to announce an address
-   * @param leases receives all leases, for the metrics; it must not block
+   * @param wire the node's packet I/O
+   * @param planned tests whether the allocator's plan contains an address
+   * @param leases receives all DHCP leases, for the metrics; it must not block
    */
   public record Setup(
       String node,
@@ -101,8 +106,8 @@ public final class PoolAgent {
   }
 
   /**
-   * Creates the actor. It needs its own thread, since opening and closing a capture blocks. A
-   * failure restarts only this actor, so that the node continues to announce.
+   * Creates the actor. Run it on a thread of its own, because opening and closing a packet capture
+   * blocks. A failure restarts only this actor, so the node continues to announce its addresses.
    */
   public static Behavior<Command> create(Setup setup) {
     Behavior<Command> agent =
@@ -232,7 +237,8 @@ public final class PoolAgent {
               nodes.add(node);
             }
           });
-      // A speaker that cannot join the others must not let the leases expire.
+      // Include this node whenever it is connected to the subnet, whatever the reports say. A
+      // speaker that cannot join the cluster must still renew the leases.
       linkTo(subnet).ifPresent(link -> nodes.add(setup.node()));
       return nodes;
     }

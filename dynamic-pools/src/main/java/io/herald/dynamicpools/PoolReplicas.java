@@ -24,10 +24,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The replicated demand and reports, and their formats. Nothing is written unless a pool needs it.
+ * The two kinds of replicated data for DHCP and IPv6 prefix pools, and their JSON formats: the
+ * allocator's {@link PoolDemand}, and each speaker's {@link PoolReport}. Nothing is written unless
+ * the cluster has such a pool.
  */
 public final class PoolReplicas {
-  /** The prefix of all keys. */
+  /**
+   * The prefix of the keys under which the {@link PoolDemand} and the {@link PoolReport}s are
+   * replicated.
+   */
   public static final String PREFIX = "pools-";
 
   static final ReplicatedReports<PoolDemand> DEMAND =
@@ -35,7 +40,10 @@ public final class PoolReplicas {
           new ReplicatedTable(PREFIX + "demand-"),
           Codec.json(PoolReplicas::writeDemand, PoolReplicas::readDemand));
 
-  /** The speakers' reports, by node. */
+  /**
+   * Each speaker's replicated report of its DHCP results and the IPv6 prefixes that it observes, by
+   * node name.
+   */
   public static final ReplicatedReports<PoolReport> REPORTS =
       new ReplicatedReports<>(
           new ReplicatedTable(PREFIX + "report-"),
@@ -45,12 +53,18 @@ public final class PoolReplicas {
 
   private PoolReplicas() {}
 
-  /** Returns an actor that passes the current demand and every later one to the listener. */
+  /**
+   * Returns an actor that passes the allocator's current {@link PoolDemand}, and every later one,
+   * to the listener.
+   */
   static Behavior<?> followDemand(Consumer<PoolDemand> listener) {
     return DEMAND.follow(values -> listener.accept(values.getOrDefault(ALL, PoolDemand.NONE)));
   }
 
-  /** Returns an actor that writes the demand. */
+  /**
+   * Returns the actor through which the allocator replicates its {@link PoolDemand} to all
+   * speakers.
+   */
   public static Behavior<ReplicaWriter.Command<PoolDemand>> demandWriter() {
     return ReplicaWriter.create(DEMAND, ALL);
   }

@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Feeds a {@link PrefixWatch} for each requested interface from the wire. Not thread-safe. */
+/**
+ * Captures IPv6 router advertisements on the interfaces that pools ask for, and passes them to one
+ * {@link PrefixWatch} per interface. Not thread-safe.
+ */
 final class PrefixListener {
   private static final Logger log = LoggerFactory.getLogger(PrefixListener.class);
 
@@ -29,7 +32,13 @@ final class PrefixListener {
     this.ownAddress = ownAddress;
   }
 
-  /** Handles the advertisements that have arrived, and returns the sightings by requested name. */
+  /**
+   * Processes the router advertisements that have arrived, sends the router solicitations that are
+   * due, and returns the advertised prefixes by requested interface name.
+   *
+   * @param requested the names of the interfaces to watch; an empty name means the interface with
+   *     the node's own address
+   */
   Map<String, List<ObservedPrefix>> poll(List<String> requested, long now) {
     Map<String, Link> links = new HashMap<>();
     requested.forEach(name -> find(name).ifPresent(link -> links.put(name, link)));

@@ -1,4 +1,7 @@
-/** Connects the decisions about pools that follow the network to the wire and to other speakers. */
+/**
+ * Pools whose addresses come from a DHCP server or from the router's IPv6 prefix. This package has
+ * the speaker's actor for them, and the data that the speakers and the allocator replicate.
+ */
 @NullMarked
 package io.herald.dynamicpools;
 

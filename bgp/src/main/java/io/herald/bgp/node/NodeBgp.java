@@ -23,8 +23,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The node's router and its last known state. It outlives the process's actor systems, so that a
- * restart of one does not affect the routes. Thread-safe.
+ * The speaker's access to BGP on its node: it passes the desired routes to FRR, and holds the last
+ * known state of FRR and its sessions. One instance lasts for the whole process, so a restart of
+ * the speaker's actor system does not affect the routes. Thread-safe.
  */
 public final class NodeBgp implements AutoCloseable {
 
@@ -41,11 +42,14 @@ public final class NodeBgp implements AutoCloseable {
   private volatile Map<String, RouterReport> reports = Map.of();
   private volatile boolean removed;
 
-  // These are guarded by this object's lock.
+  // The next two fields are guarded by this object's lock.
   private Consumer<Optional<RouterReport>> listener = report -> {};
   private boolean shuttingDown;
 
-  /** Uses the router that {@code start} creates. */
+  /**
+   * Creates an instance with the router that {@code start} returns. The function is given the
+   * listener to which the router must report.
+   */
   public NodeBgp(String node, Function<RouterListener, Router> start) {
     this.node = node;
     this.router = start.apply(new Listener());
@@ -61,25 +65,33 @@ public final class NodeBgp implements AutoCloseable {
     return new NodeBgp(node, listener -> FrrRouter.start(settings, listener));
   }
 
-  /** Passes this node's part of the cluster's routing to FRR, without blocking. */
+  /**
+   * Selects this node's peers and routes from the routing of the whole cluster, and passes them to
+   * FRR without blocking.
+   */
   public synchronized void apply(Routing next) {
     routing = shuttingDown ? withoutRedundantRoutes(next) : next;
     nodeRouting = routing.of(node);
     router.apply(nodeRouting);
   }
 
-  /** Takes the reports of all nodes' routers. */
+  /**
+   * Stores the latest BGP reports of all nodes, by node name. {@link #handOver} uses them to find
+   * the other nodes that have an established session.
+   */
   public void updateReports(Map<String, RouterReport> next) {
     reports = next;
   }
 
   /**
-   * Withdraws the routes that another node advertises too, because this node is shutting down. With
-   * graceful restart, its neighbors would otherwise keep them for two minutes.
+   * Withdraws the routes that another node with an established session advertises too. Call it when
+   * this node is shutting down. With graceful restart, the neighbors would otherwise keep sending
+   * traffic here for two minutes.
    */
   public synchronized void handOver() {
     shuttingDown = true;
-    // Before the first routing has arrived, FRR keeps what the previous speaker gave it.
+    // Do not apply the initial, empty routing. Until the allocator's routing has arrived, FRR must
+    // keep the configuration of the previous speaker.
     if (!routing.equals(Routing.NONE)) {
       apply(routing);
     }
@@ -108,7 +120,7 @@ public final class NodeBgp implements AutoCloseable {
     return nodeRouting;
   }
 
-  /** The sessions with this node's neighbors. */
+  /** Returns the last known state of this node's BGP sessions. */
   public List<Session> sessions() {
     return sessions;
   }
@@ -118,12 +130,15 @@ public final class NodeBgp implements AutoCloseable {
     return problem;
   }
 
-  /** Returns the lines of the extra configuration that FRR rejects, with the reasons. */
+  /** Returns a message for each {@code bgpextras} line that could not be applied. */
   public List<String> refusedExtras() {
     return refusedExtras;
   }
 
-  /** The addresses that this node announces, for each of their Services. */
+  /**
+   * Returns the addresses that this node advertises over BGP. An address that several Services
+   * share appears once for each of them.
+   */
   public List<RoutedAddress> announced() {
     return nodeRouting.peers().isEmpty()
         ? List.of()
@@ -133,7 +148,9 @@ public final class NodeBgp implements AutoCloseable {
             .toList();
   }
 
-  /** The neighbor of a session, as MetalLB's metrics name it. */
+  /**
+   * Returns the session's neighbor as MetalLB's metrics label it, such as {@code 192.168.1.1:179}.
+   */
   public String label(Session session) {
     int port =
         nodeRouting.peers().stream()
@@ -144,7 +161,10 @@ public final class NodeBgp implements AutoCloseable {
     return Hosts.inUrl(session.neighbor()) + ":" + port;
   }
 
-  /** Returns the report from which the allocator derives events and conditions. */
+  /**
+   * Returns the state of FRR and its sessions, from which the allocator derives events and
+   * conditions.
+   */
   public RouterReport report() {
     return new RouterReport(
         node,
@@ -164,7 +184,8 @@ public final class NodeBgp implements AutoCloseable {
   }
 
   /**
-   * Replaces the listener, which gets the current report and every later one. It must not block.
+   * Sets the only listener for the state of FRR. It receives the current {@link #report} and every
+   * later one, and an empty value after {@link #leave}. The listener must not block.
    */
   public synchronized void listen(Consumer<Optional<RouterReport>> next) {
     listener = next;
@@ -176,7 +197,8 @@ public final class NodeBgp implements AutoCloseable {
   }
 
   /**
-   * Removes the report and Herald's lines in FRR, because no speaker follows on this node. Blocks.
+   * Removes this node's replicated BGP report, and Herald's configuration in FRR. Call it only if
+   * no replacement speaker will start on this node. It blocks while FRR withdraws the routes.
    */
   public void leave() {
     removed = true;
@@ -184,7 +206,10 @@ public final class NodeBgp implements AutoCloseable {
     router.leave();
   }
 
-  /** Leaves FRR unchanged, so that its routes outlive this process. */
+  /**
+   * Disconnects from FRR without changing its configuration, so that the routes stay advertised
+   * after this process has ended.
+   */
   @Override
   public void close() {
     router.close();

@@ -9,10 +9,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The problems of a node's FRR and of its sessions. */
+/**
+ * Supplies the problems {@code RouterFailed} and {@code SessionDown} for one node's FRR and its BGP
+ * sessions.
+ */
 public final class RouterProblems implements Supplier<List<Problem>> {
 
-  /** FRR starts together with the speaker, and its sessions need a while to come up. */
+  /**
+   * The time after the speaker's start during which BGP problems are only warnings. FRR starts
+   * together with the speaker, and its sessions need a while to come up.
+   */
   private static final Duration START_GRACE = Duration.ofSeconds(45);
 
   private final NodeBgp bgp;
@@ -48,7 +54,10 @@ public final class RouterProblems implements Supplier<List<Problem>> {
     return problems.stream().map(problem -> problem.warningIf(starting)).toList();
   }
 
-  /** Returns the problem, unless the cause is empty. */
+  /**
+   * Returns the problem {@code RouterFailed} for a node whose FRR does not have the desired
+   * configuration, or empty if {@code cause} is an empty string.
+   */
   public static Optional<Problem> routerFailed(String node, String cause) {
     return cause.isEmpty()
         ? Optional.empty()
@@ -56,7 +65,7 @@ public final class RouterProblems implements Supplier<List<Problem>> {
             Problem.error(
                 "RouterFailed",
                 node,
-                "its router: " + cause,
+                "BGP is not fully configured: " + cause,
                 "correct what the message names; FRR logs its reasons in the container bgpd of this node's speaker pod, or on the node if it runs there"));
   }
 }

@@ -8,11 +8,17 @@ import io.herald.actors.replication.TableReplica;
 import io.herald.model.routing.Routing;
 import java.util.Optional;
 
-/** Connects the node's router to the replicated routing and to the routers' reports. */
+/**
+ * The actor that connects a node's FRR to the cluster's replicated data. It passes the allocator's
+ * routing and all nodes' BGP reports to {@link NodeBgp}, and publishes this node's report.
+ */
 public final class RoutingFollower {
   private RoutingFollower() {}
 
-  /** Creates the actor. On a node without a router, it only removes an earlier speaker's report. */
+  /**
+   * Creates the actor. If {@code router} is empty because the node does not use BGP, the actor only
+   * deletes the BGP report that an earlier speaker on this node may have published.
+   */
   public static Behavior<Void> create(String node, Optional<NodeBgp> router) {
     return Behaviors.setup(
         context -> {

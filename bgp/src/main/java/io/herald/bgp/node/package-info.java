@@ -1,4 +1,7 @@
-/** The speaker's side of BGP: it passes the replicated routing to FRR, and reports the sessions. */
+/**
+ * Connects BGP to the rest of the speaker: passes the routes that the allocator has planned to FRR,
+ * and reports the state of the sessions to the cluster.
+ */
 @NullMarked
 package io.herald.bgp.node;
 

@@ -20,45 +20,74 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * One speaker's part in keeping the leases. Every speaker times every lease, so any of them can
- * make the next attempt. Times are monotonic milliseconds. Not thread-safe.
+ * One speaker's DHCP client for all leases of the cluster. Every speaker tracks when each lease is
+ * due, so any of them can make the next attempt to obtain or renew it; {@link LeaseTurns} decides
+ * which one does. Times are monotonic milliseconds. Not thread-safe.
  */
 public final class DhcpClient {
-  /** An attempt without an answer takes 16 s, and must not delay the other leases. */
+  /**
+   * The maximum number of DHCP exchanges that run at once. An exchange that gets no answer takes 16
+   * s, so running them one after another would delay the other leases.
+   */
   private static final int MAX_EXCHANGES = 64;
 
   private static final long BETWEEN_EXCHANGES = 250;
 
-  /** Until the others have reported a new subnet, each speaker believes that it is alone there. */
+  /**
+   * The delay in milliseconds before the first DHCP request after a new subnet has appeared. Until
+   * the other speakers have reported that they are on the subnet too, every speaker would consider
+   * it its own turn to send.
+   */
   private static final long REPORT_DELAY = 1_500;
 
-  /** After a partition, an outdated list of leases can be replicated for a few seconds. */
+  /**
+   * The time in milliseconds for which a lease must be missing from the allocator's list before it
+   * is released. After a network partition, an outdated list can be replicated for a few seconds.
+   */
   private static final long RELEASE_DELAY = 15_000;
 
-  /** How long after a failed attempt only the lease's own server counts. */
+  /**
+   * The time in milliseconds for which a lease's DHCP server must stay silent after a failed
+   * attempt, before replies from other servers are accepted.
+   */
   private static final long SERVER_TIMEOUT = 90_000;
 
-  /** A host that goes on using an address causes one renewal in this time. */
+  /**
+   * The minimum time in milliseconds between two early renewals of one lease. It limits the DHCP
+   * requests that another host causes if it keeps using a leased address.
+   */
   private static final long CONFLICT_INTERVAL = 10_000;
 
-  /** Common servers withhold a declined address for this long. */
+  /**
+   * The time in milliseconds for which common DHCP servers withhold a declined address. Within this
+   * time, the client declines only one address because of the ARP replies of any one host.
+   */
   private static final long DECLINE_TIME = 3_600_000;
 
-  /** The client's surroundings. */
+  /**
+   * What the DHCP client needs from its speaker: packet I/O, and facts about the node and the
+   * cluster.
+   */
   public interface Network {
-    /** Returns the nodes with a live speaker on the subnet. */
+    /** Returns the names of the nodes that have a live speaker and an interface in the subnet. */
     NavigableSet<String> speakersOn(Cidr subnet);
 
-    /** Sends a request, and returns the reason if that is impossible. */
+    /**
+     * Sends a DHCP request on the interface in the subnet. Returns an error message if that is
+     * impossible, and empty otherwise.
+     */
     Optional<String> send(Cidr subnet, DhcpRequest request);
 
-    /** Looks for a host with the address. The result is passed to {@link #onProbe}. */
+    /**
+     * Starts an ARP probe for the address. The caller of the DHCP client must pass the result to
+     * {@link DhcpClient#onProbe}.
+     */
     void probe(Cidr subnet, IpAddress address);
 
-    /** Whether any node is meant to announce the address. */
+    /** Returns whether the allocator's plan contains the address. */
     boolean isPlanned(IpAddress address);
 
-    /** Whether one of this node's interfaces has the address. */
+    /** Returns whether one of this node's interfaces has the address. */
     boolean isLocal(IpAddress address);
   }
 
@@ -73,13 +102,19 @@ public final class DhcpClient {
     long due;
     long nextEarlyRenewal = Long.MIN_VALUE;
 
-    /** Since when attempts have failed without a word from the lease's server. */
+    /**
+     * The start of the period in which attempts for this lease have failed without any reply from
+     * its DHCP server, in monotonic milliseconds.
+     */
     long silentSince;
 
     boolean wanted = true;
     Optional<DhcpExchange> exchange = Optional.empty();
 
-    /** A lease of unknown age is due at once, so that nothing depends on the nodes' clocks. */
+    /**
+     * Starts to track a lease, which is due for an attempt at once. Its age is unknown, and
+     * computing that from the expiry time would depend on the nodes' wall clocks.
+     */
     Entry(DhcpPool pool, DhcpLease lease, long now) {
       this.pool = pool;
       this.lease = lease;
@@ -128,7 +163,11 @@ public final class DhcpClient {
       return network.isPlanned(address) || network.isLocal(address);
     }
 
-    /** A host with proxy ARP answers for free addresses too, so each host counts for only one. */
+    /**
+     * Returns true only for the first address for which this host has answered an ARP probe within
+     * an hour. A host with proxy ARP answers for free addresses too, and declining them all would
+     * exhaust the DHCP server's range.
+     */
     @Override
     public boolean believes(MacAddress holder, IpAddress address) {
       declined.values().removeIf(one -> lastTick - one.at() >= DECLINE_TIME);
@@ -163,14 +202,20 @@ public final class DhcpClient {
   private Instant wallClock = Instant.EPOCH;
   private long nextStart = Long.MIN_VALUE;
 
-  /** Creates a client; {@code transactions} supplies random transaction identifiers. */
+  /** Creates a client; {@code transactions} supplies random DHCP transaction IDs. */
   public DhcpClient(String node, Network network, IntSupplier transactions) {
     this.node = node;
     this.network = network;
     this.transactions = transactions;
   }
 
-  /** Takes the leases that the allocator wants, and the results that speakers have reported. */
+  /**
+   * Updates the set of leases that this client maintains. A lease that is no longer in {@code
+   * pools} is released 15 s later, unless the plan still contains its address.
+   *
+   * @param pools the leases that the allocator wants
+   * @param reported the results of all speakers' DHCP exchanges; the newest copy of each lease wins
+   */
   public void update(List<DhcpPool> pools, List<DhcpLease> reported, long now) {
     if (subnets.addAll(pools.stream().map(DhcpPool::subnet).toList())) {
       nextStart = now + REPORT_DELAY;
@@ -201,21 +246,27 @@ public final class DhcpClient {
       if (reply.type() == DhcpReply.Type.NAK
           && entry.lease.attempt().failures() == 0
           && entry.exchange.filter(dhcpExchange -> dhcpExchange.isAnsweredBy(reply)).isPresent()) {
-        // The server may have forgotten the other leases too, and would offer their addresses.
+        // The server has refused a lease that was valid, so renew the pool's other leases at once.
+        // The server may have lost its database, and would then offer their addresses to other
+        // clients.
         renewEarly(other -> other.pool.name().equals(entry.pool.name()), now);
       }
     }
     advance(entry, exchange -> exchange.onReply(reply, now), now);
   }
 
-  /** Asks the server at once about an address that another host claims, whoever's turn it is. */
+  /**
+   * Renews the lease of an address at once because another host uses that address, even if it is
+   * another node's turn to renew. The server's answer shows whether the lease is still Herald's.
+   */
   public void onConflict(IpAddress address, long now) {
     renewEarly(entry -> entry.lease.address().equals(Optional.of(address)), now);
   }
 
   private void renewEarly(Predicate<Entry> affected, long now) {
     for (Entry entry : entries.values()) {
-      // A lease that is failing is retried soon anyway, and may have to wait after a DECLINE.
+      // Skip a lease whose last attempt failed. It is retried soon anyway, and may have to observe
+      // the waiting time after a DHCPDECLINE.
       boolean isIdle =
           entry.wanted
               && entry.exchange.isEmpty()
@@ -237,7 +288,12 @@ public final class DhcpClient {
         .forEach(entry -> advance(entry, exchange -> exchange.onProbe(address, holder, now), now));
   }
 
-  /** Does what is due; {@code time} is the wall clock, for the expiry that users see. */
+  /**
+   * Retransmits or times out the running DHCP exchanges, releases unwanted leases, and starts at
+   * most one exchange that is due.
+   *
+   * @param time the wall clock, which is used only to compute the leases' expiry times
+   */
   public void onTick(long now, Instant time) {
     lastTick = now;
     wallClock = time;
@@ -247,7 +303,8 @@ public final class DhcpClient {
         .toList()
         .forEach(this::release);
     if (now >= nextStart && running().count() < MAX_EXCHANGES) {
-      // Servers that ping before an offer serve one new client at a time.
+      // Request only one new address at a time, while renewals may run in parallel. Servers that
+      // ping an address before they offer it serve one new client at a time.
       boolean acquiring = running().anyMatch(entry -> entry.lease.address().isEmpty());
       due(now)
           .filter(entry -> !acquiring || entry.lease.address().isPresent())
@@ -256,7 +313,7 @@ public final class DhcpClient {
     }
   }
 
-  /** Whether this node waits for a reply, or is about to send a request. */
+  /** Returns whether this node is waiting for a DHCP reply, or is due to send a request. */
   public boolean isBusy(long now) {
     return running().findAny().isPresent() || due(now).findAny().isPresent();
   }
@@ -265,7 +322,7 @@ public final class DhcpClient {
     return entries.isEmpty();
   }
 
-  /** Returns the newest copy of each wanted lease. */
+  /** Returns the latest known state of each lease that the allocator wants. */
   public List<Known> leases() {
     return entries.values().stream()
         .filter(entry -> entry.wanted)

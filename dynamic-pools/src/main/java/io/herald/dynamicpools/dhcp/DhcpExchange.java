@@ -10,53 +10,86 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 
 /**
- * One attempt to obtain or renew a lease. It tries every way to keep the current address, and
- * accepts another one only after the server has refused that. Times are monotonic milliseconds.
+ * One attempt to obtain or renew a DHCP lease, as a state machine. It tries every way to keep the
+ * lease's current address, and accepts another one only after the server has refused the current
+ * one. Times are monotonic milliseconds.
  */
 final class DhcpExchange {
-  /** dnsmasq answers nothing for 3 s while it pings an address that it wants to offer. */
+  /**
+   * The time in milliseconds to wait for a reply to each message. It must exceed 3 s, for which
+   * dnsmasq answers nothing while it pings an address that it wants to offer.
+   */
   private static final long TIMEOUT = 4_000;
 
   private static final int SUGGESTION_DISTANCE = 256;
   private static final int SUGGESTIONS_PER_SIDE = 16;
   private static final String SILENCE = "no DHCP server answers";
 
-  /** After this many failed attempts, a server's silence about the current address is a refusal. */
+  /**
+   * The number of failed attempts after which a lease accepts another address from a server that
+   * offers one, but ignores requests for the current address.
+   */
   private static final int MAX_FAILURES = 3;
 
-  /** The network, as seen by one exchange. */
+  /**
+   * What one exchange needs from the {@link DhcpClient}: packet I/O, and facts about addresses and
+   * the lease's server.
+   */
   interface Port {
     void send(DhcpRequest request);
 
-    /** Looks for a host with the address. The result is passed to {@link #onProbe}. */
+    /**
+     * Starts an ARP probe for the address. The result arrives later in {@link
+     * DhcpExchange#onProbe}.
+     */
     void probe(IpAddress address);
 
-    /** Returns why an offered address cannot be used. */
+    /** Returns why the pool cannot use an offered address, or empty if it can. */
     Optional<String> objection(IpAddress address);
 
-    /** Whether a Service or this node uses the address, which a probe might not show. */
+    /**
+     * Returns whether a Service or this node uses the address, which an ARP probe might not show.
+     */
     boolean isInUse(IpAddress address);
 
-    /** Whether a host's answer to a probe shows that it really has the address. */
+    /**
+     * Returns whether a host that has answered an ARP probe is likely to have the address, rather
+     * than to answer for every address with proxy ARP.
+     */
     boolean believes(MacAddress holder, IpAddress address);
 
     /**
-     * Returns the lease's server, unless it has been silent for so long that others may replace it.
+     * Returns the only DHCP server whose replies are accepted, which is the one that granted the
+     * lease. Returns empty if any server may answer, because the lease has no server yet or that
+     * server has been silent for 90 s.
      */
     Optional<IpAddress> server();
   }
 
   private enum Step {
-    /** Asks any server to extend the lease. Unlike a renewal, this works from every node. */
+    /**
+     * Broadcasts a DHCPREQUEST for the current address, without naming a server. Unlike an ordinary
+     * renewal, whose reply goes to the leased address, this works from every node.
+     */
     INIT_REBOOT(1),
-    /** Names the server, which otherwise stays silent if it has lost its database. */
+    /**
+     * Repeats the DHCPREQUEST for the current address, and names the server that granted the lease.
+     * A server that has lost its database ignores a request that does not name it.
+     */
     ASK_OWN_SERVER(1),
     DISCOVER(2),
-    /** Asks for the current address, which a server does not offer if it answers ping. */
+    /**
+     * Requests the current address from a server that has offered a different one. A server that
+     * pings before it offers skips the current address, because the Service answers, but may still
+     * grant it on request.
+     */
     ASK_OFFERING_SERVER(1),
     PROBE(1),
     REQUEST_OFFER(2),
-    /** Sends nothing for more than the 10 s of RFC 2131, 3.1, and keeps the turn meanwhile. */
+    /**
+     * Waits for 12 s after a DHCPDECLINE, as RFC 2131, 3.1 requires at least 10 s. The attempt
+     * stays open during that time, so that no other node starts one for this lease.
+     */
     DECLINED(3);
 
     private final int transmissions;
@@ -95,7 +128,10 @@ final class DhcpExchange {
     enter(lease.address().isPresent() ? Step.INIT_REBOOT : Step.DISCOVER, now);
   }
 
-  /** Returns the updated lease once the attempt has ended. */
+  /**
+   * Returns the lease with the outcome of this attempt, or empty while the attempt is still
+   * running.
+   */
   Optional<DhcpLease> result() {
     return finished ? Optional.of(lease) : Optional.empty();
   }
@@ -168,7 +204,7 @@ final class DhcpExchange {
               probed.get(),
               "the host "
                   + holder.get()
-                  + " claims, like other addresses before; turn off its proxy ARP"));
+                  + " claims, as it did an earlier offer; turn off that host's proxy ARP"));
     }
   }
 
@@ -186,15 +222,17 @@ final class DhcpExchange {
     if (objection.isEmpty()) {
       offer = Optional.of(reply);
       problem = "DHCP server " + reply.server() + " makes an offer, but confirms no address";
-      // After a refusal, dnsmasq would still grant the old address instead of a reserved one.
+      // If the offer is for another address, first request the current one again, unless the server
+      // has just refused it. In that case dnsmasq would still grant the old address, and the
+      // Service would never move to an address that was reserved for it.
       Step otherwise =
           lease.address().isPresent() && !refused ? Step.ASK_OFFERING_SERVER : Step.PROBE;
       enter(isCurrent(reply) ? Step.REQUEST_OFFER : otherwise, now);
     } else if (port.isInUse(reply.address())) {
       decline(reply, objection.get(), now);
     } else {
-      // A server withholds a declined address from everybody, so only one that is in use is
-      // declined.
+      // The address is unusable for this pool, but may be free. Probe it, and decline it only if a
+      // host answers, because a server withholds a declined address from all its clients.
       problem = describe(reply, objection.get());
       unusableOffer = Optional.of(reply);
       port.probe(reply.address());
@@ -217,8 +255,9 @@ final class DhcpExchange {
   }
 
   private void onNak(DhcpReply reply, long now) {
-    // An address from a Service's status has no known server, so only an offering one can refuse
-    // it.
+    // After an offer, accept a DHCPNAK only from the server that made it. Before an offer, accept
+    // one only if a server has granted the lease. An address that was recovered from a Service's
+    // status has no known server, and an unrelated server must not take it away.
     if (!offeringServer().map(reply.server()::equals).orElse(lease.grant().isPresent())) {
       return;
     }
@@ -235,7 +274,10 @@ final class DhcpExchange {
     }
   }
 
-  /** The address is never requested first, since that would take it from the host that has it. */
+  /**
+   * Sends a DHCPDECLINE for an offered address that is in use. Unlike in RFC 2131, the address is
+   * not requested first, because that would end the lease of the host that has it.
+   */
   private void decline(DhcpReply reply, String reason, long now) {
     problem = describe(reply, reason);
     send(DhcpRequest.Type.DECLINE, Optional.of(reply.address()), Optional.of(reply.server()));
@@ -247,8 +289,9 @@ final class DhcpExchange {
   }
 
   /**
-   * Suggests a usable address near an unusable offer. The server's range is unknown, so attempts
-   * alternate between the two sides, and move outwards.
+   * Returns an address to suggest in the next DHCPDISCOVER, after the server has offered one that
+   * the pool cannot use. The server's range is unknown, so successive attempts alternate between
+   * usable addresses above and below the offer, and move further away from it.
    */
   private Optional<IpAddress> suggestion(DhcpReply unusable) {
     int failures = lease.attempt().failures();
@@ -269,7 +312,8 @@ final class DhcpExchange {
 
   private void transmit(long now) {
     sendAt = now + TIMEOUT;
-    // The request for an offer repeats the value of its DISCOVER (RFC 2131, 3.1).
+    // Update the "secs" field only until an offer has arrived. The DHCPREQUEST for an offer must
+    // repeat the value of the DHCPDISCOVER (RFC 2131, 3.1).
     if (offer.isEmpty()) {
       seconds = (int) ((now - startedAt) / 1000);
     }

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The leases that the allocator wants for one pool.
+ * The DHCP leases that the allocator wants for one pool, and the rules for which addresses they may
+ * have.
  *
- * @param excluded the addresses in the subnet that nodes, other hosts or fixed ranges have
+ * @param excluded the addresses in the subnet that leases must not get, because they belong to
+ *     nodes, other hosts or the fixed ranges of pools
  */
 public record DhcpPool(
     String name,
@@ -20,7 +22,10 @@ public record DhcpPool(
     List<IpRange> excluded,
     List<DhcpLease> leases) {
 
-  /** Returns why the pool cannot use an address, as the end of a sentence about it. */
+  /**
+   * Returns why the pool cannot use an address, or empty if it can. The text continues a sentence
+   * about the address, as in "is ruled out by avoidBuggyIPs".
+   */
   public Optional<String> objection(IpAddress address) {
     IpRange all = subnet.range();
     if (!all.contains(address) || address.equals(all.first()) || address.equals(all.last())) {

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A message from a DHCP server, or from any host that claims to be one.
+ * A message from a DHCP server. It is not authenticated, so any host on the LAN may have sent it.
  *
+ * @param client the MAC address of the lease that the message is about
  * @param sender the source of the Ethernet frame
  * @param seconds the duration of the lease; it is positive in an ACK
  */
@@ -29,12 +30,18 @@ public record DhcpReply(
   private static final int MIN_IP_HEADER = 20;
   private static final int UDP_HEADER = 8;
 
-  /** The first three bytes of a reply to an Ethernet client. */
+  /**
+   * The first three bytes of a DHCP reply: the operation BOOTREPLY, the hardware type Ethernet, and
+   * the address length 6.
+   */
   private static final int BOOT_REPLY = 0x020106;
 
   private static final Map<Integer, Type> TYPES = Map.of(2, Type.OFFER, 5, Type.ACK, 6, Type.NAK);
 
-  /** The options that are read, with their lengths. */
+  /**
+   * The codes of the DHCP options that the parser reads, with the length in bytes that each must
+   * have.
+   */
   private static final Map<Integer, Integer> LENGTHS =
       Map.of(
           DhcpFormat.MESSAGE_TYPE,
@@ -52,7 +59,10 @@ public record DhcpReply(
     NAK
   }
 
-  /** Reads an Ethernet frame. The result is empty if it is truncated, malformed or ambiguous. */
+  /**
+   * Parses an Ethernet frame. Returns empty unless it is a complete, well-formed OFFER, ACK or NAK
+   * whose options do not contradict each other.
+   */
   public static Optional<DhcpReply> parse(byte[] frame) {
     return payload(ByteBuffer.wrap(frame))
         .filter(body -> body.getInt(0) >>> 8 == BOOT_REPLY)
@@ -62,7 +72,9 @@ public record DhcpReply(
   }
 
   /**
-   * The checksum is not verified, since virtual interfaces deliver frames before it is computed.
+   * Returns the UDP payload of a frame, or empty unless the frame is a complete IPv4 datagram to
+   * the DHCP client port. The checksum is not verified, because virtual interfaces deliver frames
+   * before it is computed.
    */
   private static Optional<ByteBuffer> payload(ByteBuffer frame) {
     if (frame.limit() < IP + DhcpFormat.OPTIONS) {
@@ -92,7 +104,10 @@ public record DhcpReply(
     return valid ? Optional.of(options) : Optional.empty();
   }
 
-  /** Adds the options of one field, and returns whether they are well-formed and consistent. */
+  /**
+   * Parses the DHCP options between two offsets into {@code options}. Returns false if an option is
+   * malformed, or repeats an earlier one with another value.
+   */
   private static boolean read(ByteBuffer body, int from, int to, Map<Integer, Integer> options) {
     int at = from;
     while (at < to && (body.get(at) & 0xff) != DhcpFormat.END) {

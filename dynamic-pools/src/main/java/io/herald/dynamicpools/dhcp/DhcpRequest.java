@@ -9,9 +9,10 @@ import java.util.Optional;
 /**
  * A message to a DHCP server.
  *
- * @param seconds the time since the attempt began, which a standby server waits for
+ * @param seconds the time since the attempt began. A backup DHCP server may answer only once this
+ *     value is high enough.
  * @param address the address that is requested, declined or released
- * @param server the server that is meant; empty for any
+ * @param server the server to which the message is addressed; empty for any server
  */
 public record DhcpRequest(
     Type type,
@@ -23,7 +24,10 @@ public record DhcpRequest(
   public static final int SERVER_PORT = 67;
   public static final int CLIENT_PORT = 68;
 
-  /** This has room for all options, and is above the 300 bytes that relays require. */
+  /**
+   * The size in bytes of every encoded request. It has room for all options that Herald sends, and
+   * is above the minimum of 300 bytes that relays require.
+   */
   private static final int LENGTH = 340;
 
   private static final byte ETHERNET = 1;
@@ -62,7 +66,8 @@ public record DhcpRequest(
     }
     if (type == Type.DISCOVER || type == Type.REQUEST) {
       out.putShort(DhcpFormat.SECONDS, (short) seconds);
-      // No interface has the lease's MAC address, so a unicast reply would be lost.
+      // Ask the server to broadcast its reply. No interface has the lease's MAC address, so a
+      // unicast reply would be lost.
       out.putShort(DhcpFormat.FLAGS, BROADCAST_FLAG);
       option(
           out,

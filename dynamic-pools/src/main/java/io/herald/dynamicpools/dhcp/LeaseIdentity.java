@@ -16,17 +16,24 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * How one pool's leases appear to the DHCP server. Reservations depend on it, so it must never
- * change.
+ * Derives the MAC addresses and host names under which one pool's leases appear to the DHCP server.
+ * Users create reservations for these MAC addresses, so the derivation must never change.
  */
 public record LeaseIdentity(String cluster, String pool) {
   private static final long LOCALLY_ADMINISTERED = 0x0200_0000_0000L;
   private static final long MULTICAST = 0x0100_0000_0000L;
 
-  /** A DNS label has 63 characters, of which the prefix and the MAC address take 20. */
+  /**
+   * The maximum length of the Service's name and namespace within a lease's host name. A DNS label
+   * has at most 63 characters, of which "herald-", another hyphen and the MAC address take 20.
+   */
   private static final int MAX_NAME_LENGTH = 43;
 
-  /** Without a {@code clusterID}, the UID of the API server's own Service tells clusters apart. */
+  /**
+   * Returns the identity of a pool's leases. The cluster is identified by {@code
+   * spec.dhcp.clusterID}, or else by the UID of the Service {@code default/kubernetes}, so that two
+   * clusters on one LAN get different MAC addresses.
+   */
   public static LeaseIdentity of(AddressPool pool, ClusterSnapshot snapshot) {
     String configured = pool.network().dhcp().map(PoolNetwork.Dhcp::clusterId).orElse("");
     Service api = snapshot.services().get(ServiceKey.API_SERVER);
@@ -34,7 +41,10 @@ public record LeaseIdentity(String cluster, String pool) {
         configured.isEmpty() && api != null ? api.uid() : configured, pool.name());
   }
 
-  /** Returns the MAC addresses for a Service's leases, of which it takes the first unused one. */
+  /**
+   * Returns the MAC addresses that a new lease for this Service may have, in order of preference.
+   * The caller takes the first one that no lease has yet.
+   */
   public Stream<MacAddress> candidates(Service service) {
     return Stream.concat(
         shared(service).stream(),
@@ -42,14 +52,20 @@ public record LeaseIdentity(String cluster, String pool) {
             .mapToObj(index -> mac(service.key(), index)));
   }
 
-  /** Matches the leases that were requested for this Service, or for its sharing key. */
+  /**
+   * Returns a predicate that matches the leases that were requested for this Service, or for its
+   * sharing key.
+   */
   public Predicate<DhcpLease> leasesOf(Service service) {
     Optional<MacAddress> shared = shared(service);
     String name = service.key().toString();
     return lease -> lease.service().equals(name) || shared.equals(Optional.of(lease.mac()));
   }
 
-  /** Services of any namespace can share an address, so only the key counts. */
+  /**
+   * Returns the MAC address for the Service's sharing key, or empty if it has no key. The Service's
+   * name and namespace play no role, because Services in any namespace can share an address.
+   */
   private Optional<MacAddress> shared(Service service) {
     return Optional.of(service.sharingKey())
         .filter(key -> !key.isEmpty())
@@ -71,7 +87,11 @@ public record LeaseIdentity(String cluster, String pool) {
     }
   }
 
-  /** Servers put this name into DNS. It ends in the MAC address, so no other host has it. */
+  /**
+   * Returns the host name that is sent with a lease, in the form {@code herald-NAME-NAMESPACE-MAC}.
+   * DHCP servers put this name into DNS, and the MAC address keeps it from clashing with another
+   * host's.
+   */
   static String hostName(DhcpLease lease) {
     ServiceKey service = ServiceKey.parse(lease.service());
     String name = (service.name() + "-" + service.namespace()).replaceAll("[^a-z0-9-]", "-");

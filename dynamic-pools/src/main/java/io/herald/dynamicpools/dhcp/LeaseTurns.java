@@ -5,11 +5,17 @@ import java.time.Duration;
 import java.util.NavigableSet;
 import java.util.Optional;
 
-/** Decides which node makes the next attempt for a lease, and when. */
+/**
+ * Decides which node makes the next attempt to obtain or renew a DHCP lease, and when. Every
+ * speaker computes this by itself from the replicated state of the lease.
+ */
 final class LeaseTurns {
   private static final long MIN_RENEWAL_SECONDS = 5;
 
-  /** A server that has lost its database learns of a long lease again within this time. */
+  /**
+   * The longest interval between renewals, however long the lease is. Only a renewal shows that a
+   * DHCP server has lost its database, and restores the lease there.
+   */
   private static final long MAX_RENEWAL_SECONDS = 120;
 
   private static final long RETRY_STEP_SECONDS = 2;
@@ -18,10 +24,11 @@ final class LeaseTurns {
   private LeaseTurns() {}
 
   /**
-   * A node keeps a lease while it succeeds. A failure passes the turn on, since it may be only that
-   * node that cannot reach the server.
+   * Returns the node that makes the next attempt for a lease. The same node continues as long as it
+   * succeeds and is alive. After a failure, the next node in the order of names tries, because
+   * perhaps only the last one cannot reach the DHCP server.
    *
-   * @param nodes the live speakers on the lease's subnet
+   * @param nodes the nodes with a live speaker on the lease's subnet
    */
   static Optional<String> nextNode(DhcpLease lease, NavigableSet<String> nodes) {
     DhcpLease.Attempt last = lease.attempt();
@@ -31,11 +38,17 @@ final class LeaseTurns {
   }
 
   /**
-   * Returns the time from the attempt that turned {@code before} into {@code lease} to the next.
+   * Returns how long to wait after a DHCP attempt before making the next one. After a renewal, this
+   * is half of the lease time, but from 5 s to 2 minutes. After a failure, it is 2 s for each
+   * consecutive failure, up to 30 s.
+   *
+   * @param before the lease before the attempt
+   * @param lease the lease after the attempt
    */
   static Duration pause(DhcpLease before, DhcpLease lease) {
     if (lease.grant().isPresent() && !lease.address().equals(before.address())) {
-      // Two nodes may have asked at once, and only the server knows which address it has kept.
+      // Renew a newly granted address soon, to confirm it. Two nodes may have requested the lease
+      // at once and received different addresses, and only the server knows which one it has kept.
       return Duration.ofSeconds(MIN_RENEWAL_SECONDS);
     }
     int failures = lease.attempt().failures();

@@ -1,4 +1,7 @@
-/** A DHCP client for many leases. It is pure: the caller supplies the time and the frames. */
+/**
+ * A DHCP client that maintains many leases. It does no I/O: the caller supplies the time, and sends
+ * and receives the frames.
+ */
 @NullMarked
 package io.herald.dynamicpools.dhcp;
 

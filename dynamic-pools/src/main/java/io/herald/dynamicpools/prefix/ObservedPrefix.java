@@ -4,11 +4,12 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.MacAddress;
 
 /**
- * A prefix that a router advertises to one node.
+ * An IPv6 prefix that one node has received in router advertisements.
  *
- * @param since when it appeared, in that node's monotonic milliseconds
- * @param steady whether it has been advertised for long enough to be used
- * @param routed whether a default router has advertised it
+ * @param router the MAC address of the router that advertised the prefix first
+ * @param since when the node first received the prefix, in that node's monotonic milliseconds
+ * @param steady whether the prefix has been advertised for 30 s, so that a pool may use it
+ * @param routed whether a default router has advertised the prefix
  */
 public record ObservedPrefix(
     Cidr prefix, MacAddress router, long since, boolean steady, boolean routed) {}

@@ -6,14 +6,20 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Chooses a pool's prefix from what the nodes see. */
+/**
+ * Chooses a pool's IPv6 prefix by a majority vote among the nodes, based on the router
+ * advertisements that each has received.
+ */
 public final class PrefixVote {
   private PrefixVote() {}
 
   /**
-   * Returns the prefix that most nodes want to change to, or else the current one.
+   * Returns the prefix that a pool should use. Each node votes for at most one new prefix. A prefix
+   * with the votes of more than half of the nodes wins, and otherwise the current one stays.
    *
-   * @param nodes the sightings of each live node that listens on the pool's interface
+   * @param within the network that must contain the prefix
+   * @param nodes for each live node that listens on the pool's interface, the prefixes that it
+   *     observes
    */
   public static Optional<Cidr> choose(
       Optional<Cidr> current, Cidr within, List<List<ObservedPrefix>> nodes) {
@@ -32,7 +38,11 @@ public final class PrefixVote {
         .or(() -> current);
   }
 
-  /** Hosts that are not default routers count only while no default router has a steady prefix. */
+  /**
+   * Drops the prefixes that no default router advertises, provided that a default router has
+   * advertised some prefix for 30 s. Another device on the LAN thus cannot renumber the pool while
+   * the real router works.
+   */
   private static List<ObservedPrefix> withoutStrays(List<ObservedPrefix> seen) {
     return seen.stream().anyMatch(sighting -> sighting.routed() && sighting.steady())
         ? seen.stream().filter(ObservedPrefix::routed).toList()
@@ -40,7 +50,9 @@ public final class PrefixVote {
   }
 
   /**
-   * While the current prefix is advertised, only its own router can replace it with a newer one.
+   * Returns the prefix for which one node votes, or empty if it sees no reason to change. This is
+   * the newest prefix that the node observes, once it has been advertised for 30 s. While the
+   * current prefix is still advertised, only a newer one from the same router qualifies.
    */
   private static Optional<Cidr> successor(Optional<Cidr> current, List<ObservedPrefix> seen) {
     Optional<ObservedPrefix> kept =
@@ -55,7 +67,8 @@ public final class PrefixVote {
                             old -> old.router().equals(sighting.router()) && isNewer(sighting, old))
                         .orElse(true))
             .toList();
-    // Prefixes that appeared together are ordered by address, so that all nodes choose the same.
+    // Among prefixes that appeared within 10 s of each other, choose the lowest, so that all nodes
+    // vote for the same one.
     return candidates.stream()
         .filter(sighting -> candidates.stream().noneMatch(other -> isNewer(other, sighting)))
         .min(Comparator.comparing(sighting -> sighting.prefix().address()))

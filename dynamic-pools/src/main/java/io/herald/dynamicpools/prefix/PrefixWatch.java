@@ -9,20 +9,33 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tracks the prefixes that routers advertise on one interface. The kernel's addresses do not show
- * that: one stray advertisement leaves a preferred address for hours, and so does a prefix that the
- * router has forgotten. So after each change, this class solicits advertisements for a while.
+ * Tracks the IPv6 prefixes that routers currently advertise on one interface. The kernel's
+ * addresses do not show this: an address stays preferred for hours after a single stray
+ * advertisement, or after the router has stopped advertising its prefix. Routers also advertise
+ * only every few minutes by themselves. So after each change, this class asks for router
+ * solicitations to be sent for 40 s, and evaluates the answers.
  *
  * <p>Times are monotonic milliseconds. Not thread-safe.
  */
 public final class PrefixWatch {
-  /** How long a prefix must be present to become steady, and absent to be dropped again. */
+  /**
+   * The time in milliseconds for which a prefix must be advertised before a pool may use it. Such a
+   * prefix is dropped again after it has been missing for the same time despite router
+   * solicitations.
+   */
   private static final long HOLD_TIME = 30_000;
 
-  /** A new prefix starts over if it is not advertised for this long. */
+  /**
+   * The longest gap in milliseconds between the advertisements of a new prefix. After a longer gap,
+   * the prefix is dropped, and its 30 s of observation start again. Prefixes that first appear
+   * within this time of each other count as equally new.
+   */
   static final long MAX_GAP = 10_000;
 
-  /** RFC 4861 calls this RTR_SOLICITATION_INTERVAL. */
+  /**
+   * The interval between router solicitations in milliseconds, which is RTR_SOLICITATION_INTERVAL
+   * in RFC 4861.
+   */
   private static final long INTERVAL = 4_000;
 
   private static final int MAX_PREFIXES = 16;
@@ -35,7 +48,10 @@ public final class PrefixWatch {
   private long solicitingUntil = Long.MIN_VALUE;
   private long nextSolicitation = Long.MIN_VALUE;
 
-  /** Takes the interface's addresses. A prefix counts only while the node has an address in it. */
+  /**
+   * Records the interface's current addresses, and starts soliciting routers if their prefixes have
+   * changed. Advertisements of a prefix are ignored unless the node has an address in it.
+   */
   public void updateAddresses(List<Cidr> addresses, long now) {
     Set<Cidr> next =
         addresses.stream()
@@ -88,7 +104,10 @@ public final class PrefixWatch {
     }
   }
 
-  /** Drops the prefixes that are gone, and returns whether to send a router solicitation now. */
+  /**
+   * Drops the prefixes that are no longer advertised, and returns whether the caller should send a
+   * router solicitation now.
+   */
   public boolean onTick(long now) {
     heard.values().removeIf(one -> isGone(one, now));
     if (now >= solicitingUntil || now < nextSolicitation) {
@@ -98,7 +117,11 @@ public final class PrefixWatch {
     return true;
   }
 
-  /** Unsolicited advertisements are minutes apart, so only silence after solicitations counts. */
+  /**
+   * Returns whether a prefix is no longer advertised. A new prefix is gone after a gap of 10 s. An
+   * established one is gone only after 30 s of router solicitations without it, because unsolicited
+   * advertisements are minutes apart.
+   */
   private boolean isGone(Heard one, long now) {
     return one.sighting().steady()
         ? now < solicitingUntil && now - Math.max(one.at(), solicitingSince) >= HOLD_TIME

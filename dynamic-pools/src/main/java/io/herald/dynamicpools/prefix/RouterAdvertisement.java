@@ -11,10 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The prefixes in a router advertisement (RFC 4861, 4.2).
+ * The prefixes in an IPv6 router advertisement (RFC 4861, 4.2).
  *
- * @param defaultRouter whether its router lifetime is above 0
- * @param preferred the on-link or autonomous /64 prefixes that the router has not withdrawn
+ * @param router the sender's MAC address
+ * @param defaultRouter whether the sender offers to be a default router, with a router lifetime
+ *     above 0
+ * @param preferred the on-link or autonomous /64 prefixes whose preferred lifetime is above 0
  */
 public record RouterAdvertisement(MacAddress router, boolean defaultRouter, Set<Cidr> preferred) {
   /** The capture filter for the frames that {@link #parse} accepts. */
@@ -28,7 +30,10 @@ public record RouterAdvertisement(MacAddress router, boolean defaultRouter, Set<
   private static final int PREFIX_OPTION_LENGTH = 32;
   private static final int ON_LINK_OR_AUTONOMOUS = 0xc0;
 
-  /** Reads an Ethernet frame. The result is empty if it is malformed or from another link. */
+  /**
+   * Parses an Ethernet frame. Returns empty unless it is a well-formed router advertisement from
+   * the local link, with a link-local source and a hop limit of 255.
+   */
   public static Optional<RouterAdvertisement> parse(byte[] frame) {
     ByteBuffer in = ByteBuffer.wrap(frame);
     if (frame.length < OPTIONS || !hasValidHeaders(in)) {

@@ -1,4 +1,4 @@
-/** Decides from router advertisements which IPv6 prefix is current. Pure. */
+/** Decides from router advertisements which IPv6 prefix a pool should use. It does no I/O. */
 @NullMarked
 package io.herald.dynamicpools.prefix;
 

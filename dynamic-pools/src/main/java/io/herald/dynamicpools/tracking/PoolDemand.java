@@ -4,7 +4,8 @@ import io.herald.dynamicpools.dhcp.DhcpPool;
 import java.util.List;
 
 /**
- * What the allocator asks of the speakers.
+ * The work that the allocator asks of all speakers: the DHCP leases to obtain and renew, and the
+ * interfaces on which to observe IPv6 prefixes.
  *
  * @param prefixLinks the interfaces on which to watch router advertisements; an empty name means
  *     the interface with the node's own address

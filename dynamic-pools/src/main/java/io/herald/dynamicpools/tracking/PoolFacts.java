@@ -15,12 +15,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the allocator knows besides the API's objects.
+ * The inputs that {@link PoolTracker} needs from the allocator, besides the Kubernetes objects.
  *
- * @param speakers the live speakers
- * @param reports the last report of every speaker, alive or not
- * @param occupied the addresses that other hosts use
- * @param holders the Services that have addresses, by the name of their pool, the oldest first
+ * @param speakers the reports of the live speakers
+ * @param reports the last DHCP results and observed prefixes of every speaker, alive or not
+ * @param occupied the addresses that hosts outside the cluster use
+ * @param holders returns, for a pool's name, the Services that have addresses from that pool, the
+ *     oldest first
  */
 public record PoolFacts(
     Collection<SpeakerReport> speakers,
@@ -36,7 +37,10 @@ public record PoolFacts(
         .flatMap(link -> link.subnets().stream());
   }
 
-  /** Returns the sightings of each live speaker that listens on the interface. */
+  /**
+   * Returns the IPv6 prefixes that are advertised on an interface, as one list for each live
+   * speaker that listens there.
+   */
   List<List<ObservedPrefix>> sightings(String link) {
     Set<Lane> live = speakers.stream().map(SpeakerReport::lane).collect(Collectors.toSet());
     return reports.stream()

@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The allocator's list of one pool's leases. Not thread-safe. */
+/** The allocator's list of the DHCP leases that one pool has or is requesting. Not thread-safe. */
 final class PoolLeases {
   private final Map<MacAddress, DhcpLease> leases = new LinkedHashMap<>();
   private final Map<MacAddress, Long> unusedSince = new HashMap<>();
@@ -43,10 +43,12 @@ final class PoolLeases {
   }
 
   /**
-   * Takes the pool's current settings and the speakers' results.
+   * Updates the leases from the pool's current settings and from the DHCP results that the speakers
+   * report. A lease loses its address if the pool can no longer use it.
    *
-   * @param fixed the fixed ranges of all pools
-   * @param recover whether the statuses may know of leases that this allocator has not seen
+   * @param fixed the ranges in {@code spec.addresses} of all pools
+   * @param recover whether to also read leases from the statuses of the pool and its Services,
+   *     because another allocator may have written them
    */
   void update(
       AddressPool next,
@@ -57,7 +59,8 @@ final class PoolLeases {
     pool = next;
     services = snapshot.services();
     LeaseIdentity current = LeaseIdentity.of(pool, snapshot);
-    // The API server's Service is briefly missing if somebody deletes it.
+    // Keep the previous identity while the cluster's ID is unknown. The default ID is the UID of
+    // the Service default/kubernetes, which is briefly missing if somebody deletes it.
     identity = current.cluster().isEmpty() ? identity : current;
     Set<IpAddress> nodes =
         snapshot.nodes().values().stream()
@@ -71,7 +74,8 @@ final class PoolLeases {
     List<IpRange> ofOthers =
         Stream.concat(fixed.stream(), facts.occupied().stream().map(IpRange::of)).toList();
     rules(ofOthers).ifPresent(this::dropUnusableAddresses);
-    // As in any pool, a Service keeps an address that appears on a node. It only gets no new one.
+    // Exclude the nodes' addresses only from new leases. As in any pool, a Service keeps an address
+    // that later appears on a node's interface.
     Stream<IpAddress> ofNodes =
         Stream.concat(nodes.stream(), facts.interfaceAddresses().map(Cidr::address));
     excluded = inSubnet(Stream.concat(ofOthers.stream(), ofNodes.map(IpRange::of)));
@@ -83,7 +87,10 @@ final class PoolLeases {
         .forEach(copy -> leases.computeIfPresent(copy.mac(), (mac, known) -> known.merge(copy)));
   }
 
-  /** The pool's status can be late or lost, so the Services' own addresses count as well. */
+  /**
+   * Restores the leases from the pool's status. That status can be outdated or lost, so every IPv4
+   * address in the status of one of the pool's Services gets a lease too.
+   */
   private void recover(PoolFacts facts) {
     NetworkState recorded = pool.network().state();
     subnet = recorded.subnet().or(() -> subnet);
@@ -103,7 +110,9 @@ final class PoolLeases {
   }
 
   private void adopt(Service service, IpAddress address, Instant time) {
-    // Another Service with the same key may have an address of its own, whose lease must stay.
+    // Reuse a lease that was requested for this very Service and has none of its addresses, or else
+    // create one. Do not match by sharing key: another Service with the same key may have an
+    // address of its own, whose lease must stay.
     leases.values().stream()
         .filter(lease -> lease.service().equals(service.key().toString()))
         .filter(own -> own.address().filter(service.ingress()::contains).isEmpty())
@@ -113,8 +122,10 @@ final class PoolLeases {
   }
 
   /**
-   * While any Node is in the subnet, it can only grow. Otherwise a surviving speaker in another
-   * subnet, or with a wrong netmask, would invalidate the leases.
+   * Returns the subnet for a pool that does not set {@code spec.dhcp.subnet}: the one in which most
+   * live speakers have their Node's address. While any Node is in the current subnet, only a subnet
+   * that contains it can replace it. Otherwise, one surviving speaker in another subnet, or with a
+   * wrong netmask, could invalidate all leases.
    */
   private Optional<Cidr> subnetOf(Set<IpAddress> nodes, PoolFacts facts) {
     List<Cidr> found =
@@ -151,7 +162,12 @@ final class PoolLeases {
             lease.address().flatMap(rules::objection).isPresent() ? lease.withoutAddress() : lease);
   }
 
-  /** Adds a lease for each waiting Service, and removes those that have long been unused. */
+  /**
+   * Requests a lease for each Service in {@code waiting}, up to the pool's limit, and removes the
+   * leases that no Service has needed for {@code releaseAfterSeconds}.
+   *
+   * @param used the addresses that Services have
+   */
   void settle(Set<ServiceKey> waiting, Set<IpAddress> used, Instant time, long nanos) {
     Set<MacAddress> awaited = new HashSet<>();
     for (ServiceKey key : waiting) {
@@ -205,7 +221,10 @@ final class PoolLeases {
     return subnet;
   }
 
-  /** Empty while the subnet is unknown. */
+  /**
+   * Returns the leases that the speakers should maintain for this pool, or empty while the pool's
+   * subnet is unknown.
+   */
   Optional<DhcpPool> demand() {
     return rules(excluded);
   }

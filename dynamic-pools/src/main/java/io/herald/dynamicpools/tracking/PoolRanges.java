@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Gives pools the ranges that result from their leases and prefixes. */
+/** Computes the address ranges that pools get from their DHCP leases and IPv6 prefixes. */
 final class PoolRanges {
   private PoolRanges() {}
 
@@ -24,7 +24,11 @@ final class PoolRanges {
         .toList();
   }
 
-  /** No address is in two pools: fixed ranges come first, and then the pools in order. */
+  /**
+   * Returns the configuration with each pool's leased addresses and prefix-based ranges added to
+   * its ranges. No address ends up in two pools: the ranges in {@code spec.addresses} take
+   * precedence, and then earlier pools over later ones.
+   */
   static Configuration resolve(Configuration configuration, Function<String, NetworkState> states) {
     List<IpRange> taken = new ArrayList<>(fixed(configuration.pools()));
     List<AddressPool> pools = new ArrayList<>();

@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A speaker's answer to the {@link PoolDemand}.
+ * A speaker's replicated report of its DHCP results and the IPv6 prefixes that it observes, in
+ * response to the allocator's {@link PoolDemand}.
  *
- * @param lane identifies the cluster member, so that others can tell whether it is alive
- * @param subnets the requested subnets to which the node is connected
+ * @param lane the speaker's cluster member ID, by which readers can tell whether it is still alive
+ * @param subnets those subnets of DHCP pools to which the node is connected
  * @param leases the leases for which this node made the last attempt
- * @param prefixes the sightings on each requested interface that the node has
+ * @param prefixes the advertised prefixes on each requested interface that the node has
  */
 public record PoolReport(
     Lane lane,

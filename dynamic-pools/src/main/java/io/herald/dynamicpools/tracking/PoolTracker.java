@@ -22,21 +22,28 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The allocator's view of all pools that follow the network. It presents them as ordinary pools
- * whose ranges change. Not thread-safe.
+ * Tracks, for the allocator, the DHCP leases and IPv6 prefixes of all pools with {@code spec.dhcp}
+ * or {@code spec.ipv6Prefix}. It presents these pools to the rest of the allocator as ordinary
+ * pools whose ranges change. Not thread-safe.
  */
 public final class PoolTracker {
   private final Map<String, PoolLeases> leases = new TreeMap<>();
   private final Map<String, Cidr> prefixes = new HashMap<>();
   private List<String> prefixLinks = List.of();
 
-  /** Whether the last pass held the Lease, so that no other allocator can have written since. */
+  /**
+   * True if the allocator held the Lease in the previous allocation pass. Otherwise another
+   * allocator may have changed the statuses of pools and Services, and the tracker must read its
+   * state from them again.
+   */
   private boolean current;
 
   /**
-   * Takes the newest facts. Call it before each pass.
+   * Updates each pool's DHCP leases and IPv6 prefix from the speakers' reports. Call it before each
+   * allocation pass.
    *
-   * @param mayAllocate whether statuses can be written; if not, the prefix stays
+   * @param mayAllocate whether the allocator holds the Lease and so may write statuses. If not, no
+   *     pool changes to a new prefix.
    */
   public void update(ClusterSnapshot snapshot, PoolFacts facts, boolean mayAllocate) {
     List<AddressPool> all = snapshot.configuration().map(Configuration::pools).orElse(List.of());
@@ -66,7 +73,8 @@ public final class PoolTracker {
   }
 
   /**
-   * Returns the pools that get this family from the network, and forgets the state of all others.
+   * Returns the pools that get their addresses of this family from the network, through DHCP or an
+   * IPv6 prefix. It also removes all other pools from {@code state}, whose keys are pool names.
    */
   private static List<AddressPool> retain(
       Map<String, ?> state, List<AddressPool> all, IpFamily family) {
@@ -75,7 +83,11 @@ public final class PoolTracker {
     return pools;
   }
 
-  /** The pool's status can be late or lost, so the prefix that its Services use comes first. */
+  /**
+   * Returns the IPv6 prefix that a pool had before this allocator took over. A prefix that the
+   * pool's Services use takes precedence over the one in the pool's status, which can be outdated
+   * or lost.
+   */
   private static Optional<Cidr> recoverPrefix(
       AddressPool pool, PoolNetwork.Prefix spec, PoolFacts facts) {
     List<Cidr> used =
@@ -88,7 +100,9 @@ public final class PoolTracker {
     return recorded.filter(used::contains).or(() -> used.stream().findFirst()).or(() -> recorded);
   }
 
-  /** Returns the snapshot with the current ranges in its pools. */
+  /**
+   * Returns the snapshot with the leased addresses and the prefix-based ranges added to its pools.
+   */
   public ClusterSnapshot resolve(ClusterSnapshot snapshot) {
     if (leases.isEmpty() && prefixLinks.isEmpty()) {
       return snapshot;
@@ -111,7 +125,9 @@ public final class PoolTracker {
   }
 
   /**
-   * Takes the result of a pass that allocated.
+   * Requests DHCP leases for the Services that wait for one, and removes leases that have been
+   * unused for too long. Call it after each allocation pass in which the allocator was allowed to
+   * assign addresses.
    *
    * @param waiting the Services that need a lease, by the name of the pool
    * @param used supplies the addresses that Services have
@@ -125,7 +141,10 @@ public final class PoolTracker {
         (pool, own) -> own.settle(waiting.getOrDefault(pool, Set.of()), used.get(), time, nanos));
   }
 
-  /** Whether the address is leased, and the server may have given it to another host by now. */
+  /**
+   * Returns whether the address has a DHCP lease that has expired, so that the server may have
+   * given it to another host.
+   */
   public boolean isExpired(IpAddress address, Instant time) {
     return leases.keySet().stream()
         .flatMap(pool -> state(pool).leaseOf(address).stream())

@@ -1,4 +1,7 @@
-/** Turns leases and prefixes into the ranges of ordinary pools, for the allocator. Pure. */
+/**
+ * Turns DHCP leases and IPv6 prefixes into the ranges of ordinary pools, for the allocator. It does
+ * no I/O.
+ */
 @NullMarked
 package io.herald.dynamicpools.tracking;
 
