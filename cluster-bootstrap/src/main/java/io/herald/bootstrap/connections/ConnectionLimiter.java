@@ -9,28 +9,41 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Limits the connections of a port. A connection that sends nothing is closed after a grace period.
- * At the limit, the longest idle one is closed, so a new connection is always accepted and idle
- * ones only displace each other. Thread-safe.
+ * Limits the number of inbound connections on one port, so that clients that connect and send
+ * nothing cannot lock others out. Thread-safe.
+ *
+ * <p>A connection that sends nothing is closed after 5 s. One that has sent data has 60 s in all to
+ * complete its TLS handshake or its first request. When the limit is reached, the connection that
+ * has been idle longest is closed. A new connection is therefore always accepted, and a flood of
+ * idle connections only displaces other idle ones.
  */
 public final class ConnectionLimiter {
 
-  /** A first request takes a few packets, or a second or two on an overloaded node. */
+  /**
+   * How long a new connection may stay open without sending anything. A real client sends its first
+   * request at once, or within a second or two on an overloaded node.
+   */
   public static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
   /**
-   * The extra grace periods for a TLS handshake in progress. Many concurrent handshakes on an
-   * overloaded node can take longer than one, and closing them would only make them start over.
+   * How often the grace period of 5 s is renewed for a connection that has sent data but is still
+   * in its TLS handshake, which gives it 60 s in all. Concurrent handshakes on an overloaded node
+   * can take longer than 5 s, and closing them would only make them start over.
    */
   private static final int MAX_EXTENSIONS = 11;
 
   private final int max;
   private final Consumer<Runnable> scheduler;
 
-  /** The connections, with the longest idle one first. */
+  /**
+   * The tracked connections in the order of eviction: the one that has been idle longest is first.
+   */
   private final Set<Connection> connections = new LinkedHashSet<>();
 
-  /** {@code scheduler} runs a task once, after {@link #GRACE_PERIOD}. */
+  /**
+   * Creates a limiter for {@code max} connections. {@code scheduler} must run each task that it is
+   * given once, after {@link #GRACE_PERIOD}.
+   */
   ConnectionLimiter(int max, Consumer<Runnable> scheduler) {
     this.max = max;
     this.scheduler = scheduler;
@@ -41,7 +54,7 @@ public final class ConnectionLimiter {
         max, task -> system.scheduler().scheduleOnce(GRACE_PERIOD, task, system.dispatcher()));
   }
 
-  /** One connection. */
+  /** The handle through which the owner of a tracked connection reports its activity. */
   public final class Connection {
     private final Runnable close;
     private boolean hasRequest;
@@ -52,7 +65,10 @@ public final class ConnectionLimiter {
       this.close = close;
     }
 
-    /** Records that data has arrived. The connection gets more time and is evicted last. */
+    /**
+     * Records that data has arrived on this connection. This extends its grace period, and makes it
+     * the last one to be closed when the port reaches its connection limit.
+     */
     public void onData() {
       synchronized (connections) {
         hasData = true;
@@ -62,7 +78,10 @@ public final class ConnectionLimiter {
       }
     }
 
-    /** Records a complete request, after which the grace period no longer applies. */
+    /**
+     * Records that a complete request has arrived. From then on, the limiter closes this connection
+     * only to make room for a new one, and no longer for being slow.
+     */
     public void onRequest() {
       synchronized (connections) {
         hasRequest = true;
@@ -70,7 +89,10 @@ public final class ConnectionLimiter {
       }
     }
 
-    /** Stops tracking the connection, because it has closed or is now trusted. */
+    /**
+     * Stops counting this connection toward the limit, because it has closed or has completed its
+     * TLS handshake.
+     */
     public void release() {
       synchronized (connections) {
         connections.remove(this);
@@ -96,7 +118,12 @@ public final class ConnectionLimiter {
     }
   }
 
-  /** Tracks a new connection. {@code close} closes it, at most once and on any thread. */
+  /**
+   * Starts to track a newly accepted connection, and closes the longest idle one if that exceeds
+   * the limit.
+   *
+   * @param close closes the new connection; the limiter calls it at most once, on any thread
+   */
   public Connection enter(Runnable close) {
     Connection connection = new Connection(close);
     List<Connection> evicted = new ArrayList<>();

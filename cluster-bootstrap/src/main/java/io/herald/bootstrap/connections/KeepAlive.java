@@ -7,17 +7,30 @@ import java.net.Socket;
 import jdk.net.ExtendedSocketOptions;
 
 /**
- * Has the kernel probe an idle connection, and close it if the peer has rebooted or is gone. The
- * peer's kernel answers the probes, so a process that is only slow keeps its connection.
+ * The socket option that turns on TCP keepalive with short timers. The kernel then probes an idle
+ * connection, and closes it if the peer has rebooted or has not answered for 30 s.
+ *
+ * <p>The kernel of a hung node still accepts connections and acknowledges data. If that node is
+ * then reset, a connection that waits for its answer has nothing to send, and would never detect
+ * the reboot. A timeout would end that wait too, but would also make a slow peer start its TLS
+ * handshake over. Keepalive does not, because the peer's kernel answers the probes however slow its
+ * process is.
  */
 public final class KeepAlive extends Inet.AbstractSocketOption {
 
-  /** A peer that has rebooted resets the connection at the first probe. */
+  /**
+   * How long a connection is idle before the kernel sends the first keepalive probe. A peer that
+   * has rebooted answers that probe with a reset.
+   */
   private static final int IDLE_SECONDS = 10;
 
   private static final int INTERVAL_SECONDS = 5;
 
-  /** This makes 30 s in all. After a shorter partition, no new TLS handshakes are needed. */
+  /**
+   * The number of unanswered keepalive probes after which the kernel closes a connection. With 10 s
+   * of idle time and 5 s between probes, that takes 30 s. Connections survive a shorter network
+   * partition, which saves new TLS handshakes.
+   */
   private static final int PROBES = 4;
 
   @Override

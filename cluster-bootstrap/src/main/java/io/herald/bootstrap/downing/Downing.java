@@ -22,13 +22,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Polls the membership and removes the members that {@link DowningRule} selects. */
+/**
+ * The actor that polls Akka's cluster state, and marks the members that {@link DowningRule} selects
+ * as down. Akka then removes them from the cluster.
+ */
 final class Downing {
   private static final Logger log = LoggerFactory.getLogger(Downing.class);
   private static final Duration TICK = Duration.ofMillis(250);
 
   /**
-   * This gap between two polls exceeds normal delays, but is within the failure detector's timeout.
+   * If two polls of the cluster state are further apart than this, the speaker's own process counts
+   * as having been paused. Polls are normally at most 1 s apart, and a pause needs about 3 s to
+   * make Akka mark other members unreachable.
    */
   private static final Duration STALL_THRESHOLD = Duration.ofSeconds(2);
 
@@ -57,8 +62,9 @@ final class Downing {
   /**
    * Creates the actor.
    *
-   * @param allocators supplies the reachable speakers whose allocators plan
-   * @param lanes supplies the lanes (shards) of the speakers that can announce; empty if unknown
+   * @param allocators supplies the addresses of the reachable speakers that run an active allocator
+   * @param lanes supplies the member IDs of the speakers that have reported a running announcer
+   *     shard; empty if no report has arrived yet
    */
   static Behavior<?> create(
       DowningRule.Timeouts timeouts, Supplier<Set<Address>> allocators, Supplier<Set<Lane>> lanes) {
@@ -76,7 +82,8 @@ final class Downing {
 
   private Behavior<Command> onPoll(TimerScheduler<Command> timers) {
     var state = cluster.state();
-    // Skip the work in the usual case, in which all of possibly hundreds of members are reachable.
+    // Pass no members to the downing rule if all are reachable and this speaker is Up. That is the
+    // usual case, and describing hundreds of members at each poll would waste CPU time.
     boolean settled =
         state.unreachable().isEmpty() && cluster.selfMember().status().equals(MemberStatus.up());
     if (!settled) {

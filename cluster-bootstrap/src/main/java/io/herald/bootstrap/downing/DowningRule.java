@@ -11,48 +11,74 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which members a speaker removes from its cluster, and when. The caller supplies the time.
+ * Decides which unreachable members a speaker removes from its Akka cluster, and when. It replaces
+ * Akka's split brain resolver, which can remove the survivor of a two-node cluster. It does no I/O,
+ * and the caller supplies the time. The times below are the defaults.
  *
- * <p><b>Why.</b> An unreachable member is harmless, and a partition heals by itself if no member
- * was removed. However, no member can join or leave while one is unreachable. So a member is
- * removed only if it blocks another one that is joining, leaving, replacing its previous
- * incarnation, or waiting for its shard from the oldest member.
+ * <p><b>Which members.</b> A member is <i>lost</i> if Akka marks it unreachable and it has not seen
+ * the latest gossip. (One that has seen it is alive, and stays.) A lost member is usually harmless,
+ * and a network partition heals by itself if no member was removed. So a lost member is removed in
+ * only two cases:
  *
- * <p>A lost member also cannot retract its report that a live member is unreachable. Only its
- * removal clears that report, so it counts as blocking that member too.
+ * <ul>
+ *   <li>It blocks another member. While any member is unreachable, Akka lets no other one join,
+ *       leave or replace its previous process. A new member may also be waiting for its announcer
+ *       shard, which the oldest member assigns.
+ *   <li>It has marked a live member unreachable. It can no longer retract that mark, so only its
+ *       removal clears it.
+ * </ul>
  *
- * <p><b>By whom.</b> Only one speaker decides, so that two sides of a partition do not remove each
- * other: the one whose allocator plans. If none has done so for a while, the oldest reachable
- * speaker of the majority decides; in a tie, the side with the oldest member wins. A minority
- * cannot distinguish a partition from the death of all others. So once a member has been blocked
- * for {@link Timeouts#unreachable()} plus {@link #HEAD_START}, the minority's oldest speaker
- * decides, even if it is not a full member, and the next one after each further timeout. If both
- * sides remove each other, they merge when the partition heals.
+ * <p><b>When.</b> The member must have been lost without interruption for 30 s ({@link
+ * Timeouts#unreachable()}). If its UDP heartbeats have stopped too, two independent failure
+ * detectors agree, and 2 s are enough ({@link Timeouts#silent()}). A process that was paused sees
+ * all members as unreachable, so all timers restart if two calls are more than {@code
+ * stallThreshold} apart.
  *
- * <p><b>When.</b> A member must be continuously unreachable for {@link Timeouts#unreachable()}, or
- * for {@link Timeouts#silent()} if Herald's independent heartbeats have stopped too. An unreachable
- * member that has seen the latest gossip is alive, and stays. A full member never removes itself,
- * but one that is stuck joining or leaving for an extra {@link #STUCK_TIMEOUT} does, and restarts.
+ * <p><b>By which speaker.</b> Normally only one speaker decides, so that the two sides of a
+ * partition do not remove each other:
  *
- * <p>After a stall, a process sees all members as unreachable. So all timers restart if two calls
- * are more than {@code stallThreshold} apart.
+ * <ol>
+ *   <li>The speaker that runs the active allocator decides.
+ *   <li>If no allocator has been active for 30 s, the oldest reachable speaker of the majority
+ *       decides. In a tie, the side with the oldest member counts as the majority.
+ *   <li>A minority cannot distinguish a partition from the death of all other nodes, so it must not
+ *       wait forever. Once a member has been blocked for 45 s, the minority's oldest speaker
+ *       decides, even if it is still joining. In case that speaker is stuck, the next oldest
+ *       follows every 30 s.
+ * </ol>
  *
- * @param <M> identifies one incarnation of a member
+ * <p>If both sides do remove each other, they merge when the partition heals. A full member never
+ * removes itself. A speaker that has been stuck joining or leaving for 120 s does, which ends its
+ * actor system.
+ *
+ * @param <M> identifies a member; a speaker that restarts or rejoins is a different member
  */
 public final class DowningRule<M> {
   /**
-   * How long a silent member may keep a live one marked unreachable. If only the link between them
-   * is down, gossip through a third member shows well within this time that both are alive.
+   * How long a lost member whose UDP heartbeats have stopped may keep a live member marked
+   * unreachable, before it is removed to clear that mark. If only the link between the two is down,
+   * gossip through a third member shows well within this time that both are alive.
    */
   private static final Duration STALE_REPORT_TIMEOUT = Duration.ofSeconds(10);
 
-  /** A majority acts this much sooner than a minority, so that its cluster survives. */
+  /**
+   * How much longer the minority side of a partition waits than the majority before it removes
+   * unreachable members. The majority thus acts first, and its cluster is the one that survives.
+   */
   private static final Duration HEAD_START = Duration.ofSeconds(15);
 
-  /** This is far longer than joining or leaving takes when nothing blocks it. */
+  /**
+   * How long this speaker may remain joining or leaving, in addition to {@link
+   * Timeouts#unreachable()}, before it removes itself from the cluster. Both take only seconds when
+   * nothing blocks them.
+   */
   private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(90);
 
-  /** This many members that were lost and came back show that speakers are slow, and not dead. */
+  /**
+   * The cluster counts as overloaded if this many unreachable members have recently become
+   * reachable again. That shows that speakers are slow and not dead, so the short removal timeout
+   * is suspended.
+   */
   private static final int OVERLOAD_RETURNS = 3;
 
   private final Timeouts timeouts;
@@ -69,7 +95,8 @@ public final class DowningRule<M> {
   /**
    * Creates the rule.
    *
-   * @param stallThreshold the gap between two calls above which this process counts as stalled
+   * @param stallThreshold the gap between two calls of {@link #membersToRemove} above which this
+   *     process counts as having been paused, so that all timers restart
    * @param start the current time on a monotonic clock
    */
   public DowningRule(Timeouts timeouts, Duration stallThreshold, Duration start) {
@@ -79,29 +106,36 @@ public final class DowningRule<M> {
   }
 
   /**
-   * How long members must be lost before they are removed.
+   * How long a member must be unreachable before it may be removed from the cluster.
    *
-   * @param unreachable applies if only Akka's failure detector reports them; also how long no
-   *     allocator must plan before the majority decides
-   * @param silent applies if Herald's heartbeats have stopped too
+   * @param unreachable the timeout if only Akka's failure detector reports the member. It is also
+   *     how long the cluster must be without an active allocator before another speaker decides on
+   *     removals
+   * @param silent the shorter timeout that applies if the member's UDP heartbeats have stopped too
    */
   public record Timeouts(Duration unreachable, Duration silent) {}
 
-  /** The location of a reachable allocator that plans. */
+  /**
+   * Where an active allocator runs: on this speaker, on another reachable speaker, or on no speaker
+   * that this one can reach.
+   */
   public enum Allocator {
     HERE,
     ELSEWHERE,
     NOWHERE
   }
 
-  /** A member's stage in its life cycle. */
+  /** A member's Akka status, reduced to the cases that matter for removing unreachable members. */
   public enum Stage {
     UP,
-    /** The member is up but cannot announce yet. */
+    /** The member is Up, but has not yet reported that its announcer shard is running. */
     STARTING,
-    /** The member is joining or leaving, which requires gossip convergence. */
+    /** The member is joining or leaving. Akka completes neither while any member is unreachable. */
     JOINING_OR_LEAVING,
-    /** The member is down, and will be removed once gossip converges. */
+    /**
+     * The member has been marked as down, and Akka removes it once all other members have seen
+     * that.
+     */
     DOWN;
 
     boolean isMember() {
@@ -110,12 +144,15 @@ public final class DowningRule<M> {
   }
 
   /**
-   * One member as this speaker sees it.
+   * One cluster member as this speaker sees it.
    *
-   * @param id its incarnation
+   * @param id identifies the member; a speaker that restarts or rejoins gets a new ID
+   * @param self whether the member is this speaker
    * @param reachable whether no member has marked it unreachable
-   * @param silent whether Herald's heartbeats consider it dead
-   * @param seenGossip whether it has the latest gossip, and is therefore alive and connected
+   * @param silent whether its UDP heartbeats have stopped
+   * @param seenGossip whether it has seen the latest version of Akka's membership gossip, and is
+   *     therefore alive and connected
+   * @param markedUnreachable the members that this member has marked unreachable
    */
   public record MemberView<M>(
       M id,
@@ -125,6 +162,10 @@ public final class DowningRule<M> {
       boolean seenGossip,
       Stage stage,
       Set<M> markedUnreachable) {
+    /**
+     * Returns whether this is another member that is unreachable, has not seen the latest gossip,
+     * and has not been marked as down yet.
+     */
     boolean isLost() {
       return !self && !reachable && !seenGossip && stage != Stage.DOWN;
     }
@@ -133,16 +174,21 @@ public final class DowningRule<M> {
       return stage.isMember() && !isLost();
     }
 
+    /**
+     * Returns whether this member is waiting for a change of status or for its announcer shard,
+     * which a lost member can block.
+     */
     boolean needsConvergence() {
       return stage == Stage.DOWN || (stage != Stage.UP && !isLost());
     }
   }
 
   /**
-   * Returns the members to remove now, in the given order. Call this often and on every change.
+   * Returns the members that this speaker must remove now, the oldest first. Call it on every
+   * membership change and about once a second, because it also advances the rule's timers.
    *
    * @param members all members, the oldest first
-   * @param now the current time on the clock of {@code start}
+   * @param now the current time, on the same monotonic clock as the constructor's {@code start}
    */
   public Set<M> membersToRemove(List<MemberView<M>> members, Allocator allocator, Duration now) {
     if (now.minus(lastCall).compareTo(stallThreshold) > 0) {
@@ -184,6 +230,8 @@ public final class DowningRule<M> {
     }
     unreachable.removeIf(id -> !unreachableTimedOut.contains(id) && !silentTimedOut.contains(id));
     if (!convergenceNeeded) {
+      // No member is waiting to join or leave, so remove only the lost members that keep a live
+      // one marked unreachable.
       unreachable.removeIf(
           id ->
               !reportTimedOut.contains(id)
@@ -193,8 +241,10 @@ public final class DowningRule<M> {
   }
 
   /**
-   * Returns the lost members that have marked a live member unreachable. While members keep coming
-   * back, as after a partition, one that is not silent will retract its report itself.
+   * Returns the lost members that have marked a live member unreachable, and can no longer retract
+   * that mark. While the cluster is {@code overloaded}, as just after a partition, members whose
+   * UDP heartbeats still arrive are left out, because they will return and retract the mark
+   * themselves.
    */
   private static <M> Set<M> lostReporters(List<MemberView<M>> members, boolean overloaded) {
     var liveIds =
@@ -210,8 +260,9 @@ public final class DowningRule<M> {
   }
 
   /**
-   * Whether several lost members have come back lately. Overload fools both failure detectors at
-   * once, and a removed speaker that starts over adds to it.
+   * Returns whether several unreachable members have recently become reachable again, which
+   * indicates overload. Overload triggers both Akka's failure detector and the UDP heartbeats'
+   * timeout. Removing a slow speaker would add to the load, because it would then join again.
    */
   private boolean isOverloaded(List<MemberView<M>> members, Duration now) {
     members.stream()
@@ -221,6 +272,11 @@ public final class DowningRule<M> {
     return returnedAt.size() >= OVERLOAD_RETURNS;
   }
 
+  /**
+   * Returns whether this speaker is the one that may remove lost members: it runs the active
+   * allocator or, if none has been active for a while, it leads the majority or has waited long
+   * enough in a minority.
+   */
   private boolean isDecider(List<MemberView<M>> members, Allocator allocator, Duration now) {
     if (!hasLasted(noAllocatorSince, timeouts.unreachable(), now)) {
       return allocator == Allocator.HERE;
@@ -237,7 +293,10 @@ public final class DowningRule<M> {
             now);
   }
 
-  /** Returns since when a condition has held continuously, or {@code null} if it does not hold. */
+  /**
+   * Returns the time since which a condition has held without interruption, or {@code null} if it
+   * does not hold now. {@code before} is the result of the previous call.
+   */
   private static @Nullable Duration since(@Nullable Duration before, boolean holds, Duration now) {
     return !holds ? null : before == null ? now : before;
   }
@@ -246,6 +305,10 @@ public final class DowningRule<M> {
     return since != null && now.minus(since).compareTo(minimum) >= 0;
   }
 
+  /**
+   * Returns whether this speaker is the oldest live full member, and the live members are a
+   * majority. Exactly half counts as a majority if it includes the oldest member.
+   */
   private static <M> boolean leadsMajority(List<MemberView<M>> members) {
     var all = members.stream().filter(member -> member.stage().isMember()).toList();
     var liveMembers = all.stream().filter(MemberView::isLiveMember).toList();
@@ -255,13 +318,16 @@ public final class DowningRule<M> {
             || (2 * liveMembers.size() == all.size() && all.get(0).isLiveMember()));
   }
 
-  /** Returns the members that have been in the set continuously for long enough. */
+  /**
+   * Returns the members that have been in {@code members}, without interruption, for at least
+   * {@code minimum}. It also updates {@code since}, which records when each member entered the set.
+   */
   private static <M> Set<M> presentForAtLeast(
-      Map<M, Duration> since, Set<M> now, Duration minimum, Duration time) {
-    since.keySet().retainAll(now);
-    now.forEach(id -> since.putIfAbsent(id, time));
-    return now.stream()
-        .filter(id -> time.minus(since.get(id)).compareTo(minimum) >= 0)
+      Map<M, Duration> since, Set<M> members, Duration minimum, Duration now) {
+    since.keySet().retainAll(members);
+    members.forEach(id -> since.putIfAbsent(id, now));
+    return members.stream()
+        .filter(id -> now.minus(since.get(id)).compareTo(minimum) >= 0)
         .collect(Collectors.toSet());
   }
 }

@@ -4,7 +4,10 @@ import akka.actor.ActorSystem;
 import akka.actor.setup.Setup;
 import io.herald.bootstrap.merge.ClusterView;
 
-/** The argument of the downing provider, which Akka creates by reflection. */
+/**
+ * Passes the speaker's {@link ClusterView} to {@link SurvivorDowningProvider}. Akka creates that
+ * provider by reflection, so it cannot get the view as a constructor argument.
+ */
 public final class DowningSetup extends Setup {
   private final ClusterView cluster;
 
@@ -12,7 +15,10 @@ public final class DowningSetup extends Setup {
     this.cluster = cluster;
   }
 
-  /** Returns an empty view if {@code system} was not started by a speaker. */
+  /**
+   * Returns the {@link ClusterView} that the speaker attached to {@code system}, or an empty one if
+   * the actor system was not started by a speaker, as in some tests.
+   */
   static ClusterView clusterView(ActorSystem system) {
     return system
         .settings()

@@ -9,11 +9,17 @@ import io.herald.actors.replication.Members;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes members that have joined with a release too old to read this cluster's plan. */
+/**
+ * Removes a speaker from the cluster if it joins with a release before 0.0.2, which cannot read
+ * this cluster's plan.
+ */
 public final class OldReleases {
   private static final Logger log = LoggerFactory.getLogger(OldReleases.class);
 
-  /** The {@code akka.cluster.app-version} of release 0.0.2. */
+  /**
+   * The oldest {@code akka.cluster.app-version} that may join the cluster. Herald 0.0.2 reports
+   * this version.
+   */
   private static final Version MIN_VERSION = new Version("2.1.0");
 
   private final Cluster cluster;
@@ -22,7 +28,10 @@ public final class OldReleases {
     this.cluster = cluster;
   }
 
-  /** Removes those that joined after this speaker. */
+  /**
+   * Marks the members that run a release before 0.0.2 as down, but only those that joined after
+   * this speaker.
+   */
   public void removeFrom(CurrentClusterState state) {
     Members.byAge(state).stream().filter(this::isTooOld).forEach(this::refuse);
   }
@@ -39,8 +48,8 @@ public final class OldReleases {
     log.atWarn()
         .addKeyValue("host", Members.host(member))
         .log(
-            "refused a speaker of a release that is too old: go back to version 0.0.2 first, then"
-                + " to that one (docs/upgrade.md)");
+            "refused a speaker of a release that is too old: to downgrade, install version 0.0.2"
+                + " first, then the older release (docs/upgrade.md)");
     cluster.down(member.address());
   }
 }

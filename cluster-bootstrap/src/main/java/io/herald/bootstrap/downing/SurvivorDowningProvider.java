@@ -10,7 +10,11 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.DurationConverters;
 
-/** Plugs {@link DowningRule} into Akka. Named in {@code herald-akka.conf}. */
+/**
+ * The Akka downing provider that starts the {@link Downing} actor, which removes unreachable
+ * members as {@link DowningRule} decides. Unlike Akka's own provider, it never removes the last
+ * surviving member. {@code herald-akka.conf} refers to this class by name.
+ */
 public final class SurvivorDowningProvider extends DowningProvider {
   private final DowningRule.Timeouts timeouts;
   private final ClusterView clusterView;

@@ -34,17 +34,23 @@ import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * A durable store for Akka Distributed Data that keeps one file per key, in a directory that only
- * this speaker uses. It runs on its own thread.
+ * A durable store for Akka Distributed Data that replaces the default LMDB store. It keeps one file
+ * per replicated key, in a directory that only this speaker uses. The actor runs on its own thread.
  *
- * <p>It never fails, because that would stop the replicator. It skips a file that it cannot read
- * and keeps the old file if it cannot write, and logs both.
+ * <p>The actor never fails, because that would stop Akka's replicator. It skips a file that it
+ * cannot read, keeps the old file if it cannot write a new one, and logs both.
  */
 public final class FileDurableStore extends AbstractActor {
-  /** A key with this suffix matches all keys with the same prefix. */
+  /**
+   * An entry of {@link #KEYS} that ends in this suffix matches every replicated key that starts
+   * with the rest of the entry.
+   */
   private static final String WILDCARD = "*";
 
-  /** The keys that a speaker needs after a restart. */
+  /**
+   * The replicated keys whose values are saved to files, because a speaker needs them after a
+   * restart.
+   */
   public static final List<String> KEYS =
       List.of(
           PlanParts.PREFIX + WILDCARD,
@@ -57,7 +63,10 @@ public final class FileDurableStore extends AbstractActor {
 
   private static final Logger log = LoggerFactory.getLogger(FileDurableStore.class);
 
-  /** The files contain secrets: the hello key and BGP passwords. */
+  /**
+   * Makes the saved files readable only by their owner, because they contain the key that signs
+   * heartbeats, and BGP passwords.
+   */
   private static final FileAttribute<?> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
@@ -65,12 +74,19 @@ public final class FileDurableStore extends AbstractActor {
   private final SerializerWithStringManifest serializer;
   private final String manifest;
 
-  /** After a partition, the replicator stores every value again for each queued gossip message. */
+  /**
+   * The value that was last written for each key, so that an unchanged value is not written again.
+   * After a partition, Akka's replicator asks to store every value once for each queued gossip
+   * message.
+   */
   private final Map<String, ReplicatedData> saved = new HashMap<>();
 
   private boolean warned;
 
-  /** Akka calls it through reflection, with {@code akka.cluster.distributed-data.durable}. */
+  /**
+   * Creates the store. Akka calls this constructor by reflection, and passes the configuration
+   * block {@code akka.cluster.distributed-data.durable}.
+   */
   public FileDurableStore(Config config) throws NotSerializableException {
     folder = Path.of(config.getString("folder"));
     serializer =
@@ -118,7 +134,10 @@ public final class FileDurableStore extends AbstractActor {
           .sorted()
           .toList();
     } catch (IOException | UncheckedIOException e) {
-      log.atWarn().addKeyValue("folder", folder).addKeyValue("reason", e).log("cannot read");
+      log.atWarn()
+          .addKeyValue("folder", folder)
+          .addKeyValue("reason", e)
+          .log("cannot list the state folder; starting without the saved state");
       return List.of();
     }
   }
@@ -129,7 +148,10 @@ public final class FileDurableStore extends AbstractActor {
         : name.equals(key);
   }
 
-  /** The gzip checksum detects a damaged file. */
+  /**
+   * Reads the value of {@code key} from {@code file} into {@code stored}. A damaged file fails the
+   * gzip checksum, and is logged and skipped.
+   */
   private void read(Path file, String key, Map<String, DurableDataEnvelope> stored) {
     try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
       stored.put(key, (DurableDataEnvelope) serializer.fromBinary(in.readAllBytes(), manifest));
@@ -137,13 +159,14 @@ public final class FileDurableStore extends AbstractActor {
       log.atWarn()
           .addKeyValue("file", file)
           .addKeyValue("reason", e)
-          .log("ignoring a file that is damaged or not ours");
+          .log("ignoring a saved state file that is damaged or has an unknown format");
     }
   }
 
   private void store(DurableStore.Store store) {
     if (store.reply().isDefined()) {
-      // Reply at once: the sender waits for replication, not for the file.
+      // Report success before writing the file. The sender of an update needs to know only that it
+      // was replicated, not that it was saved.
       DurableStore.StoreReply reply = store.reply().get();
       reply.replyTo().tell(reply.successMsg(), getSelf());
     }
@@ -164,15 +187,19 @@ public final class FileDurableStore extends AbstractActor {
     }
   }
 
-  /** Files of removed nodes are deleted, or new node names would fill the small volume. */
+  /**
+   * Returns whether the value is the marker that replaces the report of a removed node. The file of
+   * such a key is deleted, because ever new node names would otherwise fill the small state volume.
+   */
   private static boolean isForgotten(String key, DurableDataEnvelope envelope) {
     return ReplicatedReports.SPEAKERS.isForgotten(key, envelope.data())
         || PoolReplicas.REPORTS.isForgotten(key, envelope.data());
   }
 
   /**
-   * Replaces the file atomically, so that a crash leaves the old one. There is no fsync: the
-   * directory is in memory, and its content would be stale after a power loss anyway.
+   * Replaces the file of {@code key} atomically, so that a crash leaves the old content. It does
+   * not call fsync, because the directory is in memory, and its content would be stale after a
+   * power loss anyway.
    */
   private void write(String key, byte[] bytes) throws IOException {
     Path next = folder.resolve("." + key);
@@ -185,7 +212,10 @@ public final class FileDurableStore extends AbstractActor {
     Files.move(next, folder.resolve(key), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Logs only once, until a write succeeds again. */
+  /**
+   * Logs that a value could not be saved. Further failures are not logged until a write has
+   * succeeded again.
+   */
   private void warnOnce(Exception e) {
     if (!warned) {
       warned = true;

@@ -13,18 +13,34 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Derives Akka's configuration from Herald's settings. */
+/**
+ * Derives the parts of Akka's configuration that depend on Herald's settings. The fixed parts are
+ * in {@code herald-akka.conf}.
+ */
 public final class AkkaConfig {
-  /** The name of every actor system, which is part of the speakers' Akka addresses. */
+  /**
+   * The name of every speaker's actor system, as in the Akka address {@code
+   * akka://herald@10.0.0.1:7946}.
+   */
   public static final String SYSTEM = "herald";
 
-  /** Speakers of version 0.0.2 connect without encryption to members that lack this role. */
+  /**
+   * The Akka cluster role of a speaker that uses TLS. It is needed for speakers of version 0.0.2,
+   * which connect without encryption to members that lack this role.
+   */
   private static final String ENCRYPTS = "encrypts";
 
-  /** Akka measures a pause from when the next heartbeat was due, on average this much later. */
+  /**
+   * The average time from a member's failure until its next Akka heartbeat is due, which is half
+   * the interval of 2 s. Akka's timeout starts only then, so this is subtracted from the setting
+   * {@code unreachable-after}.
+   */
   private static final Duration MEAN_HEARTBEAT_DELAY = Duration.ofSeconds(1);
 
-  /** This is enough for about 200 speakers, and fits in the heap. */
+  /**
+   * The limit on the actor system's TCP connections when encryption is off. It is enough for a
+   * cluster of about 200 speakers, and that many connections still fit in the heap.
+   */
   private static final int MAX_CONNECTIONS = 1000;
 
   private AkkaConfig() {}
@@ -46,12 +62,13 @@ public final class AkkaConfig {
     values.put("akka.remote.artery.bind.port", network.meshPort());
     values.put("akka.loglevel", logLevel(settings.log().level()));
     if (settings.encryption().isOn()) {
-      // SpeakerTls provides the TLS engines.
+      // Use TLS between speakers. SpeakerTls supplies the keys, so no key store is configured.
       values.put("akka.remote.artery.transport", "tls-tcp");
       values.put("akka.cluster.roles", List.of(ENCRYPTS, MultiAddressGate.ROLE));
     } else {
       values.put("akka.cluster.roles", List.of(MultiAddressGate.ROLE));
-      // Without certificates the only defence is to limit the number.
+      // Limit the number of TCP connections. Without TLS, any client can keep connections open, and
+      // could otherwise exhaust the heap.
       values.put("akka.io.tcp.max-channels", MAX_CONNECTIONS);
     }
   }
@@ -86,13 +103,16 @@ public final class AkkaConfig {
     values.put(
         "akka.cluster.failure-detector.acceptable-heartbeat-pause",
         settings.cluster().unreachableAfter().minus(MEAN_HEARTBEAT_DELAY));
-    // The handover runs in this phase, which Akka would abort after 5 s by default.
+    // Extend the shutdown phase in which a stopping speaker hands its addresses over. By default,
+    // Akka would abort it after 5 s.
     values.put(
         "akka.coordinated-shutdown.phases.before-service-unbind.timeout",
         settings.cluster().leaveTimeout());
     String folder = settings.cluster().stateFolder();
     if (!folder.isEmpty()) {
-      // In herald-akka.conf, the receptionist's replicator would inherit these and write here too.
+      // Save the replicated keys to files. This is not set in herald-akka.conf, because the
+      // replicator of Akka's receptionist would inherit the values there, and would write to the
+      // same directory.
       values.put("akka.cluster.distributed-data.durable.keys", FileDurableStore.KEYS);
       values.put("akka.cluster.distributed-data.durable.folder", folder);
     }

@@ -12,14 +12,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks whether this speaker can communicate with the cluster that it is about to join. If it
- * cannot, a rolling update must stop at the first node and log the reason.
+ * Checks whether this speaker can communicate with the cluster that it is about to join. It cannot
+ * if only one side encrypts, or if the cluster runs a release before 0.0.2. The speaker then stays
+ * outside and logs the reason, so that a rolling update stops at the first node.
  */
 final class Compatibility {
   private static final Logger log = LoggerFactory.getLogger(Compatibility.class);
   private static final int TIMEOUT_MILLIS = 1000;
 
-  /** Releases before version 0.0.2 do not serve the status page. */
+  /**
+   * The path of the status page. Releases before 0.0.2 answer it with 404, which is how they are
+   * recognized.
+   */
   private static final String STATUS_PAGE = "/herald/ui/";
 
   private static final String UPGRADE_ADVICE =
@@ -33,7 +37,10 @@ final class Compatibility {
     this.settings = settings;
   }
 
-  /** Returns whether there is an {@link #obstacle}, and logs it if it has changed. */
+  /**
+   * Returns whether this speaker is incompatible with the speakers at {@code hosts}. If so, it logs
+   * the reason, unless that is the same as in the previous call.
+   */
   boolean logObstacle(Collection<String> hosts) {
     String obstacle = obstacle(hosts).orElse("");
     if (!obstacle.isEmpty() && !obstacle.equals(lastObstacle)) {
@@ -43,7 +50,10 @@ final class Compatibility {
     return !obstacle.isEmpty();
   }
 
-  /** Returns the incompatibility and its fix, if any. Blocks for a few seconds at most. */
+  /**
+   * Probes the speakers at {@code hosts}, and returns why this speaker cannot join them and how to
+   * fix that. The result is empty if no incompatibility is found. Blocks for a few seconds at most.
+   */
   Optional<String> obstacle(Collection<String> hosts) {
     boolean encrypts = settings.encryption().isOn();
     for (String host : hosts) {
@@ -63,7 +73,8 @@ final class Compatibility {
             "the speaker at " + host + " runs a release that is too old" + UPGRADE_ADVICE);
       }
       if (transport == MeshTransport.ENCRYPTED) {
-        // If one member encrypts, all of them do.
+        // Skip the remaining hosts. This member encrypts as this speaker does, and all members of a
+        // cluster are alike in that.
         return Optional.empty();
       }
     }

@@ -7,25 +7,30 @@ import java.util.Set;
 import java.util.SortedSet;
 
 /**
- * Decides when a speaker that found no cluster may form one. The caller supplies the time.
+ * Decides whether a speaker without a cluster joins an existing one, forms a new one, or keeps
+ * waiting. The goal is that exactly one speaker forms the cluster, even if some nodes are slow or
+ * powered off. It does no I/O, and the caller supplies the time.
  *
- * <p>Cluster Bootstrap's default rule waits for every listed contact point, so one powered-off node
- * blocks all others forever. A plain timeout lets slow speakers miss each other's responses and
- * form separate clusters. However, the kernel accepts connections even for a slow process. A
- * speaker therefore counts as <i>present</i> if its management port is open.
+ * <p>The default rule of Akka's Cluster Bootstrap waits for an answer from every speaker that
+ * discovery lists, so one powered-off node blocks all others forever. With a plain timeout instead,
+ * slow speakers would miss each other's answers and form separate clusters. This rule can tell the
+ * two cases apart, because the kernel accepts connections even for a slow process. A speaker is
+ * <i>present</i> if its management port accepts connections, and <i>absent</i> otherwise.
  *
  * <ul>
- *   <li>A speaker always joins an existing cluster if any speaker reports one.
- *   <li>The first present speaker in address order forms the cluster once the list has been stable
- *       for {@code stableMargin}, or for {@code missingNodeGrace} if a listed speaker is absent.
- *   <li>It waits one turn (three times that grace period) if a present speaker has not responded,
- *       because that speaker may be in a cluster.
- *   <li>In case the first speaker is stuck, the second proceeds after two turns, the third after
- *       three, and so on, counted from when they first saw it.
+ *   <li>If any speaker reports an existing cluster, this speaker joins it.
+ *   <li>Otherwise the present speaker with the lowest address forms the cluster. It does so once
+ *       the list of speakers has been unchanged for {@code stableMargin} (2 s by default), or for
+ *       {@code missingNodeGrace} (8 s) if a listed speaker is absent.
+ *   <li>If a present speaker has never answered, the wait is one <i>turn</i>, which is three times
+ *       {@code missingNodeGrace} (24 s), because that speaker may already be in a cluster.
+ *   <li>In case the speaker with the lowest address is stuck, the second forms the cluster after
+ *       two turns, the third after three, and so on. They count from when they first saw that
+ *       speaker.
  * </ul>
  *
- * <p>A speaker that does not discover itself never forms a cluster, because others would not find
- * it.
+ * <p>A speaker that discovery does not list never forms a cluster, because the other speakers would
+ * not find it.
  *
  * @param <A> a speaker's address
  */
@@ -41,8 +46,10 @@ public final class FormingRule<A> {
   /**
    * Creates the rule.
    *
-   * @param stableMargin how long the list of contact points must be unchanged
-   * @param missingNodeGrace how long to wait for absent speakers; at least the margin
+   * @param stableMargin how long the list of discovered speakers must be unchanged before a cluster
+   *     is formed
+   * @param missingNodeGrace how long to wait for a listed speaker that accepts no connections; a
+   *     value below {@code stableMargin} is raised to it
    */
   public FormingRule(Duration stableMargin, Duration missingNodeGrace) {
     this.stableMargin = stableMargin;
@@ -51,15 +58,17 @@ public final class FormingRule<A> {
   }
 
   /**
-   * One speaker's view of the discovered speakers.
+   * What a speaker without a cluster knows about the speakers that discovery lists.
    *
-   * @param self this speaker's address as the others know it
-   * @param present the listed speakers that respond or accept connections, in address order
-   * @param silent the present speakers that have never responded
-   * @param absent the other listed speakers
-   * @param clusterMembers the reported members of existing clusters, excluding this speaker
-   * @param stableFor how long discovery has returned this list, which includes the time before the
-   *     first decision
+   * @param self this speaker's address as the other speakers know it
+   * @param present the listed speakers whose management port answers or at least accepts
+   *     connections, in address order
+   * @param silent the present speakers that have never answered
+   * @param absent the listed speakers that are not present
+   * @param clusterMembers the members of existing clusters that the answers named, excluding this
+   *     speaker
+   * @param stableFor how long discovery has returned the same list, including the time before the
+   *     actor system started
    */
   public record View<A>(
       A self,
@@ -69,14 +78,20 @@ public final class FormingRule<A> {
       Collection<A> clusterMembers,
       Duration stableFor) {}
 
-  /** The speaker's next step. */
+  /**
+   * What a speaker without a cluster does next: keep waiting, join an existing cluster, or form a
+   * new one.
+   */
   public enum Decision {
     WAIT,
     JOIN,
     FORM
   }
 
-  /** Decides the next step. {@code now} must come from a monotonic clock. */
+  /**
+   * Returns whether this speaker waits, joins an existing cluster, or forms one. {@code now} must
+   * come from a monotonic clock.
+   */
   public Decision decide(View<A> view, Duration now) {
     if (hasChanged(view)) {
       unchangedSince = now;
@@ -92,7 +107,12 @@ public final class FormingRule<A> {
         : Decision.WAIT;
   }
 
-  /** A new first speaker restarts the wait only once, so that a crash loop cannot block others. */
+  /**
+   * Returns whether the wait before forming a cluster must restart. It restarts if the list of
+   * speakers has changed, or if another speaker has newly become the present one with the lowest
+   * address. Each speaker causes such a restart only once, so that one in a crash loop cannot block
+   * the others.
+   */
   private boolean hasChanged(View<A> view) {
     Set<A> before = listed;
     listed = new HashSet<>(view.present());

@@ -4,7 +4,11 @@ import akka.actor.ActorSystem;
 import akka.actor.setup.Setup;
 import io.herald.bootstrap.settings.Settings;
 
-/** The arguments of the discovery method and the join decider, which Akka creates by reflection. */
+/**
+ * Passes the settings and the known speaker addresses to {@link PodDiscovery} and {@link
+ * PatientJoinDecider}. Akka creates both by reflection, so they cannot get these as constructor
+ * arguments.
+ */
 public final class FormingSetup extends Setup {
   private final Settings settings;
   private final KnownSpeakers knownSpeakers;

@@ -25,13 +25,20 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts Cluster Bootstrap when {@link QueueRule} allows it. It waits on a thread of its own. */
+/**
+ * Delays the start of Akka's Cluster Bootstrap until it is this speaker's turn to join, so that
+ * many speakers do not join at once. A thread of its own polls the speaker's predecessor in the
+ * queue over HTTP, until {@link QueueRule} ends the wait.
+ */
 public final class JoinQueue {
 
   private static final Logger log = LoggerFactory.getLogger(JoinQueue.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** A predecessor that is queued itself needs at least this long to settle. */
+  /**
+   * The interval for polling a predecessor that is still waiting in the join queue itself. Such a
+   * speaker needs at least this long to join, so polling more often would only add load.
+   */
   private static final Duration QUEUED_INTERVAL = Duration.ofSeconds(3);
 
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
@@ -53,8 +60,11 @@ public final class JoinQueue {
   }
 
   /**
-   * Call this on the thread that started the actor system. It returns at once, and the wait ends
-   * early if the system terminates.
+   * Waits in the background for this speaker's turn, and then starts Cluster Bootstrap. The wait
+   * ends early if the actor system terminates.
+   *
+   * <p>Call this on the thread that started the actor system, because the time that the calling
+   * thread has waited for a CPU shows whether the node is overloaded.
    */
   public static void enter(ActorSystem system, Settings settings, QueuePlace place) {
     Threads.start("herald-forming", new JoinQueue(system, settings, place)::run);
@@ -120,7 +130,10 @@ public final class JoinQueue {
     }
   }
 
-  /** The answer is not authenticated, because it can only delay this speaker. */
+  /**
+   * Asks another speaker over HTTP how far it has got with joining the cluster. The answer is not
+   * authenticated, because a false one could only delay this speaker.
+   */
   private static State ask(Speaker other) {
     var url = "http://" + Hosts.inUrl(other.host()) + ":" + other.port() + "/herald/cluster";
     URLConnection connection;
@@ -134,7 +147,8 @@ public final class JoinQueue {
     }
     try {
       connection.getInputStream().close();
-      // Older releases have no queue, and send no header.
+      // Do not wait for a speaker that omits the queue header. It runs an older release, which has
+      // no join queue.
       String state = connection.getHeaderField(QueuePlace.HEADER);
       return state == null ? State.SETTLED : State.valueOf(state);
     } catch (IOException | IllegalArgumentException e) {

@@ -18,18 +18,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs what a speaker waits for between asking to join a cluster and being a full member, and ends
- * the attempt if all seeds have died.
+ * Monitors a speaker from its join request until it is a full member, and logs what it is waiting
+ * for. If all seed nodes (the members that it asked) have died, it shuts down the actor system, so
+ * that the speaker looks for a cluster again. Seed nodes that are only slow get Akka's own timeout
+ * of 75 s.
  */
 public final class JoinWatch {
   private static final Logger log = LoggerFactory.getLogger(JoinWatch.class);
 
-  /** Joining normally takes a second or two. */
+  /**
+   * The time between checks of a pending join. Joining normally takes a second or two, so it is
+   * usually over before the first check.
+   */
   private static final Duration INTERVAL = Duration.ofSeconds(6);
 
   private static final int MAX_CHECKED = 5;
 
-  /** After so many checks in a row without an open port, the speaker looks for a cluster again. */
+  /**
+   * The speaker abandons the join and looks for a cluster again after this many consecutive checks
+   * in which no seed node accepted a connection.
+   */
   private static final int MAX_CLOSED_CHECKS = 3;
 
   private final ActorSystem system;
@@ -49,7 +57,10 @@ public final class JoinWatch {
     this.compatibility = new Compatibility(settings);
   }
 
-  /** Starts logging until the speaker is a full member or the actor system terminates. */
+  /**
+   * Starts to monitor the attempt to join through {@code seeds}, until the speaker is a full member
+   * or the actor system terminates.
+   */
   public static void start(ActorSystem system, Settings settings, Set<Address> seeds) {
     new JoinWatch(system, settings, seeds).checkLater();
   }
@@ -76,7 +87,10 @@ public final class JoinWatch {
     }
   }
 
-  /** Blocks for a few seconds. */
+  /**
+   * Checks whether any seed node still accepts connections, and then either logs why the join is
+   * pending or abandons it. Blocks for a few seconds.
+   */
   private void checkSeeds() {
     Set<Address> open =
         TcpProbe.listening(seeds, seed -> new InetSocketAddress(Members.host(seed), meshPort));

@@ -7,9 +7,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The last known addresses of speakers, for use while the API server is down. Thread-safe.
+ * The addresses of all speakers that this process has seen, which discovery falls back on while the
+ * API server is down. Thread-safe.
  *
- * <p>Addresses are never removed: probing a stale one costs a few seconds, whereas missing a live
+ * <p>Addresses are never removed. Probing a stale one costs a few seconds, whereas missing a live
  * one would create two clusters.
  */
 public final class KnownSpeakers {
@@ -19,7 +20,10 @@ public final class KnownSpeakers {
   private Duration firstListed = Duration.ZERO;
   private Duration lastListed = Duration.ZERO;
 
-  /** Records a list from the API server. {@code now} must come from a monotonic clock. */
+  /**
+   * Records the addresses of the speakers' pods as the API server has just listed them. {@code now}
+   * must come from a monotonic clock.
+   */
   synchronized void listed(Collection<String> pods, Duration now) {
     add(pods);
     var previous = listed;
@@ -30,7 +34,10 @@ public final class KnownSpeakers {
     lastListed = now;
   }
 
-  /** Returns the time between the first and the last list that had exactly these speakers. */
+  /**
+   * Returns how long the API server has kept listing exactly these pod addresses, measured up to
+   * its latest answer. The result is zero if the latest answer had other addresses.
+   */
   synchronized Duration stableFor(Collection<String> pods) {
     return listed.equals(Set.copyOf(pods)) ? lastListed.minus(firstListed) : Duration.ZERO;
   }

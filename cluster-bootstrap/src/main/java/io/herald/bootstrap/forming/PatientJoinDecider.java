@@ -33,14 +33,24 @@ import org.slf4j.LoggerFactory;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
-/** Applies {@link FormingRule} in Cluster Bootstrap. Called from one actor at a time. */
+/**
+ * The join decider for Akka's Cluster Bootstrap. It passes the discovered speakers and their
+ * answers to {@link FormingRule}, which decides whether this speaker waits, joins a cluster or
+ * forms one. Only one actor calls it at a time.
+ */
 public final class PatientJoinDecider implements JoinDecider {
   private static final Logger log = LoggerFactory.getLogger(PatientJoinDecider.class);
 
-  /** Only one seed has to respond, and each costs TLS handshakes. */
+  /**
+   * The maximum number of cluster members that a join request is sent to. One answer is enough, and
+   * each member that is asked costs TLS handshakes.
+   */
   private static final int MAX_SEEDS = 3;
 
-  /** Limits the rate of port checks, each of which connects to every silent speaker. */
+  /**
+   * The minimum time between two checks of the other speakers' management ports. Each check opens a
+   * connection to every listed speaker that has not answered.
+   */
   private static final Duration PORT_CHECK_PAUSE = Duration.ofSeconds(2);
 
   private final FormingRule<Address> rule;
@@ -50,7 +60,10 @@ public final class PatientJoinDecider implements JoinDecider {
   private final Compatibility compatibility;
   private final WaitLog waitLog = new WaitLog(log, System::nanoTime);
 
-  /** The Akka address that each contact point reported, if it has ever responded. */
+  /**
+   * The Akka address that each discovered speaker gave in its answer to Cluster Bootstrap. A
+   * speaker that has never answered has no entry.
+   */
   private final Map<ResolvedTarget, Address> reportedAddresses = new HashMap<>();
 
   private long nextPortCheck = System.nanoTime();
@@ -71,7 +84,8 @@ public final class PatientJoinDecider implements JoinDecider {
     for (SeedNodesObservation observation : information.getSeedNodesObservations()) {
       reportedAddresses.put(observation.contactPoint(), observation.sourceAddress());
     }
-    // Port checks cost connections, so they run only just before forming a cluster.
+    // Decide first without checking the ports of speakers that have not answered. That check opens
+    // a connection to each of them, so it runs only if this speaker would otherwise form a cluster.
     var view = view(information, Set.of());
     return switch (rule.decide(view, now())) {
       case WAIT -> keepProbing(view).asCompletedFuture();
@@ -104,8 +118,10 @@ public final class PatientJoinDecider implements JoinDecider {
   }
 
   /**
-   * Joins the seeds. Without encryption, compatibility must be checked first. With encryption, an
-   * incompatible speaker cannot join, so the check runs only if joining is slow.
+   * Returns the decision to join the cluster through {@code seeds}. Without encryption, it first
+   * checks that those speakers are compatible, and keeps waiting if they are not. With encryption,
+   * an incompatible cluster fails the TLS handshake anyway, so {@link JoinWatch} runs that check
+   * only if joining is slow.
    */
   private Future<JoinDecision> join(Set<Address> seeds) {
     if (settings.encryption().isOn()) {
@@ -124,13 +140,21 @@ public final class PatientJoinDecider implements JoinDecider {
     return new JoinOtherSeedNodes(seeds);
   }
 
-  /** Cluster Bootstrap waits for this decision before it requests another. */
+  /**
+   * Computes a decision that blocks on a thread of its own. Decisions cannot overlap, because
+   * Cluster Bootstrap waits for each one before it requests the next.
+   */
   private static Future<JoinDecision> inBackground(Supplier<JoinDecision> decision) {
     return FutureConverters.asScala(
         CompletableFuture.supplyAsync(decision, task -> Threads.start("herald-forming", task)));
   }
 
-  /** {@code open} contains contact points that accept connections but have not responded lately. */
+  /**
+   * Converts Cluster Bootstrap's observations to the input of {@link FormingRule}.
+   *
+   * @param open the speakers that have not answered lately, but whose management port accepts
+   *     connections
+   */
   private FormingRule.View<Address> view(
       SeedNodesInformation information, Set<ResolvedTarget> open) {
     var here = new HashSet<>(open);
@@ -156,7 +180,10 @@ public final class PatientJoinDecider implements JoinDecider {
         cluster.selfAddress(), present, silent, absent, members, stableFor);
   }
 
-  /** Returns monotonic time. Cluster Bootstrap's timestamps use the wall clock, which may jump. */
+  /**
+   * Returns the time on a monotonic clock. Cluster Bootstrap's own timestamps are not used, because
+   * they come from the wall clock, which may jump.
+   */
   private static Duration now() {
     return Duration.ofNanos(System.nanoTime());
   }

@@ -28,12 +28,13 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * The discovery method "kubernetes", which lists the speakers' pods. While the API server is down,
- * it returns all previously known addresses, so that a speaker can still rejoin. It replaces Akka's
- * own method, which reads the service account token only once and fails after an hour.
+ * The Akka discovery method that finds the speakers by listing their pods in the Kubernetes API.
+ * While the API server is down, it returns all previously known addresses, so that a speaker can
+ * still rejoin. It replaces Akka's own Kubernetes method, which reads the service account token
+ * only once and fails after an hour.
  *
- * <p>Lookups run one at a time on their own threads. A result is cached for a time proportional to
- * its length, so that all speakers together send about ten requests a second at any cluster size.
+ * <p>Only one lookup runs at a time, on a thread of its own. A result is cached for 100 ms per
+ * listed pod, so that all speakers together send about ten requests a second at any cluster size.
  */
 public final class PodDiscovery extends ServiceDiscovery {
   private static final Logger log = LoggerFactory.getLogger(PodDiscovery.class);
@@ -48,7 +49,7 @@ public final class PodDiscovery extends ServiceDiscovery {
   private @Nullable CompletableFuture<List<String>> latest;
   private volatile long reuseUntil = System.nanoTime();
 
-  /** Called by Akka Discovery through reflection. */
+  /** Akka Discovery calls this constructor by reflection. */
   public PodDiscovery(ExtendedActorSystem system) {
     var setup = FormingSetup.of(system);
     this.settings = setup.settings();
@@ -57,7 +58,8 @@ public final class PodDiscovery extends ServiceDiscovery {
 
   @Override
   public synchronized Future<Resolved> lookup(Lookup lookup, FiniteDuration resolveTimeout) {
-    // Bootstrap retries after its timeout, while the first lookup may still be running.
+    // Reuse the previous lookup if it is still running or its result is still cached. Cluster
+    // Bootstrap retries after a timeout, and must not pile up requests to a slow API server.
     var answer = latest;
     if (answer == null || (answer.isDone() && System.nanoTime() - reuseUntil >= 0)) {
       answer =
@@ -86,7 +88,9 @@ public final class PodDiscovery extends ServiceDiscovery {
   }
 
   /**
-   * Lists the pods in the background, so that the stable margin passes while the speaker starts.
+   * Lists the speakers' pods once in the background, before the actor system starts. The list must
+   * be unchanged for {@code stable-margin} before a cluster is formed, and this lets that time pass
+   * during startup.
    */
   public static void listEarly(Settings settings, KnownSpeakers knownSpeakers) {
     if (settings.discovery().method() == Method.LIST) {
@@ -121,7 +125,10 @@ public final class PodDiscovery extends ServiceDiscovery {
         .isEmpty();
   }
 
-  /** Returns the last known addresses after a failed lookup. */
+  /**
+   * Returns the last known addresses of the speakers after listing their pods has failed, or
+   * rethrows the failure if none are known.
+   */
   private List<String> knownAddresses(Throwable failure) {
     var reason = failure.getCause() == null ? failure : failure.getCause();
     var addresses = knownSpeakers.all();
@@ -145,7 +152,10 @@ public final class PodDiscovery extends ServiceDiscovery {
     return new Resolved(name, CollectionConverters.asScala(targets).toVector());
   }
 
-  /** Warns once when the list of pods becomes empty. */
+  /**
+   * Logs a warning when the API server lists no speaker pods, but not again until it has listed
+   * some.
+   */
   private void warnIfEmpty(boolean none) {
     if (warnedEmpty.getAndSet(none) != none && none) {
       log.atWarn()

@@ -4,11 +4,14 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * This speaker's place in the {@link JoinQueue}, as it reports it to the speaker behind it.
- * Thread-safe; outlives actor systems.
+ * This speaker's progress through the {@link JoinQueue}, which it reports over HTTP to the speakers
+ * that wait for it. The object is thread-safe, and is kept when the actor system is replaced.
  */
 public final class QueuePlace {
-  /** The response header of {@code /herald/cluster} that has the state. */
+  /**
+   * The response header of {@code /herald/cluster} that carries the speaker's state in the join
+   * queue, such as {@code QUEUED}.
+   */
   public static final String HEADER = "Herald-Queue";
 
   private final LongSupplier nanoTime;
@@ -29,8 +32,10 @@ public final class QueuePlace {
   }
 
   /**
-   * Returns the state to report. A speaker gets one turn in the life of its process, so one that
-   * can never join does not delay every restart of the speaker behind it.
+   * Returns the state to report to the speakers that wait for this one to join. It is {@code
+   * SETTLED}, which ends their wait, if this speaker could act as a standby, or if 120 s have
+   * passed since this process first left the queue. A speaker that can never join thus delays the
+   * others once, and not at each of their restarts.
    *
    * @param standby whether this speaker has everything that it needs to take over an address
    */

@@ -6,42 +6,67 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Decides when a speaker may start to look for a cluster. The caller supplies the time.
+ * Decides when a starting speaker may begin to look for a cluster, so that speakers join in small
+ * groups and not all at once. It does no I/O, and the caller supplies the time.
  *
  * <p>Joining costs TLS handshakes with every member. If dozens of speakers on slow nodes join at
- * once, the handshakes and heartbeats time out, and the retries keep the nodes overloaded. So each
- * speaker waits until its <i>predecessor</i>, a few places before it in address order, has joined
- * and could take over an address. Speakers then join in small groups, at the pace that their nodes
- * allow.
+ * once, the handshakes and heartbeats time out, and the retries keep the nodes overloaded. So the
+ * speakers form a queue in address order. The first four start at once. Each of the others waits
+ * until its <i>predecessor</i>, a speaker a few places before it, has joined and could take over an
+ * address. The cluster then grows at the pace that its nodes allow.
+ *
+ * <p>A predecessor that has failed must not block the queue. The wait also ends if the predecessor
+ * has accepted no connection for {@code missingNodeGrace}, has not answered for 24 s, or has been
+ * trying to join for 120 s.
  */
 public final class QueueRule {
 
-  /** This many speakers have no predecessor, and at least this many can join together. */
+  /**
+   * The usual minimum number of places between a speaker and the predecessor that it waits for, so
+   * that this many speakers can join at the same time. The first speakers in the queue, up to this
+   * number, wait for nobody.
+   */
   private static final int MIN_DISTANCE = 4;
 
-  /** The distance grows with the position, so that a large cluster needs few more groups. */
+  /**
+   * A speaker's position in the queue is divided by this number to get the distance to its
+   * predecessor: the speaker at position 50 waits for the one at position 40. Later groups are thus
+   * larger, and a large cluster does not take much longer to start.
+   */
   private static final int POSITIONS_PER_PLACE = 5;
 
-  /** How long a speaker waits for a predecessor that does not answer. */
+  /**
+   * How long a speaker waits for a predecessor in the join queue that does not answer its HTTP
+   * requests.
+   */
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(24);
 
-  /** How long a speaker waits for a predecessor that has left the queue. */
+  /**
+   * How long a speaker waits for its predecessor to join the cluster, counted from when the
+   * predecessor's own wait in the queue ended.
+   */
   static final Duration JOIN_TIMEOUT = Duration.ofSeconds(120);
 
   private static final Pattern SCHEDSTAT = Pattern.compile("(\\d{1,18}) (\\d{1,18}) ");
   private static final int STARVED_RATIO = 5;
 
-  /** The state of a predecessor. */
+  /** How far a speaker's predecessor in the join queue has got with joining the cluster. */
   public enum State {
-    /** Its port is closed. */
+    /** The predecessor's management port does not accept connections. */
     ABSENT,
-    /** It accepts connections, but does not answer. */
+    /** The predecessor's management port accepts connections, but gives no valid answer. */
     SILENT,
-    /** It is looking for a cluster, or joining one. */
+    /** The predecessor is looking for a cluster, or is joining one. */
     JOINING,
-    /** It waits for its own predecessor, which is limited by its own timeouts. */
+    /**
+     * The predecessor is still waiting for its own predecessor. No timeout applies to this state,
+     * because the predecessor's own timeouts end it.
+     */
     QUEUED,
-    /** It has joined, or has had its turn. */
+    /**
+     * The predecessor need not be waited for: it has joined and could take over an address, or it
+     * has already tried for 120 s.
+     */
     SETTLED
   }
 
@@ -51,9 +76,10 @@ public final class QueueRule {
   private Duration lastQueued;
 
   /**
-   * Creates the rule.
+   * Creates the rule for one wait.
    *
-   * @param missingNodeGrace how long to wait for an absent predecessor
+   * @param missingNodeGrace how long to wait for a predecessor that accepts no connections
+   * @param start the current time on a monotonic clock
    */
   public QueueRule(Duration missingNodeGrace, Duration start) {
     this.missingNodeGrace = missingNodeGrace;
@@ -63,11 +89,12 @@ public final class QueueRule {
   }
 
   /**
-   * Returns the speaker to wait for.
+   * Returns the speaker that must join the cluster before {@code self}. The result is empty if
+   * {@code self} is among the first four speakers, or is not listed.
    *
    * @param listed all speakers in address order
-   * @param starved whether this speaker is short of CPU time. It then waits for the one directly
-   *     before it
+   * @param starved whether this speaker is short of CPU time. It then waits for the speaker
+   *     directly before it, so that overloaded speakers join one at a time
    */
   public static <A> Optional<A> predecessor(List<A> listed, A self, boolean starved) {
     int position = listed.indexOf(self);
@@ -79,9 +106,11 @@ public final class QueueRule {
   }
 
   /**
-   * Whether a thread has waited for a CPU much longer than it has run.
+   * Returns whether a thread has waited for a CPU more than five times as long as it has run, which
+   * shows that the node is overloaded.
    *
-   * @param schedstat the thread's file of that name in /proc, which starts with these two times
+   * @param schedstat the content of {@code /proc/thread-self/schedstat}, which starts with the
+   *     thread's run time and its wait time
    */
   public static boolean isStarved(String schedstat) {
     var times = SCHEDSTAT.matcher(schedstat);
@@ -89,7 +118,10 @@ public final class QueueRule {
         && Long.parseLong(times.group(2)) / STARVED_RATIO > Long.parseLong(times.group(1));
   }
 
-  /** Whether the wait is over. {@code now} must come from a monotonic clock. */
+  /**
+   * Records the predecessor's latest state, and returns whether this speaker may stop waiting and
+   * look for a cluster. {@code now} must come from a monotonic clock.
+   */
   public boolean mayProceed(State predecessor, Duration now) {
     if (predecessor != State.ABSENT) {
       lastPresent = now;

@@ -10,12 +10,18 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Akka's accrual failure detector, with a minimum timeout that grows with the cluster. Every false
- * alarm restarts gossip among all members, so in a large cluster a few slow ones would overload the
- * others. Takeovers do not wait for this detector. Named in {@code herald-akka.conf}; thread-safe.
+ * Akka's accrual failure detector, with a minimum timeout that grows with the cluster: above 12
+ * members it is 0.5 s per member, up to 15 s. Every false alarm restarts gossip among all members,
+ * so in a large cluster a few slow members would otherwise overload the rest. Takeovers do not wait
+ * for this detector.
+ *
+ * <p>{@code herald-akka.conf} refers to this class by name. Thread-safe.
  */
 public final class ScalingFailureDetector implements FailureDetector {
-  /** Clusters up to this size use only the configured timeout. */
+  /**
+   * Clusters with up to this many members use only the configured timeout, without a minimum that
+   * depends on their size.
+   */
   private static final int SMALL_CLUSTER = 12;
 
   private static final Duration TIMEOUT_PER_MEMBER = Duration.ofMillis(500);

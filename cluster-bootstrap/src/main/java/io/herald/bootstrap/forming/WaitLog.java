@@ -4,9 +4,15 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
-/** Logs what a speaker waits for when that changes, except in the first seconds. Thread-safe. */
+/**
+ * Logs what a speaker is waiting for, whenever the reason changes. It logs nothing in the first 5
+ * s, so that a normal start stays quiet, and then at most one line every 5 s. Thread-safe.
+ */
 public final class WaitLog {
-  /** The delay before the first line, and the minimum interval between lines. */
+  /**
+   * The delay before the first "waiting for" line is logged, and the minimum interval between such
+   * lines.
+   */
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   private final Logger log;

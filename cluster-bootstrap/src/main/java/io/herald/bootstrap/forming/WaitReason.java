@@ -6,13 +6,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Explains to an operator why a speaker is not in a cluster yet. */
+/** Builds the log messages that tell an operator why a speaker is not a cluster member yet. */
 final class WaitReason {
   private static final int MAX_NAMED = 5;
 
   private WaitReason() {}
 
-  /** Returns what a speaker waits for while it has found no cluster. */
+  /**
+   * Returns what a speaker that has found no cluster is waiting for, such as "10.0.0.1 to form the
+   * cluster".
+   */
   static String ofForming(FormingRule.View<Address> view, int managementPort) {
     Address self = view.self();
     if (view.absent().contains(self) || view.silent().contains(self)) {
@@ -31,7 +34,10 @@ final class WaitReason {
     return missing.isEmpty() ? founder : founder + ", and for " + unanswered;
   }
 
-  /** Returns the log message for forming a cluster. */
+  /**
+   * Returns the log message for forming a new cluster, which names any listed speakers that did not
+   * answer.
+   */
   static String formsWithout(FormingRule.View<Address> view, int managementPort) {
     List<Address> missing = missing(view);
     return missing.isEmpty()
@@ -41,7 +47,10 @@ final class WaitReason {
             + " open that port between the nodes";
   }
 
-  /** Returns what a speaker waits for after sending a join request to {@code seeds}. */
+  /**
+   * Returns what a speaker is waiting for after it has sent a join request to {@code seeds}. {@code
+   * portOpen} is whether they accept connections on {@code meshPort}.
+   */
   static String ofJoining(Collection<Address> seeds, boolean portOpen, int meshPort) {
     return portOpen
         ? names(seeds) + " to let this speaker join; its previous process may still be a member"
@@ -49,7 +58,10 @@ final class WaitReason {
             .formatted(meshPort, names(seeds));
   }
 
-  /** Returns what a speaker waits for after joining, until it is a full member. */
+  /**
+   * Returns what a speaker is waiting for after its join request was accepted, until Akka makes it
+   * a full member.
+   */
   static String ofAdmission(Collection<Address> unreachable, int meshPort) {
     return unreachable.isEmpty()
         ? "all members to learn that this speaker has joined"

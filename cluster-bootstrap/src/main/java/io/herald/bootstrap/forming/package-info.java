@@ -1,6 +1,8 @@
 /**
- * Forms the speakers' cluster with Akka Management Cluster Bootstrap. A custom join decider avoids
- * waiting forever for a powered-off node. Akka's configuration is also derived here.
+ * Finds the other speakers, and forms or joins their Akka cluster with Akka Management's Cluster
+ * Bootstrap. Speakers join in small groups ({@link io.herald.bootstrap.forming.QueueRule}), and do
+ * not wait forever for a powered-off node ({@link io.herald.bootstrap.forming.FormingRule}). The
+ * package also has Akka's configuration, failure detector and scheduler.
  */
 @NullMarked
 package io.herald.bootstrap.forming;

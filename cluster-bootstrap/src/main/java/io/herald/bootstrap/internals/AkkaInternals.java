@@ -12,16 +12,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Calls the methods that Akka declares private in Scala, and checks Akka's version. */
+/**
+ * Calls methods that Akka declares private in Scala but that Java can reach, and checks that Akka
+ * has the version for which this is known to work.
+ */
 public final class AkkaInternals {
   private static final Logger log = LoggerFactory.getLogger(AkkaInternals.class);
 
-  /** Change this only after checking every class of this package against the new version. */
+  /**
+   * The only Akka version with which a speaker starts. Before changing it, compare every class of
+   * this package with the source of the new version, because they depend on Akka's internals.
+   */
   private static final String CHECKED_VERSION = "2.8.5";
 
   private AkkaInternals() {}
 
-  /** Throws unless this package was checked against the version of Akka that is running. */
+  /**
+   * Throws an {@link IllegalStateException} unless Akka has the version against which the
+   * workarounds in this package were checked.
+   */
   public static void requireCheckedVersion() {
     requireCheckedVersion(Version.current());
   }
@@ -33,20 +42,28 @@ public final class AkkaInternals {
   }
 
   /**
-   * Returns a snapshot of the members that each member has marked unreachable. Akka's public state
-   * omits the observer. Akka Management reads the same private view.
+   * Returns a function from each member to the members that it has marked unreachable, as of this
+   * call. Akka's public cluster state says only who is unreachable, and not who reported it. Akka
+   * Management uses the same private API.
    */
   public static Function<UniqueAddress, Set<UniqueAddress>> unreachableByObserver(Cluster cluster) {
     var reachability = cluster.readView().reachability();
     return observer -> CollectionConverters.asJava(reachability.allUnreachableFrom(observer));
   }
 
-  /** Describes the actors that are still running. */
+  /**
+   * Returns the tree of running actors as text, which shows the actors that keep a system from
+   * terminating.
+   */
   public static String actorTree(ActorSystem<?> system) {
     return ((ExtendedActorSystem) Adapter.toClassic(system)).printTree();
   }
 
-  /** Returns the exception to throw. It is logged too, because Akka hides many stream failures. */
+  /**
+   * Logs that an assumption about Akka's internals does not hold, and returns an exception for the
+   * caller to throw. Throwing alone is not enough, because Akka does not log many failures inside
+   * streams.
+   */
   static IllegalStateException reportBroken(String assumption) {
     var failure =
         new IllegalStateException("an assumption about Akka does not hold: " + assumption);

@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.WeakHashMap;
 
 /**
- * Carries the number of members to the failure detectors. Akka passes a detector only the event
- * stream of its actor system, so a static map leads from that stream to this object. Thread-safe.
+ * Makes the number of cluster members available to Herald's failure detectors, whose timeout
+ * depends on it. Akka gives a detector only the event stream of its actor system, so a static map
+ * leads from that stream to this object. Thread-safe.
  */
 public final class ClusterSize implements Extension {
   private static final Map<EventStream, ClusterSize> BY_STREAM =
@@ -26,7 +27,10 @@ public final class ClusterSize implements Extension {
         }
       };
 
-  /** Registers an actor system before it has detectors. Named in {@code herald-akka.conf}. */
+  /**
+   * Creates the {@link ClusterSize} of an actor system at its start, before Akka creates any
+   * failure detector. {@code herald-akka.conf} lists this class as an extension.
+   */
   public static final class Loader implements ExtensionIdProvider {
     @Override
     public ExtensionId<ClusterSize> lookup() {
@@ -39,9 +43,9 @@ public final class ClusterSize implements Extension {
   private ClusterSize() {}
 
   /**
-   * Returns the instance of the actor system that owns {@code stream}.
+   * Returns the {@link ClusterSize} of the actor system that owns {@code stream}.
    *
-   * @throws IllegalStateException if no registered actor system owns it
+   * @throws IllegalStateException if that actor system has not loaded this extension
    */
   public static ClusterSize of(EventStream stream) {
     ClusterSize size = BY_STREAM.get(stream);

@@ -14,15 +14,20 @@ import javax.net.ssl.SSLException;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Limits the connections that have not completed the TLS handshake. Each uses about 100 KB, and
- * Akka would wait for them forever.
+ * Limits the number and the duration of inbound TLS handshakes. Each uses about 100 KB, and Akka
+ * would wait forever for a client that sends nothing. Such a connection is closed after 5 s, and
+ * any other unfinished handshake after 60 s.
  *
- * <p>Akka has no setting for this and does not expose its connections. However, it creates the TLS
- * engine inside the connection's actor, and that actor stops on a network error message.
+ * <p>Akka has no setting for this, and does not expose its connections. This class relies on two
+ * details of its implementation: the TLS engine is created in the constructor of the connection's
+ * actor, and that actor stops when it receives a stream error.
  */
 public final class Handshakes {
 
-  /** When a key expires, each speaker reopens two connections, so this allows for 128 speakers. */
+  /**
+   * The maximum number of concurrent inbound TLS handshakes. When a key expires, every other
+   * speaker reopens two connections to this one at the same time, so this allows for 128 speakers.
+   */
   private static final int MAX_HANDSHAKES = 256;
 
   private final ConnectionLimiter limiter;
@@ -32,9 +37,11 @@ public final class Handshakes {
   }
 
   /**
-   * Wraps the engine of a new connection.
+   * Wraps the TLS engine of a newly accepted connection, so that the connection counts toward the
+   * handshake limit and is closed if its handshake takes too long.
    *
-   * @throws IllegalStateException unless this thread is creating the connection's actor
+   * @throws IllegalStateException unless this thread is running the constructor of the connection's
+   *     actor
    */
   public SSLEngine watched(SSLEngine engine, WatchedEngine.Rules rules) {
     ActorRef connection = currentConnection();
@@ -47,7 +54,11 @@ public final class Handshakes {
         ActorRef.noSender());
   }
 
-  /** Returns the actor that this thread is creating. Akka pushes a null above it on the stack. */
+  /**
+   * Returns the connection's {@code TLSActor}, whose constructor is running on this thread. Akka
+   * keeps the actors under construction on a thread-local stack, and pushes a null marker on top,
+   * which is skipped here.
+   */
   private static ActorRef currentConnection() {
     return CollectionConverters.asJava(ActorCell.contextStack().get()).stream()
         .filter(Objects::nonNull)

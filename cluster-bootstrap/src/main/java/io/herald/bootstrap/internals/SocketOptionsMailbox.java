@@ -17,20 +17,21 @@ import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Adds {@link KeepAlive} to every TCP connection that an actor system opens or accepts, and gives
- * the remoting port the longest backlog that the kernel allows.
+ * An Akka mailbox that adds TCP keepalive ({@link KeepAlive}) to every connection that the actor
+ * system opens or accepts, and gives the remoting port the longest accept queue that the kernel
+ * allows.
  *
- * <p>Akka's remoting has no setting for socket options. However, it sends its requests for sockets
- * to the TCP manager, as Akka HTTP does, and {@code herald-akka.conf} gives that actor this
- * mailbox.
+ * <p>Akka's remoting has no setting for socket options. However, both remoting and Akka HTTP
+ * request their sockets from the actor {@code /system/IO-TCP}. {@code herald-akka.conf} gives that
+ * actor this mailbox, which rewrites the requests as they arrive.
  */
 public final class SocketOptionsMailbox
     implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {
 
   /**
-   * Other speakers connect to the remoting port to distinguish a paused speaker from a dead node,
-   * and the kernel ignores them while the backlog is full. The kernel reduces this value to {@code
-   * net.core.somaxconn}.
+   * The length of the remoting port's accept queue, which the kernel reduces to {@code
+   * net.core.somaxconn}. Other speakers connect to this port to distinguish a paused speaker from a
+   * dead node. If the queue were full, the kernel would ignore them, and the node would look dead.
    */
   private static final int REMOTING_BACKLOG = Integer.MAX_VALUE;
 
@@ -38,7 +39,8 @@ public final class SocketOptionsMailbox
 
   /** Akka calls this constructor by reflection. */
   public SocketOptionsMailbox(ActorSystem.Settings settings, Config config) {
-    // The value is empty in an actor system that has no such port.
+    // Read the port as a string, because the setting is empty in an actor system without a remoting
+    // port.
     remotingPort = settings.config().getString("akka.remote.artery.bind.port");
   }
 

@@ -11,26 +11,37 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TLS engine that applies its {@link Rules} throughout the connection, not only during the
- * handshake. Like every engine, it is used by one thread at a time.
+ * A TLS engine that wraps another one, and checks the peer throughout the connection instead of
+ * only during the handshake. It ends the connection if the peer's certificate is no longer
+ * accepted, or if the connection is stale after a long outage. Like every {@link SSLEngine}, it is
+ * used by one thread at a time.
  *
- * <p>Akka has no API for resetting a connection, but does so when the engine throws an unchecked
- * exception.
+ * <p>Akka has no API for resetting a connection. This class relies on Akka to reset it, and to send
+ * nothing more, when the engine throws an unchecked exception.
  */
 public final class WatchedEngine extends SSLEngine {
 
-  /** Checks the peer. By default, every peer is accepted. */
+  /**
+   * The checks that the TLS engine applies to the peer of one connection. By default, every peer
+   * passes.
+   */
   public interface Rules {
 
-    /** Throws if the peer's certificate is no longer accepted. */
+    /**
+     * Throws if the peer's certificate is no longer accepted. The engine calls this before it
+     * decrypts data on an established connection.
+     */
     default void check(SSLSession session) throws SSLException {}
 
-    /** Whether the connection has to be reset instead of sending more data. */
+    /**
+     * Returns whether the connection must be reset instead of sending more data, because its peer
+     * has had a long outage since it was opened.
+     */
     default boolean isStale() {
       return false;
     }
 
-    /** Called when the handshake fails, for example because a certificate was rejected. */
+    /** Called when the TLS handshake fails, for example because a certificate was rejected. */
     default void failed(SSLException reason) {}
   }
 
@@ -45,7 +56,13 @@ public final class WatchedEngine extends SSLEngine {
   private final Optional<ConnectionLimiter.Connection> permit;
   private Phase phase = Phase.HANDSHAKING;
 
-  /** Reports the handshake's progress to {@code permit}, and releases it at the end. */
+  /**
+   * Wraps the engine {@code tls}.
+   *
+   * @param permit the connection's entry in the limiter of concurrent handshakes; empty for an
+   *     outbound connection. The engine reports the handshake's progress to it, and releases it
+   *     when the handshake ends
+   */
   public WatchedEngine(SSLEngine tls, Rules rules, Optional<ConnectionLimiter.Connection> permit) {
     this.tls = tls;
     this.rules = rules;
@@ -69,7 +86,9 @@ public final class WatchedEngine extends SSLEngine {
     }
     if (phase == Phase.ESTABLISHED && rules.isStale()) {
       phase = Phase.RESET;
-      // After an SSLException, Akka would close gracefully and leave the queued data to the kernel.
+      // Throw an unchecked exception, so that Akka resets the connection. After an SSLException it
+      // would close the connection gracefully, and the kernel would still deliver the outdated data
+      // in its queue.
       throw new IllegalStateException("the peer has been unreachable for too long");
     }
     return track(() -> tls.wrap(in, offset, length, out));
@@ -98,7 +117,7 @@ public final class WatchedEngine extends SSLEngine {
     }
   }
 
-  // The remaining methods only delegate.
+  // The remaining methods only delegate to the wrapped engine.
 
   @Override
   public HandshakeStatus getHandshakeStatus() {

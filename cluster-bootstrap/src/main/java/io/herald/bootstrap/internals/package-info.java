@@ -1,7 +1,8 @@
 /**
- * The workarounds that depend on Akka's implementation instead of its API. Each states its
- * assumption and fails if it does not hold. {@link io.herald.bootstrap.internals.AkkaInternals}
- * also refuses to start with a version of Akka for which they were not checked.
+ * The workarounds that depend on Akka's implementation instead of its API. Each class states what
+ * it assumes. A broken assumption logs an error and throws, or fails a test where it cannot be
+ * checked at run time. {@link io.herald.bootstrap.internals.AkkaInternals} also keeps a speaker
+ * from starting with a version of Akka against which the workarounds were not checked.
  */
 @NullMarked
 package io.herald.bootstrap.internals;

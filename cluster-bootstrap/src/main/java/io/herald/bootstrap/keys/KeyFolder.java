@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A directory with keys: a mounted Secret, or the copy that a speaker keeps for a restart. */
+/**
+ * A directory with TLS key files. It is either a mounted Secret, or the copy of the Secret that a
+ * speaker keeps so that it can restart without the API server.
+ */
 final class KeyFolder implements KeySource {
   private static final FileAttribute<?> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -36,7 +39,8 @@ final class KeyFolder implements KeySource {
   }
 
   Map<String, byte[]> files() throws IOException {
-    // The kubelet updates a Secret atomically by pointing this link at a new directory.
+    // Resolve the "..data" link of a mounted Secret once, so that all files are from the same
+    // version. The kubelet updates a Secret by pointing that link at a new directory.
     Path mounted = folder.resolve("..data");
     Path at = Files.exists(mounted) ? mounted.toRealPath() : folder;
     Map<String, byte[]> files = new HashMap<>();
@@ -53,7 +57,10 @@ final class KeyFolder implements KeySource {
     return folder.toString();
   }
 
-  /** Replaces all files. */
+  /**
+   * Makes the directory contain exactly {@code files}, by name. Each file is replaced atomically,
+   * and only its owner can read it.
+   */
   void write(Map<String, byte[]> files) throws IOException {
     Files.createDirectories(folder);
     for (String old : List.copyOf(files().keySet())) {

@@ -3,7 +3,10 @@ package io.herald.bootstrap.keys;
 import java.io.IOException;
 import java.time.Instant;
 
-/** A source of the speakers' keys. */
+/**
+ * The place from which a speaker reads the keys that all speakers share: a Kubernetes Secret or a
+ * directory.
+ */
 interface KeySource {
 
   /**
@@ -13,7 +16,10 @@ interface KeySource {
    */
   Keyring read() throws IOException;
 
-  /** Returns the time on the clock that key rotation follows. */
+  /**
+   * Returns the current time for the purposes of key rotation. A Secret uses the API server's
+   * clock, so that speakers switch keys together even if their nodes' clocks differ.
+   */
   default Instant now() {
     return Instant.now();
   }

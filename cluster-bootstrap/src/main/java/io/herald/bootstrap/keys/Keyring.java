@@ -16,7 +16,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The speakers' key and, during a rotation, the previous one. The caller supplies the time.
+ * The key that all speakers share and, during a rotation, the previous key. A new key is accepted
+ * for a while before it is used, and the old key for a while afterwards, so that speakers that read
+ * the change at different times can still communicate. The caller supplies the time.
  *
  * <pre>
  *   created          since            until
@@ -24,11 +26,11 @@ import java.util.stream.Stream;
  *   │ old key used   │ new key used   │
  * </pre>
  *
- * @param newest the key that the speakers have or are about to use
- * @param previous the key that it replaces
- * @param since when the newest key is first used
- * @param until when the previous key expires
- * @param authorities the CAs of the newest key, unless it is self-signed
+ * @param newest the key that the speakers use or are about to use
+ * @param previous the key that {@code newest} replaces
+ * @param since when the speakers start to use {@code newest}
+ * @param until when the speakers stop accepting {@code previous}
+ * @param authorities the CA certificates from {@code ca.crt}
  */
 public record Keyring(
     SpeakerKey newest,
@@ -37,19 +39,30 @@ public record Keyring(
     Instant until,
     List<X509Certificate> authorities) {
 
-  /** The propagation time of a new key: every speaker rereads the Secret within this time. */
+  /**
+   * The time from creating a new key until the speakers start to use it. Every speaker rereads the
+   * Secret, and so accepts the key, within this time.
+   */
   static final Duration PROPAGATION = Duration.ofMinutes(15);
 
   /**
-   * How long the old key is accepted after its last use. Noticing a deleted Secret takes up to five
-   * minutes, so a whole rotation takes less than half an hour.
+   * How long the old key is still accepted after the speakers have switched to a new one. The value
+   * keeps the replacement of a leaked key under half an hour: up to 5 minutes to detect that the
+   * Secret was deleted, 15 minutes to distribute the new key, and these 9 minutes.
    */
   private static final Duration GRACE = Duration.ofMinutes(9);
 
-  /** The speakers do not all switch keys at the same instant. */
+  /**
+   * The minimum time for which the old key is still accepted after the switch to a new one, even if
+   * the rotation is shortened. The speakers do not all switch at the same instant.
+   */
   private static final Duration MIN_GRACE = Duration.ofMinutes(1);
 
-  /** Most speakers reread the Secret within this time, and the rest when a handshake fails. */
+  /**
+   * The minimum time from creating a new key until it is used, if that key replaces one whose
+   * rotation is still pending. Most speakers reread the Secret within this time, and the rest do so
+   * when a TLS handshake fails.
+   */
   private static final Duration MIN_PROPAGATION = Duration.ofMinutes(6);
 
   private static final Duration RENEW_AFTER = Duration.ofDays(90);
@@ -62,7 +75,10 @@ public record Keyring(
   private static final String PREVIOUS_KEY = "previous.key";
   private static final String PREVIOUS_CERTIFICATE = "previous.crt";
 
-  /** These two files contain timestamps such as 2030-01-31T12:00:00Z. */
+  /**
+   * The name of the Secret's file that says when the newest key is first used. Like {@link
+   * #PREVIOUS_UNTIL}, it contains a timestamp such as 2030-01-31T12:00:00Z.
+   */
   private static final String SINCE = "since";
 
   private static final String PREVIOUS_UNTIL = "previous-until";
@@ -71,7 +87,11 @@ public record Keyring(
     authorities = List.copyOf(authorities);
   }
 
-  /** Parses the files of a Secret. The exception names the invalid file. */
+  /**
+   * Parses a keyring from the files of a Secret, given by name.
+   *
+   * @throws IOException if a file is missing or invalid; the message names the file
+   */
   public static Keyring read(Map<String, byte[]> files) throws IOException {
     SpeakerKey newest = key(files, KEY, CERTIFICATE);
     Optional<SpeakerKey> previous =
@@ -112,14 +132,20 @@ public record Keyring(
     }
   }
 
-  /** Returns the files for a first key, which is used from {@code since} on. */
+  /**
+   * Returns the Secret's files for a key without a predecessor: the key files in {@code generated},
+   * and a file that says that the key is used from {@code since} on.
+   */
   static Map<String, byte[]> first(Map<String, byte[]> generated, Instant since) {
     Map<String, byte[]> files = new HashMap<>(generated);
     files.put(SINCE, bytes(since));
     return files;
   }
 
-  /** Returns the keyring files for a rotation from {@code old} to the key {@code generated}. */
+  /**
+   * Returns the Secret's files for a rotation that starts now. {@code generated} has the files of
+   * the new key, and {@code old} has the Secret's current files.
+   */
   static Map<String, byte[]> next(
       Map<String, byte[]> generated, Map<String, byte[]> old, Instant now) throws IOException {
     Keyring before = read(old);
@@ -137,8 +163,10 @@ public record Keyring(
   }
 
   /**
-   * Rotates to the key of {@code next}. The key in use becomes the previous key. If a rotation is
-   * still pending, its key is dropped, and the old key keeps its expiry time where possible.
+   * Returns the keyring for a rotation that starts now, from the key in use to the newest key of
+   * {@code next}. If an earlier rotation is still pending, its unused key is dropped. The key in
+   * use then keeps its expiry time where possible, so that repeated rotations do not keep a leaked
+   * key valid.
    */
   private Keyring followedBy(Keyring next, Instant now) {
     Instant since = now.plus(PROPAGATION);
@@ -160,8 +188,10 @@ public record Keyring(
   }
 
   /**
-   * Combines this keyring with the one read before it. An externally issued key comes without its
-   * predecessor and without a propagation delay, so both are added here.
+   * Returns this keyring, which was just read, completed from {@code before}, the keyring that the
+   * speaker had so far. An external issuer overwrites the key files without keeping the old key.
+   * The result then has the old key as the previous one, and delays the use of the new key until
+   * all speakers have had time to read it.
    */
   Keyring after(Keyring before, Instant now) {
     if (previous.isPresent()) {
@@ -173,8 +203,10 @@ public record Keyring(
   }
 
   /**
-   * Returns whether an externally issued key replaces this one, because it is newer or this one is
-   * self-signed. Nodes see an issued key at different times, and must not restore an older one.
+   * Returns whether a key from an external issuer should replace this keyring's newest key. It
+   * should if its certificate is newer, or if the keyring's certificate is self-signed. Nodes
+   * receive an issued key at different times, and a node that still has the older one must not
+   * restore it.
    */
   boolean isReplacedBy(SpeakerKey issued) {
     X509Certificate own = newest.certificate();
@@ -183,14 +215,19 @@ public record Keyring(
             || issued.certificate().getNotBefore().after(own.getNotBefore()));
   }
 
-  /** Returns whether rotation is due. A start in the far future comes from a wrong clock. */
+  /**
+   * Returns whether the key is due for rotation, because it has been in use for 90 days. A key
+   * whose first use is more than an hour in the future is due too, because it was dated by a wrong
+   * clock.
+   */
   boolean isOld(Instant now) {
     return since.plus(RENEW_AFTER).isBefore(now) || since.isAfter(now.plus(MAX_CLOCK_SKEW));
   }
 
   /**
-   * Returns the time until the used or accepted keys change, up to {@code limit}. A change in the
-   * last second counts as due now, because the caller may have just missed it.
+   * Returns the time until the speakers switch to the new key or stop accepting the old one, but at
+   * most {@code limit}. The result is zero if that happened within the last second, because the
+   * caller may have just missed it.
    */
   Duration unchangedFor(Instant now, Duration limit) {
     return Stream.of(since, until)
@@ -210,8 +247,10 @@ public record Keyring(
   }
 
   /**
-   * Returns the certificates to accept now. A CA also validates revoked keys, so it is trusted only
-   * while a key is new and its predecessor, which other speakers may still use, is unknown.
+   * Returns the certificates that TLS trusts at {@code now}. These are normally only those of the
+   * accepted keys, because trusting their CA would also admit revoked keys. The CA is added for the
+   * first 30 minutes of a key whose predecessor this speaker does not know, because other speakers
+   * may still use that predecessor.
    */
   Set<X509Certificate> trusted(Instant now) {
     Set<X509Certificate> trusted = new LinkedHashSet<>();

@@ -17,13 +17,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Generates the speakers' key with keytool, since Java has no API to create certificates. */
+/**
+ * Generates the key that the speakers share by running the JDK's {@code keytool}, because Java has
+ * no API for creating certificates.
+ */
 public final class KeytoolGenerator {
   private static final String NAME = "speaker";
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy/MM/dd HH:mm:ss").withZone(ZoneOffset.UTC);
 
-  /** Keys are rotated much sooner, but one must keep working if rotation fails. */
+  /**
+   * The validity of a generated certificate, which is ten years. Keys are rotated after 90 days,
+   * but a key must keep working if its rotation fails.
+   */
   private static final String VALIDITY_DAYS = "3650";
 
   private static final long KEYTOOL_TIMEOUT_SECONDS = 60;
@@ -31,7 +37,8 @@ public final class KeytoolGenerator {
   private KeytoolGenerator() {}
 
   /**
-   * Generates a key and a self-signed certificate as the files of a TLS Secret.
+   * Generates a key and a self-signed certificate, and returns them as the files of a Kubernetes
+   * TLS Secret, by name.
    *
    * @param since the start of the certificate's validity
    * @param folder the directory for temporary files

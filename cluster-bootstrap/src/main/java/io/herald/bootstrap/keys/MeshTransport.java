@@ -13,21 +13,29 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** The transport that another speaker uses on its mesh port. */
+/**
+ * The result of probing whether another speaker uses TLS on its Akka remoting port (the setting
+ * {@code mesh-port}).
+ */
 public enum MeshTransport {
-  /** The speaker presents a certificate. */
+  /** The speaker uses TLS: it presented a certificate. */
   ENCRYPTED,
-  /** The speaker closes a connection that starts with a TLS handshake. */
+  /** The speaker does not use TLS: it closed the connection in response to a TLS handshake. */
   PLAIN,
-  /** The speaker accepts the connection but does not respond, so its transport is unknown. */
+  /**
+   * The speaker accepted the connection but did not respond, so it is unknown whether it uses TLS.
+   */
   SILENT,
-  /** The connection fails. */
+  /** No TCP connection to the speaker could be opened. */
   NONE;
 
   private static final int CONNECT_TIMEOUT_MILLIS = 1000;
   private static final int READ_TIMEOUT_MILLIS = 3000;
 
-  /** Runs a TLS handshake up to the server's certificate. Blocks for a few seconds at most. */
+  /**
+   * Finds out whether the speaker at {@code host} uses TLS, by running a handshake until it
+   * presents its certificate. Blocks for at most 1 s to connect, and 3 s for each read.
+   */
   public static MeshTransport of(String host, int port) {
     AtomicBoolean encrypts = new AtomicBoolean();
     boolean connected = false;
@@ -52,12 +60,18 @@ public enum MeshTransport {
     }
   }
 
-  /** Returns true for a silent speaker too, because it may only be stalled. */
+  /**
+   * Returns whether the probed speaker uses TLS or might do so. One that accepted the connection
+   * but did not respond counts too, because it may only be paused.
+   */
   boolean mayEncrypt() {
     return this == ENCRYPTED || this == SILENT;
   }
 
-  /** Records that the server presented a certificate, and rejects it. */
+  /**
+   * A trust manager that only records that the server presented a certificate. It then rejects the
+   * certificate, which ends the handshake.
+   */
   private record CertificateDetector(AtomicBoolean seen) implements X509TrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type)

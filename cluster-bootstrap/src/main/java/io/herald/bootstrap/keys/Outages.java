@@ -10,13 +10,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Records which hosts have been unreachable for long, so that older connections to them are
- * replaced. TCP doubles its retransmission timeout up to two minutes, so such a connection would
- * stay idle long after a partition has ended, and then deliver outdated messages. Thread-safe.
+ * Records which speakers have been unreachable for 30 s or more, so that the TLS connections that
+ * were opened to them before then are replaced. Thread-safe.
+ *
+ * <p>Keepalive does not end a connection that has unacknowledged data. TCP retransmits that data
+ * instead, by default for 15 minutes, and doubles the interval up to two minutes. Such a connection
+ * would stay idle long after a partition has ended, and then deliver outdated messages.
  */
 public final class Outages implements Extension {
 
-  /** After a shorter outage, waiting for TCP costs less than new TLS handshakes. */
+  /**
+   * How long a host must be unreachable before the connections to it are replaced. After a shorter
+   * outage, waiting for TCP to retransmit costs less than new TLS handshakes.
+   */
   private static final Duration LONG_OUTAGE = Duration.ofSeconds(30);
 
   private static final AbstractExtensionId<Outages> ID =
@@ -29,7 +35,10 @@ public final class Outages implements Extension {
 
   private final Map<String, Long> unreachableSince = new HashMap<>();
 
-  /** The start of the last long outage of each host. */
+  /**
+   * For each host, the {@link System#nanoTime} at which its last long outage began. Connections
+   * that were opened before then are stale.
+   */
   private final Map<String, Long> staleBefore = new HashMap<>();
 
   Outages() {}
@@ -38,7 +47,10 @@ public final class Outages implements Extension {
     return ID.get(system);
   }
 
-  /** Sets the hosts that are unreachable at {@code now}, a {@link System#nanoTime}. */
+  /**
+   * Records which hosts Akka marks as unreachable at {@code now}, which is a {@link
+   * System#nanoTime}.
+   */
   public synchronized void update(Set<String> unreachable, long now) {
     unreachableSince.keySet().retainAll(unreachable);
     for (String host : unreachable) {
@@ -49,7 +61,10 @@ public final class Outages implements Extension {
     }
   }
 
-  /** Whether a connection was opened before a long outage of its host. */
+  /**
+   * Returns whether a connection to {@code host} must be replaced, because the host has had a long
+   * outage since {@code openedAt}, which is a {@link System#nanoTime}.
+   */
   synchronized boolean isStale(String host, long openedAt) {
     return openedAt - staleBefore.getOrDefault(host, openedAt) < 0;
   }

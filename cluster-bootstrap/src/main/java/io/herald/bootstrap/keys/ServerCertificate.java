@@ -17,7 +17,10 @@ import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The certificate of an HTTPS port, which is reloaded when its file changes. Thread-safe. */
+/**
+ * The certificate of the HTTPS metrics port. It is reloaded for the next connection when its file
+ * changes. Thread-safe.
+ */
 public final class ServerCertificate {
   private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
 

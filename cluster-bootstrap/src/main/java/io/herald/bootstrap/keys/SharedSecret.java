@@ -13,17 +13,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Secret from which all speakers read their keys. Any speaker creates it if it is missing, and
- * rotates an old key; the first write wins. Externally issued keys also go through the Secret, so
- * that speakers can communicate while only some of them have the issued key.
+ * The Kubernetes Secret from which all speakers read their shared key. Any speaker creates the
+ * Secret if it is missing, and rotates the key when it is old. If several try at once, the first
+ * write wins.
+ *
+ * <p>A key from an external issuer is also copied into the Secret, so that speakers can communicate
+ * while only some of their nodes have received that key.
  */
 final class SharedSecret implements KeySource {
   private static final Logger log = LoggerFactory.getLogger(SharedSecret.class);
 
-  /** The other speakers that are running when this one starts. */
+  /** The speakers that are already running when this one starts. */
   interface Others {
 
-    /** Returns whether any of them encrypts, and therefore has a key. */
+    /**
+     * Returns whether any other running speaker uses TLS, which means that a shared key exists
+     * already.
+     */
     boolean areEncrypting() throws IOException;
   }
 
@@ -35,10 +41,11 @@ final class SharedSecret implements KeySource {
   private @Nullable Map<String, byte[]> knownFiles;
 
   /**
-   * Creates the source.
+   * Creates a key source that reads and writes {@code secret}.
    *
-   * @param issuedKeys the directory with external keys; empty if the speakers generate them
-   * @param folder this speaker's directory, in which it caches the Secret
+   * @param issuedKeys the directory with a key from an external issuer; empty if the speakers
+   *     generate their key
+   * @param folder this speaker's own directory, in which it caches the Secret
    */
   SharedSecret(SharedFiles secret, Optional<KeyFolder> issuedKeys, Others others, Path folder) {
     this.secret = secret;
@@ -53,7 +60,11 @@ final class SharedSecret implements KeySource {
     return secret.now();
   }
 
-  /** Falls back to the cached keys if the container restarts while the API server is down. */
+  /**
+   * Reads the keys from the Secret, after creating it or rotating the key if necessary. If the
+   * container has restarted while the API server is down, it returns the keys that the previous
+   * process cached.
+   */
   @Override
   public Keyring read() throws IOException {
     boolean hasFallback = knownFiles == null && copy.exists();
@@ -67,7 +78,9 @@ final class SharedSecret implements KeySource {
           .addKeyValue("reason", e.getMessage())
           .log("the speakers' Secret cannot be read; using the cached keys");
       Keyring keyring = copy.read();
-      // If the Secret turns out to be deleted, this causes a rotation instead of a first key.
+      // Remember the cached files as the Secret's last content. If the Secret turns out to be
+      // deleted, it is then created again with the cached key as the previous one, which other
+      // speakers may still use.
       knownFiles = copy.files();
       return keyring;
     }
@@ -88,8 +101,9 @@ final class SharedSecret implements KeySource {
   }
 
   /**
-   * Rotates the key if that is due, and returns whether the Secret has changed. A failure leaves
-   * the keys usable, so that a speaker can start while the API server refuses writes.
+   * Writes a new key to the Secret if a rotation is due, and returns whether the Secret has
+   * changed, by this write or by another speaker's. A failure is only logged, so that a speaker can
+   * start with the old key while the API server refuses writes.
    */
   private boolean rotate(Keyring keyring, Content content) {
     try {
@@ -114,7 +128,10 @@ final class SharedSecret implements KeySource {
     return keyring;
   }
 
-  /** Caches the keys. A failure, such as a full disk, does not prevent their use. */
+  /**
+   * Saves the Secret's files on this node, for a restart without the API server. A failure, such as
+   * a full disk, is only logged.
+   */
   private void cache(Map<String, byte[]> files) {
     try {
       copy.write(files);
@@ -134,8 +151,9 @@ final class SharedSecret implements KeySource {
   }
 
   /**
-   * Returns the keys in the Secret. If they are invalid, it restores the last valid ones, because a
-   * starting speaker has no other source of keys.
+   * Returns the keys in the Secret. If they are invalid, it overwrites the Secret with the last
+   * valid keys or a new one, and returns an empty result. The repair is needed because a starting
+   * speaker has no other source of keys.
    */
   private Optional<Keyring> usable(Content content) throws IOException {
     try {
@@ -160,7 +178,8 @@ final class SharedSecret implements KeySource {
   }
 
   private void create() throws IOException {
-    // If the Secret existed before, it was deleted to request a rotation.
+    // Create the Secret with a first key, or with a rotation if this speaker has read the Secret
+    // before. Deleting the Secret is how an operator requests a new key.
     Map<String, byte[]> files =
         knownFiles == null ? first() : Keyring.next(newKey(), knownFiles, now());
     if (secret.create(files)) {
@@ -169,7 +188,8 @@ final class SharedSecret implements KeySource {
   }
 
   private Map<String, byte[]> first() throws IOException {
-    // Running speakers would reject a new first key, unless it was issued to them as well.
+    // Do not generate a key while other speakers are running with one, because they would reject
+    // it. A key from an external issuer is safe, because they have it too.
     if (issued().isEmpty() && others.areEncrypting()) {
       throw new IOException(secret + " was deleted, and the running speakers will create it again");
     }
@@ -183,7 +203,10 @@ final class SharedSecret implements KeySource {
         : KeytoolGenerator.generate(now().minus(Keyring.MAX_CLOCK_SKEW), folder);
   }
 
-  /** Returns the externally issued key, if it is valid. */
+  /**
+   * Returns the files of the key from an external issuer. The result is empty if no issuer is
+   * configured, or if the files are invalid, which is logged.
+   */
   private Optional<Map<String, byte[]>> issued() {
     if (issuedKeys.isEmpty()) {
       return Optional.empty();
@@ -201,7 +224,10 @@ final class SharedSecret implements KeySource {
     }
   }
 
-  /** Returns the files that replace these keys, if rotation is due. */
+  /**
+   * Returns the Secret's new files if a rotation is due, because the key is old or an external
+   * issuer has supplied a newer one.
+   */
   private Optional<Map<String, byte[]>> successor(Keyring keyring, Content content)
       throws IOException {
     Optional<Map<String, byte[]>> next = issued();

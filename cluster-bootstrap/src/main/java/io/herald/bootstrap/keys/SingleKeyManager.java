@@ -11,8 +11,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key manager for a single key. Java's own key manager encrypts and decrypts the key in a key
- * store, which costs a second of CPU time at startup.
+ * A TLS key manager that presents a single key. Java's own key manager encrypts and decrypts the
+ * key in a key store, which costs a second of CPU time at startup.
  */
 final class SingleKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";
@@ -27,7 +27,11 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
     return new KeyManager[] {new SingleKeyManager(key)};
   }
 
-  /** A type is an algorithm name, optionally followed by "_" and the issuer's algorithm. */
+  /**
+   * Returns the key's alias if its algorithm is among the key types that the TLS engine asks for,
+   * and otherwise {@code null}. A key type is an algorithm name, optionally followed by "_" and the
+   * issuer's algorithm, such as "EC" or "EC_RSA".
+   */
   private @Nullable String alias(String... types) {
     var algorithm = key.key().getAlgorithm();
     return Stream.of(types).anyMatch(type -> type.split("_", 2)[0].equals(algorithm))

@@ -22,14 +22,16 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A key that the speakers share. They authenticate each other with its certificate, and derive
- * secrets from it for signatures that only speakers verify.
+ * A private key and its certificate, which all speakers share. They use it for mutual TLS, and
+ * derive from it the HMAC keys for heartbeats, HTTP responses and the access token.
  *
- * @param key the private key
- * @param chain its certificate, followed by any intermediate certificates
+ * @param chain the key's certificate, followed by any intermediate certificates
  */
 public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
-  /** The HTTP header for the {@link #token}, which the API server's proxy forwards. */
+  /**
+   * The HTTP header in which a client sends the {@link #token}. It is a custom header, so that the
+   * API server's pod proxy forwards it.
+   */
   public static final String TOKEN_HEADER = "Herald-Token";
 
   private static final String HMAC = "HmacSHA256";
@@ -40,11 +42,14 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
     chain = List.copyOf(chain);
   }
 
-  /** Parses a key and its certificates in PEM format. */
+  /**
+   * Parses a private key and its certificate chain, both in PEM format, and checks that they belong
+   * together.
+   */
   static SpeakerKey read(byte[] key, byte[] certificates) throws IOException {
     List<X509Certificate> chain = certificates(certificates);
     if (chain.isEmpty()) {
-      throw new IOException("there is no certificate in it");
+      throw new IOException("the certificate file contains no certificate");
     }
     Matcher pem = PEM.matcher(new String(key, StandardCharsets.US_ASCII));
     if (!pem.find() || !pem.group(1).isEmpty()) {
@@ -97,7 +102,7 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
     return chain.get(0);
   }
 
-  /** Returns the key that signs heartbeats. */
+  /** Returns the HMAC key for signing heartbeats, which is derived from this private key. */
   public MeshKey heartbeat() {
     return MeshKey.derive(secret());
   }
@@ -110,18 +115,27 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
     return isSame(token(), text);
   }
 
-  /** Compares in constant time. */
+  /**
+   * Compares two signatures or tokens in constant time, so that the timing does not reveal the
+   * expected value.
+   */
   private static boolean isSame(String own, String given) {
     return MessageDigest.isEqual(
         own.getBytes(StandardCharsets.US_ASCII), given.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Returns the hexadecimal signature of a response to another speaker. */
+  /**
+   * Returns the hexadecimal HMAC of {@code text}, with which a speaker signs its HTTP response to
+   * another speaker.
+   */
   public String sign(String text) {
     return hmac("herald answer v1", text);
   }
 
-  /** Returns the token with which other clients authenticate to a speaker's HTTP port. */
+  /**
+   * Returns the access token for a speaker's HTTP port, which clients such as {@code kubectl
+   * herald} send. It is derived from this key.
+   */
   public String token() {
     return hmac("herald token v1", "");
   }
@@ -148,7 +162,9 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
     }
   }
 
-  /** Omits the private key. */
+  /**
+   * Returns only the certificate's serial number, so that the private key never appears in a log.
+   */
   @Override
   public String toString() {
     return "SpeakerKey[" + certificate().getSerialNumber().toString(16) + "]";

@@ -28,21 +28,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the speakers' keys and rereads them every few minutes. If no keys are configured, the
- * speakers do not encrypt. Thread-safe.
+ * Holds the keys that all speakers share, and rereads them every few minutes on a thread of its
+ * own, so that they can be rotated without a restart. If no keys are configured, the speakers do
+ * not encrypt. Thread-safe.
  */
 public final class SpeakerKeys implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SpeakerKeys.class);
 
-  /** A third of {@link Keyring#PROPAGATION}, so that one failed read is harmless. */
+  /**
+   * The longest time between two reads of the keys. It is a third of the 15 minutes before a new
+   * key is used ({@link Keyring#PROPAGATION}), so that one failed read is harmless.
+   */
   private static final Duration READ_INTERVAL = Duration.ofMinutes(5);
 
-  /** Limits the rate of reads that failed handshakes trigger. */
+  /**
+   * The shortest time between two reads of the keys. Each failed TLS handshake requests a read, and
+   * this limits the resulting load on the API server.
+   */
   private static final Duration MIN_READ_INTERVAL = Duration.ofSeconds(10);
 
   private static final Duration STUCK_TIMEOUT = Duration.ofMinutes(3);
 
-  /** This is shorter than the pod's startup probe allows. */
+  /**
+   * How long a starting speaker tries to read its keys before it exits with an error. This is
+   * shorter than the pod's startup probe allows, so that the speaker reports the cause before the
+   * kubelet kills it.
+   */
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(90);
 
   private final Settings settings;
@@ -62,9 +73,10 @@ public final class SpeakerKeys implements AutoCloseable {
   }
 
   /**
-   * Waits until the configured keys are available or {@code stopping} is true.
+   * Reads the keys for the first time, and starts the thread that rereads them. It retries until
+   * the keys are available or {@code stopping} is true.
    *
-   * @throws StartException if they cannot be read in time
+   * @throws StartException if the keys cannot be read within 90 s
    */
   public void open(BooleanSupplier stopping) {
     if (!areUsed()) {
@@ -82,7 +94,8 @@ public final class SpeakerKeys implements AutoCloseable {
         keyring = opened.read();
       } catch (IOException e) {
         if (System.nanoTime() - since > STARTUP_TIMEOUT.toNanos()) {
-          throw new StartException(ExitCode.UNAVAILABLE, "no keys: " + e.getMessage(), e);
+          throw new StartException(
+              ExitCode.UNAVAILABLE, "cannot read the speakers' keys: " + e.getMessage(), e);
         }
         if (!loggedReason.equals(e.getMessage())) {
           loggedReason = String.valueOf(e.getMessage());
@@ -122,7 +135,10 @@ public final class SpeakerKeys implements AutoCloseable {
     }
   }
 
-  /** Includes terminating pods, because one speaker stays until a new one has joined it. */
+  /**
+   * Returns whether the speaker in any other pod uses TLS, or might do so. Terminating pods are
+   * probed too, because the last stopping speaker keeps running until a new one has joined it.
+   */
   private boolean isAnotherEncrypting(SpeakerPods pods) throws IOException {
     var network = settings.network();
     for (String other : pods.addresses(beingDeleted -> true)) {
@@ -152,7 +168,8 @@ public final class SpeakerKeys implements AutoCloseable {
     TokenSecret published = tokenSecret;
     if (published != null) {
       published.publish(current().token());
-      // The active keys may have changed during that request.
+      // Notify the listener, because the time to switch keys may have passed while the token was
+      // being published.
       listener.run();
     }
     progress.markIdle();
@@ -170,13 +187,16 @@ public final class SpeakerKeys implements AutoCloseable {
           .addKeyValue("reason", e.getMessage())
           .log("the speakers' keys cannot be read; keeping the current ones");
     }
-    // The active keys also change with time, even if the Secret does not.
+    // Notify the listener even if the Secret is unchanged, because during a rotation the keys in
+    // use also change with time.
     listener.run();
   }
 
   /**
-   * Waits for the next read, but not past a change of the active keys. Heartbeats switch keys only
-   * after a read, and a speaker that signs with an expired key appears dead to the others.
+   * Waits until the keys should be read again: after 2.5 to 5 minutes, on request, or when a
+   * rotation reaches its next step. The last case matters because the heartbeats switch keys only
+   * after a read, and a speaker that signs them with an expired key appears dead to the other
+   * speakers.
    */
   private void awaitNextRead() throws InterruptedException {
     long nanos = READ_INTERVAL.toNanos();
@@ -192,13 +212,19 @@ public final class SpeakerKeys implements AutoCloseable {
     readRequested = false;
   }
 
-  /** Requests an early read, because another speaker may have newer keys. */
+  /**
+   * Requests an early read of the keys after a failed TLS handshake, because the other speaker may
+   * have a newer key.
+   */
   void readSoon() {
     readRequested = true;
     loop.wake();
   }
 
-  /** Replaces the listener, which runs whenever the keys may have changed. */
+  /**
+   * Sets the listener that runs whenever the used or accepted keys may have changed. It replaces
+   * any previous listener.
+   */
   public void listen(Runnable next) {
     listener = next;
   }
@@ -211,17 +237,26 @@ public final class SpeakerKeys implements AutoCloseable {
     return Objects.requireNonNull(keyring, "opened, and in use");
   }
 
-  /** Returns the key in use. Call this only if {@link #areUsed}. */
+  /**
+   * Returns the key with which this speaker currently signs and encrypts. Call this only if
+   * encryption is on ({@link #areUsed}).
+   */
   public SpeakerKey current() {
     return known().current(now());
   }
 
-  /** Returns the accepted keys, the newest first. */
+  /**
+   * Returns the keys that this speaker accepts from others, the newest first. There are two during
+   * a rotation.
+   */
   public List<SpeakerKey> accepted() {
     return known().accepted(now());
   }
 
-  /** Returns the heartbeat signing key, then the other accepted keys; empty without keys. */
+  /**
+   * Returns the keys for heartbeats: first the one to sign with, and then any other that is
+   * accepted. The list is empty if encryption is off.
+   */
   public List<MeshKey> forHeartbeat() {
     return areUsed()
         ? Stream.concat(Stream.of(current()), accepted().stream())
@@ -235,7 +270,10 @@ public final class SpeakerKeys implements AutoCloseable {
     return known().trusted(now());
   }
 
-  /** Returns why the thread that reads the keys is unhealthy, or an empty string. */
+  /**
+   * Returns why the thread that rereads the keys fails the liveness check, or an empty string if it
+   * is healthy.
+   */
   public String stuck() {
     return loop.problem(STUCK_TIMEOUT);
   }

@@ -29,16 +29,22 @@ import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /**
- * Mutual TLS for Akka's connections between speakers. The keys may change at any time, and a
- * connection is closed when the peer's certificate is no longer accepted. Thread-safe.
+ * Provides mutual TLS for Akka's connections between speakers. The keys may change at any time, and
+ * an open connection is closed when the peer's certificate is no longer accepted. Thread-safe.
  */
 public final class SpeakerTls implements SSLEngineProvider {
   private static final Logger log = LoggerFactory.getLogger(SpeakerTls.class);
 
-  /** Akka Streams closes both directions of a connection at once, as TLS 1.2 does. */
+  /**
+   * Only TLS 1.2 is enabled, because Akka Streams closes both directions of a connection at once,
+   * as that version does. TLS 1.3 closes each direction separately.
+   */
   private static final String[] PROTOCOLS = {"TLSv1.2"};
 
-  /** Checking the peer's certificate for every message would be too expensive. */
+  /**
+   * How often an open connection checks that the peer's certificate is still accepted. Checking for
+   * every message would be too expensive.
+   */
   private static final long RECHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final LogThrottle THROTTLE = new LogThrottle();
@@ -68,7 +74,8 @@ public final class SpeakerTls implements SSLEngineProvider {
         new Rules() {
           @Override
           public void failed(SSLException reason) {
-            // An encrypted peer would fail with an SSLHandshakeException.
+            // Log that the peer does not use TLS. A peer that does would have failed with an
+            // SSLHandshakeException.
             if (!(reason instanceof SSLHandshakeException) && THROTTLE.tryAcquire()) {
               log.atWarn()
                   .addKeyValue("reason", reason.getMessage())
@@ -106,7 +113,10 @@ public final class SpeakerTls implements SSLEngineProvider {
     return Option.empty();
   }
 
-  /** Allows one log line in ten seconds, because a rejected speaker retries every second. */
+  /**
+   * Allows one warning about a refused connection every ten seconds, because a refused speaker
+   * retries every second.
+   */
   private static final class LogThrottle {
     private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
     private final AtomicLong last = new AtomicLong(System.nanoTime() - PAUSE_NANOS);
@@ -134,21 +144,24 @@ public final class SpeakerTls implements SSLEngineProvider {
         return;
       }
       checkedAt = time;
-      Material now = material();
-      if (now == checkedMaterial) {
+      Material current = material();
+      if (current == checkedMaterial) {
         return;
       }
       try {
         X509Certificate[] chain = (X509Certificate[]) session.getPeerCertificates();
-        now.trust().checkServerTrusted(chain, "UNKNOWN");
-        checkedMaterial = now;
+        current.trust().checkServerTrusted(chain, "UNKNOWN");
+        checkedMaterial = current;
       } catch (SSLPeerUnverifiedException | CertificateException e) {
         throw new SSLException("the other speaker's key is not accepted any more", e);
       }
     }
   }
 
-  /** Returns the TLS context and its inputs, rebuilding them if the keys have changed. */
+  /**
+   * Returns the TLS context together with the key and the trusted certificates that it was built
+   * from. It is rebuilt if those have changed.
+   */
   private Material material() {
     SpeakerKey key = keys.current();
     Set<X509Certificate> trusted = keys.trusted();
@@ -171,7 +184,10 @@ public final class SpeakerTls implements SSLEngineProvider {
     }
   }
 
-  /** Applies Java's standard certificate validation and logs rejections. */
+  /**
+   * A trust manager that applies Java's standard certificate validation, and logs the certificates
+   * that it rejects.
+   */
   private static final class Trust implements X509TrustManager {
     private final X509TrustManager rules;
 

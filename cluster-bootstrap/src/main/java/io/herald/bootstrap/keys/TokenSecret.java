@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the token for the speakers' read-only pages in a Secret of its own, so that users can
- * inspect Herald without access to the speakers' key. Speakers never read the token from there.
+ * Publishes the access token for the speakers' read-only HTTP pages in the Secret {@code
+ * herald-token}, so that users can inspect Herald without access to the speakers' private key.
+ * Speakers derive the token from that key, and never take it from this Secret.
  */
 public final class TokenSecret {
   public static final String NAME = "herald-token";
@@ -29,9 +30,9 @@ public final class TokenSecret {
   }
 
   /**
-   * Writes the token unless the Secret already has it. Losing a race is harmless, because every
-   * speaker writes a token that all of them accept. A failure is logged once, and the next call
-   * tries again.
+   * Writes the token to the Secret unless it is already there. If another speaker writes first,
+   * that is harmless, because all speakers accept each other's tokens. A failure is logged once,
+   * and the next call tries again.
    */
   void publish(String token) {
     byte[] bytes = token.getBytes(StandardCharsets.US_ASCII);

@@ -1,12 +1,15 @@
 package io.herald.bootstrap.lifecycle;
 
-/** Exit statuses of {@code herald}; numbers above 2 are those of sysexits.h. */
+/** The exit statuses of the {@code herald} command. The numbers above 2 are those of sysexits.h. */
 public enum ExitCode {
   /** The process stopped on request. */
   OK(0),
   /** The command line is invalid. */
   USAGE(2),
-  /** A port is in use, or a capability or a network interface is missing. */
+  /**
+   * Something that the speaker needs is unavailable: a port is in use, or a Linux capability, a
+   * network interface or the speakers' key is missing.
+   */
   UNAVAILABLE(69),
   /** An internal error occurred. */
   SOFTWARE(70),

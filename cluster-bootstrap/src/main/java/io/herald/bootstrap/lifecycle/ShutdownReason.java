@@ -3,11 +3,14 @@ package io.herald.bootstrap.lifecycle;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 
-/** Why the speaker shuts down an actor system. */
+/** The reason for which the speaker shuts down its actor system. */
 public enum ShutdownReason implements CoordinatedShutdown.Reason {
-  /** The process exits after handing over its addresses. */
+  /** The speaker process is stopping, and exits after the shutdown. */
   STOP,
-  /** The process joins another cluster and keeps its addresses. */
+  /**
+   * The speaker process keeps running and announcing its addresses, and joins another cluster with
+   * a new actor system.
+   */
   REJOIN;
 
   /** Returns whether {@code system} is shutting down for this reason. */

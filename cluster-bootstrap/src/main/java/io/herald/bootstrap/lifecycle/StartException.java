@@ -1,6 +1,9 @@
 package io.herald.bootstrap.lifecycle;
 
-/** The speaker cannot start. The message names the problem and the fix. */
+/**
+ * Thrown when the speaker cannot start. The message names the problem and the fix, and the process
+ * exits with {@link #exitCode}.
+ */
 public final class StartException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

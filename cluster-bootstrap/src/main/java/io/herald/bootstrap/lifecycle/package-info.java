@@ -1,4 +1,7 @@
-/** The terms in which components talk about starting, rejoining and stopping the speaker. */
+/**
+ * The types that the speaker process shares with its components: exit codes, startup errors,
+ * shutdown reasons, and the request to join another cluster.
+ */
 @NullMarked
 package io.herald.bootstrap.lifecycle;
 

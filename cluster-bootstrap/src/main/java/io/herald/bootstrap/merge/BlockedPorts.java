@@ -11,19 +11,30 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides when a listed speaker has stayed outside the cluster for so long that a firewall is the
- * likely cause, and names the port. No I/O and no clock. Not thread-safe.
+ * Decides when a discovered speaker has stayed outside the cluster for so long that a firewall is
+ * the likely cause, and builds a warning that names the blocked port. It does no I/O, and the
+ * caller supplies the time. Not thread-safe.
  */
 final class BlockedPorts {
-  /** A starting speaker opens its two ports a few seconds apart. */
+  /**
+   * How long a non-member may accept connections on only one of its two TCP ports before the other
+   * is reported as blocked. A starting speaker opens them a few seconds apart.
+   */
   private static final Duration ONE_PORT = Duration.ofSeconds(25);
 
-  /** A pod may still be pulling its image, or its speaker may be waiting for others. */
+  /**
+   * How long a speaker may stay outside the cluster before it is reported, if its two TCP ports are
+   * both open or both closed. That need not be a fault: its pod may still be pulling the image, or
+   * it may be waiting for its turn to join.
+   */
   private static final Duration UNCLEAR = Duration.ofMinutes(2);
 
   private static final int MAX_NAMED = 5;
 
-  /** Which of a speaker's TCP ports accept connections. */
+  /**
+   * Which of a speaker's two TCP ports accept connections: the HTTP management port, and the mesh
+   * port for Akka's remoting.
+   */
   record Open(boolean management, boolean mesh) {}
 
   private record Finding(Open open, long since, boolean reported) {}
@@ -38,13 +49,21 @@ final class BlockedPorts {
     this.meshPort = meshPort;
   }
 
-  /** Records which listed speakers are members. If one stops responding later, it is just down. */
+  /**
+   * Records which of the hosts that discovery has {@code listed} are cluster members. If both ports
+   * of such a host are closed later, its node is down and not behind a firewall, so it is not
+   * reported.
+   */
   void members(Set<String> listed, Set<String> members) {
     formerMembers.addAll(members);
     formerMembers.retainAll(listed);
   }
 
-  /** Returns the messages that are due. A finding is reported once, and again if it recurs. */
+  /**
+   * Records which ports of the non-members are open at {@code nanos}, a {@link System#nanoTime},
+   * and returns warnings about those that have now stayed outside the cluster too long. A host is
+   * reported once, and again only after its ports or its membership have changed.
+   */
   List<String> update(Map<String, Open> nonMembers, long nanos) {
     findings
         .entrySet()
@@ -71,7 +90,10 @@ final class BlockedPorts {
         .toList();
   }
 
-  /** Returns the findings that were reported and still hold. */
+  /**
+   * Returns a problem for each speaker that {@link #update} has warned about, and that is still
+   * outside the cluster with the same ports open.
+   */
   List<Problem> problems() {
     return findings.entrySet().stream()
         .filter(entry -> entry.getValue().reported())

@@ -26,13 +26,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the {@link ClusterView} up to date. Every {@code merge-after}, it requests the cluster
- * summary of the speakers that {@link MergeProbes} selects, and applies {@link MergeRule}.
+ * The actor that merges this speaker's cluster with another cluster of the same speakers. Every
+ * {@code merge-after} (3 s by default), it asks the speakers that {@link MergeProbes} selects to
+ * describe their cluster. As {@link MergeRule} decides, it then joins that cluster, removes members
+ * that have moved there, or does nothing. It also keeps the {@link ClusterView} up to date.
  */
 public final class ClusterMerge {
   private static final Logger log = LoggerFactory.getLogger(ClusterMerge.class);
 
-  /** Messages that this actor sends itself. */
+  /** The messages of this actor, all of which it sends to itself. */
   public sealed interface Command {}
 
   private enum Tick implements Command {
@@ -50,7 +52,10 @@ public final class ClusterMerge {
   private final SummaryClient client;
   private final MergeProbes probes;
 
-  /** The last state seen. Akka creates a new instance for each change. */
+  /**
+   * The cluster state at the previous poll. Akka creates a new instance for each change, so
+   * comparing references detects a change.
+   */
   private @Nullable CurrentClusterState lastState;
 
   private ClusterMerge(
@@ -96,7 +101,11 @@ public final class ClusterMerge {
     return Behaviors.same();
   }
 
-  /** A speaker that is moving to another cluster reports none, so that nobody joins it. */
+  /**
+   * Returns this speaker's view of its cluster. While the speaker is leaving to join another
+   * cluster, the view has no members, so that no other speaker decides to join the cluster that it
+   * is abandoning.
+   */
   private Membership membership() {
     return ShutdownReason.REJOIN.appliesTo(context.getSystem())
         ? new Membership(Members.lane(cluster.selfUniqueAddress()), List.of())
@@ -119,7 +128,7 @@ public final class ClusterMerge {
       log.atDebug()
           .addKeyValue("host", answer.host())
           .setCause(answer.failure())
-          .log("foreign speaker did not answer");
+          .log("a speaker did not answer the request for its cluster summary");
     } else {
       applyVerdict(answer.host(), answer.otherCluster());
     }
@@ -130,7 +139,7 @@ public final class ClusterMerge {
     var own = membership();
     var outcome = probes.answered(own, host, foreign);
     if (outcome.rejoinNow()) {
-      control.rejoin(seeds(foreign), "found a stronger cluster through " + host);
+      control.rejoin(seeds(foreign), "merging into the cluster of the speaker at " + host);
       probes.update(membership());
     } else if (outcome.verdict() == Verdict.REMOVE) {
       MergeRule.departed(own, foreign).forEach(this::remove);

@@ -8,7 +8,11 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** This speaker's cluster and known outside speakers. Thread-safe; outlives actor systems. */
+/**
+ * What this speaker knows about its own cluster, and the hosts of speakers that may be in another
+ * one. The actors that merge clusters and remove members share this object with the heartbeats and
+ * the HTTP routes. It is thread-safe, and is kept when the actor system is replaced.
+ */
 public final class ClusterView {
   private static final int MAX_FOREIGN_HOSTS = 64;
 
@@ -19,17 +23,27 @@ public final class ClusterView {
 
   private final Set<String> foreignHosts = ConcurrentHashMap.newKeySet();
 
-  /** Returns the current cluster, or {@link ClusterSummary#NONE} if there is none. */
+  /**
+   * Returns the summary of this speaker's cluster, or {@link ClusterSummary#NONE} if it is not a
+   * full member of one.
+   */
   public ClusterSummary own() {
     return own;
   }
 
-  /** Records a speaker of another cluster, whose management port will be queried. */
+  /**
+   * Records the host of a speaker that may be in another cluster, so that {@link ClusterMerge} asks
+   * it to describe that cluster.
+   */
   public void foreign(String host) {
     foreignHosts.add(Membership.normalize(host));
   }
 
-  /** Records a host that requested the summary. Any client can, so the number is limited. */
+  /**
+   * Records a host that has requested this speaker's cluster summary, so that it is asked for its
+   * own in return. Any client can send such a request, so the host is ignored if 64 hosts are
+   * already recorded.
+   */
   public void recordRequester(String host) {
     if (foreignHosts.size() < MAX_FOREIGN_HOSTS) {
       foreignHosts.add(Membership.normalize(host));
@@ -40,7 +54,10 @@ public final class ClusterView {
     allocators = Set.copyOf(speakers);
   }
 
-  /** Returns the reachable speakers whose allocators plan. */
+  /**
+   * Returns the addresses of the reachable speakers that run an active allocator. Normally there is
+   * exactly one.
+   */
   public Set<Address> allocators() {
     return allocators;
   }
@@ -49,12 +66,18 @@ public final class ClusterView {
     lanes = Set.copyOf(known);
   }
 
-  /** Returns the lanes (shards) that speakers have reported. A speaker needs one to announce. */
+  /**
+   * Returns the member IDs of the speakers that have reported a running announcer shard. A member
+   * without one cannot announce addresses yet.
+   */
   public Set<Lane> lanes() {
     return lanes;
   }
 
-  /** Replaces the listener, which is called whenever this cluster's identity changes. */
+  /**
+   * Sets the listener that receives the identity of this speaker's cluster, at once and after each
+   * change. It replaces any previous listener.
+   */
   public void onIdentity(Consumer<Optional<UUID>> listener) {
     identityListener = listener;
     listener.accept(own.identity());

@@ -14,9 +14,11 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * A speaker's view of its own cluster, as the merge rules need it.
+ * A speaker's view of the members of its own cluster, in the form that {@link MergeRule} needs.
  *
- * @param members the oldest first, without those that are marked as down; empty before joining
+ * @param self this speaker's member ID
+ * @param members the oldest first, without those that are marked as down; empty before the speaker
+ *     has joined
  */
 public record Membership(Lane self, List<Entry> members) {
   private static final Set<MemberStatus> FULL =
@@ -24,10 +26,12 @@ public record Membership(Lane self, List<Entry> members) {
   private static final Set<MemberStatus> GONE = Set.of(MemberStatus.down(), MemberStatus.removed());
 
   /**
-   * One member.
+   * One member of this speaker's cluster.
    *
-   * @param admitted whether the cluster has admitted it; false while it is Joining or WeaklyUp
-   * @param seenGossip whether it is known to have this speaker's view
+   * @param lane the member's ID
+   * @param admitted whether it is a full member; false while its Akka status is Joining or WeaklyUp
+   * @param seenGossip whether it is known to have seen the same version of Akka's membership gossip
+   *     as this speaker
    */
   public record Entry(Lane lane, boolean admitted, boolean reachable, boolean seenGossip) {
     public String host() {
@@ -54,7 +58,10 @@ public record Membership(Lane self, List<Entry> members) {
             .toList());
   }
 
-  /** Sockets, Kubernetes and Akka format the same IPv6 address differently. */
+  /**
+   * Returns an IP address in its canonical text form, and a host name unchanged, so that hosts can
+   * be compared as strings. Sockets, Kubernetes and Akka format the same IPv6 address differently.
+   */
   static String normalize(String host) {
     return IpAddress.tryParse(host).map(IpAddress::toString).orElse(host);
   }
@@ -63,6 +70,7 @@ public record Membership(Lane self, List<Entry> members) {
     return members.stream().anyMatch(member -> member.lane().equals(self));
   }
 
+  /** Returns whether this speaker is a full member: its Akka status is Up, Leaving or Exiting. */
   public boolean isFull() {
     return members.stream().anyMatch(member -> member.lane().equals(self) && member.admitted());
   }
@@ -80,7 +88,10 @@ public record Membership(Lane self, List<Entry> members) {
     return members.stream().map(Entry::host).collect(Collectors.toSet());
   }
 
-  /** Returns {@link ClusterSummary#NONE} unless this speaker is a full member. */
+  /**
+   * Returns the description of this cluster that other speakers can request, or {@link
+   * ClusterSummary#NONE} if this speaker is not a full member.
+   */
   public ClusterSummary summary() {
     if (!isFull()) {
       return ClusterSummary.NONE;

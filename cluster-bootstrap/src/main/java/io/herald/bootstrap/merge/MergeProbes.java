@@ -12,33 +12,44 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Decides which speakers to query in each round, and when a verdict of {@link MergeRule} has been
- * repeated often enough to act on. It uses no I/O and no clock.
+ * Decides which speakers {@link ClusterMerge} asks to describe their cluster in each of its
+ * periodic rounds. It also counts the verdicts of {@link MergeRule} on their answers, so that this
+ * speaker changes clusters only after the same verdict in consecutive rounds. It does no I/O.
  */
 public final class MergeProbes {
-  /** A foreign speaker is dropped after this many failed probes, until discovery finds it again. */
+  /**
+   * A speaker outside this cluster is no longer asked for its cluster summary once more than this
+   * many consecutive requests have failed. Discovery adds it again if it still exists.
+   */
   private static final int MAX_FAILURES = 30;
 
   private static final int ROUNDS_TO_REJOIN = 2;
 
-  /** The other cluster needs one round to query this one, and another to gossip its removals. */
+  /**
+   * The number of consecutive rounds of probes with the verdict {@link Verdict#REJOIN_LATER} after
+   * which this speaker joins the other cluster. The two extra rounds let that cluster first remove
+   * its outdated members: it needs one to probe this cluster, and one to gossip the removals.
+   */
   private static final int ROUNDS_TO_REJOIN_LATER = 4;
 
   /**
-   * The recent probe results for one speaker.
+   * The results of the recent requests for one speaker's cluster summary.
    *
-   * @param rejoins the consecutive rounds whose verdict was to join the cluster {@code identity}
-   * @param failures the consecutive probes without a response
+   * @param verdict the verdict on its latest answer
+   * @param rejoins the number of consecutive answers whose verdict was to join the cluster {@code
+   *     identity}
+   * @param failures the number of consecutive requests without an answer
    */
   private record History(Verdict verdict, Optional<UUID> identity, int rejoins, int failures) {
     static final History NONE = new History(Verdict.SAME, Optional.empty(), 0, 0);
   }
 
   /**
-   * The result of one response.
+   * What follows from one speaker's answer to a request for its cluster summary.
    *
-   * @param changed whether the verdict differs from the previous one for this speaker
-   * @param rejoinNow whether the verdict to rejoin is confirmed
+   * @param changed whether the verdict differs from that on the same speaker's previous answer
+   * @param rejoinNow whether enough consecutive verdicts were to join that speaker's cluster, so
+   *     that this speaker must do so now
    */
   public record Outcome(Verdict verdict, boolean changed, boolean rejoinNow) {}
 
@@ -52,16 +63,24 @@ public final class MergeProbes {
     this.view = view;
   }
 
-  /** Call this whenever the membership changes. */
+  /**
+   * Publishes this speaker's membership in the {@link ClusterView}, and adds the hosts of removed
+   * members to those that are probed. Call this whenever the membership changes.
+   */
   public void update(Membership own) {
     view.own(own.summary());
     Set<String> present = own.hosts();
-    // A former member may be alive in another cluster, behind a partition that will heal.
+    // Probe the hosts that are no longer members. Their speakers may be alive in another cluster,
+    // behind a partition that will heal.
     members.stream().filter(host -> !present.contains(host)).forEach(view::foreign);
     members = present;
   }
 
-  /** Returns the hosts to query: all foreign ones, and one suspect member in rotation. */
+  /**
+   * Returns the hosts to ask for their cluster summary next. These are all known speakers outside
+   * this cluster, any host whose verdict to rejoin still needs confirming, and one of the members
+   * that may have removed this speaker. Such members are asked in turn, one per call.
+   */
   public Set<String> nextRound(Membership own) {
     if (!own.hasJoined()) {
       return Set.of();
@@ -86,8 +105,10 @@ public final class MergeProbes {
   }
 
   /**
-   * Returns the members that are unreachable or have not seen our gossip for two rounds. A member
-   * that removed us before it ever connected to us still responds to heartbeats.
+   * Returns the hosts of the members that may have removed this speaker from their cluster. These
+   * are the unreachable members, and those that have not seen the latest gossip in two consecutive
+   * calls. Reachability alone is not enough, because a member that removed this speaker before the
+   * two ever connected still answers Akka's heartbeats.
    */
   private List<String> suspects(Membership own) {
     List<Entry> others = own.members().stream().filter(m -> !m.lane().equals(own.self())).toList();
@@ -100,6 +121,10 @@ public final class MergeProbes {
         .toList();
   }
 
+  /**
+   * Records that the speaker at {@code host} has described its cluster as {@code foreign}, and
+   * returns what this speaker must do about that cluster.
+   */
   public Outcome answered(Membership own, String host, ClusterSummary foreign) {
     History before = histories.getOrDefault(host, History.NONE);
     Verdict verdict = MergeRule.decide(own, host, foreign);
@@ -109,7 +134,8 @@ public final class MergeProbes {
     }
     boolean rejoinNow =
         rejoins >= (verdict == Verdict.REJOIN ? ROUNDS_TO_REJOIN : ROUNDS_TO_REJOIN_LATER);
-    // A speaker without a cluster looks for one itself.
+    // Stop probing the host if it is in this cluster, if this speaker now joins its cluster, or if
+    // it has no cluster. In the last case it looks for one itself.
     if (verdict == Verdict.SAME || rejoinNow || foreign.identity().isEmpty()) {
       forget(host);
     } else {
@@ -118,6 +144,10 @@ public final class MergeProbes {
     return new Outcome(verdict, verdict != before.verdict(), rejoinNow);
   }
 
+  /**
+   * Records that the speaker at {@code host} gave no valid answer to a request for its cluster
+   * summary.
+   */
   public void unanswered(String host) {
     History before = histories.getOrDefault(host, History.NONE);
     if (before.failures() >= MAX_FAILURES) {

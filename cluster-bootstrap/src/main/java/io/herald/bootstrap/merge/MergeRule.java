@@ -8,45 +8,70 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides what a speaker does about the cluster that another speaker describes.
+ * Decides which of two clusters of the same speakers is dissolved, so that its speakers join the
+ * other. Two clusters arise if nodes start during a network partition, or if both sides of a
+ * partition remove each other, and Akka cannot merge them. This class does no I/O.
  *
- * <p>The cluster with fewer members joins the other; in a tie, the one with the lower identity
- * does. Both sides compare the same summaries, so exactly one moves. All releases must agree on
- * this rule, so it ignores the Lease, which passes to the surviving cluster.
+ * <p>The cluster with fewer members joins the other, so that fewer speakers have to rejoin. In a
+ * tie, the one with the lower identity does. Both sides compare the same two summaries, so exactly
+ * one moves. This must also hold during an update, so all releases must agree on the rule. It
+ * therefore ignores which side holds the Lease, which passes to the surviving cluster.
  *
- * <p>There are two exceptions. A group without a reachable full member always joins the other. A
- * cluster that still lists speakers that have moved to the other cluster removes them first.
+ * <p>There are three exceptions:
+ *
+ * <ul>
+ *   <li>A speaker that is still joining and can reach no full member always joins the other
+ *       cluster, because its own may never admit it.
+ *   <li>A speaker that was removed by one of its own members joins that member's cluster. If it
+ *       still reaches more members than that cluster has, and none of them is in it, it removes
+ *       that cluster's speakers instead.
+ *   <li>A cluster that still lists speakers that have moved to the other cluster removes them
+ *       first, so that they do not count for both sides.
+ * </ul>
  */
 public final class MergeRule {
   private MergeRule() {}
 
-  /** The action to take about another speaker's cluster. */
+  /** What this speaker does after another speaker has described its cluster. */
   public enum Verdict {
-    /** Both speakers are in the same cluster. */
+    /** Nothing is done, because both speakers are in the same cluster. */
     SAME,
-    /** It is too early to decide, or another speaker must act first. */
+    /**
+     * Nothing is done yet, because a membership is still changing or another speaker must act
+     * first.
+     */
     WAIT,
-    /** The other cluster joins this one. */
+    /**
+     * This speaker stays in its cluster, because the speakers of the other cluster have to join it.
+     */
     STAY,
-    /** This cluster removes the members that have {@link #departed} to the other one. */
+    /**
+     * This speaker removes the unreachable members of its cluster that have moved to the other
+     * cluster ({@link #departed}).
+     */
     REMOVE,
-    /** This speaker joins the other cluster. */
+    /** This speaker leaves its cluster and joins the other one. */
     REJOIN,
     /**
-     * The other cluster is larger only because it counts earlier incarnations of our members. This
-     * speaker joins it unless it removes them soon, which older releases do not.
+     * This speaker joins the other cluster, but only after an extra delay. That cluster wins the
+     * comparison only because it still counts the previous processes of speakers that are now in
+     * this cluster. The delay gives it time to remove them, which older releases do not do.
      */
     REJOIN_LATER
   }
 
-  /** Returns the verdict on the summary from the speaker at {@code host}. */
+  /**
+   * Returns what this speaker, whose cluster is {@code own}, does about the cluster {@code foreign}
+   * that the speaker at {@code host} has described.
+   */
   public static Verdict decide(Membership own, String host, ClusterSummary foreign) {
     if (!own.hasJoined() || foreign.identity().isEmpty()) {
       return Verdict.WAIT;
     }
     String self = own.self().id();
     if (foreign.members().contains(self) || foreign.joining().contains(self)) {
-      // If we have removed that speaker, it finds out when it queries us.
+      // The other speaker lists this one as a member. If this cluster has removed the other
+      // speaker, wait: it detects that when it requests this cluster's summary.
       return own.hosts().contains(host) ? Verdict.SAME : Verdict.WAIT;
     }
     List<Entry> reachable = own.reachableFull();
@@ -55,7 +80,9 @@ public final class MergeRule {
     }
     boolean overlaps = reachable.stream().anyMatch(member -> isIn(foreign, member));
     if (own.members().stream().anyMatch(m -> m.host().equals(host) && isIn(foreign, m))) {
-      // One of our own members does not list us, so it has removed us.
+      // The other speaker is a member of this cluster but does not list this speaker, so it has
+      // removed this speaker. Remove its side in turn if this side is separate and larger, and
+      // otherwise join it.
       return !overlaps && reachable.size() > foreign.members().size()
           ? Verdict.REMOVE
           : Verdict.REJOIN;
@@ -73,7 +100,11 @@ public final class MergeRule {
         : verdict;
   }
 
-  /** Compares two clusters. */
+  /**
+   * Compares two clusters by size, and then by identity. Returns {@code REJOIN} if {@code own} must
+   * join {@code foreign}, {@code STAY} in the opposite case, and {@code SAME} if they are one
+   * cluster. Returns {@code WAIT} if either has no identity or if they share a member.
+   */
   public static Verdict decide(ClusterSummary own, ClusterSummary foreign) {
     if (own.identity().isEmpty() || foreign.identity().isEmpty()) {
       return Verdict.WAIT;
@@ -87,7 +118,10 @@ public final class MergeRule {
     return weaker(own, foreign) ? Verdict.REJOIN : Verdict.STAY;
   }
 
-  /** Returns our unreachable members at whose addresses the other cluster has a member. */
+  /**
+   * Returns the members of this speaker's cluster that have moved to the cluster {@code foreign}:
+   * they are unreachable here, and that cluster has a member with the same host and port.
+   */
   public static List<Lane> departed(Membership own, ClusterSummary foreign) {
     Set<String> addresses =
         foreign.members().stream().map(id -> new Lane(id).hostPort()).collect(Collectors.toSet());
@@ -101,6 +135,10 @@ public final class MergeRule {
     return cluster.members().contains(member.lane().id());
   }
 
+  /**
+   * Returns the number of members of {@code foreign}, not counting those that have the same host
+   * and port as one of {@code ours}.
+   */
   private static long sizeWithout(List<Entry> ours, ClusterSummary foreign) {
     Set<String> addresses =
         ours.stream().map(member -> member.lane().hostPort()).collect(Collectors.toSet());

@@ -31,16 +31,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds clusters that formed separately, as in a cold start during a partition. Heartbeats cannot
- * find them, because they go only to known speakers. The oldest reachable member periodically runs
- * discovery and records non-members in the {@link ClusterView}. A founder also does so soon after
- * forming its cluster. Speakers that stay outside are reported in an event with the blocked port.
+ * The actor that looks for speakers outside this speaker's cluster. It finds clusters that formed
+ * separately, as when all nodes boot during a network partition. Heartbeats cannot find those,
+ * because they go only to known speakers.
+ *
+ * <p>Only the oldest reachable member looks. It runs discovery every 30 s by default, and also soon
+ * after it has formed the cluster. It records the non-members in the {@link ClusterView}, so that
+ * {@link ClusterMerge} contacts them. If one stays outside for long, a Kubernetes event names the
+ * port that is probably blocked.
  */
 public final class NonMemberWatch {
   private static final Logger log = LoggerFactory.getLogger(NonMemberWatch.class);
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
 
-  /** Messages that this actor sends itself. */
+  /** The messages of this actor, all of which it sends to itself. */
   public sealed interface Command {}
 
   private enum Tick implements Command {
@@ -81,7 +85,13 @@ public final class NonMemberWatch {
     this.discovery = Discovery.get(context.getSystem()).discovery();
   }
 
-  /** Creates the actor. {@code warn} gets the text of each event, and must not block. */
+  /**
+   * Creates the actor.
+   *
+   * @param warn receives the text of a Kubernetes event about speakers that stay outside the
+   *     cluster; it must not block
+   * @param problems receives the current list of such speakers' problems after each check
+   */
   public static Behavior<Command> create(
       Settings settings,
       ClusterView clusterView,
@@ -152,7 +162,10 @@ public final class NonMemberWatch {
     return Behaviors.same();
   }
 
-  /** Blocks for about a second. */
+  /**
+   * Checks on each host whether the management port and the mesh port accept TCP connections.
+   * Blocks for about a second.
+   */
   private Probed probe(Set<String> hosts) {
     var network = settings.network();
     var management =
@@ -174,7 +187,11 @@ public final class NonMemberWatch {
     return Behaviors.same();
   }
 
-  /** Logs only when discovery starts or stops failing, because an outage may be long. */
+  /**
+   * Logs when discovery starts to fail and when it works again, but not each failure, because an
+   * outage of the API server may be long. {@code failure} is {@code null} after a successful
+   * lookup.
+   */
   private void logFailure(@Nullable Throwable failure) {
     boolean fails = failure != null;
     if (fails != failing) {

@@ -16,19 +16,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * Requests the cluster summary from a speaker's management port. This speaker may act on the
- * response, so the other speaker signs it together with a nonce.
+ * Requests another speaker's {@link ClusterSummary} from its management port. The response can make
+ * this speaker change clusters, so it must not be forged or replayed. If encryption is on, the
+ * other speaker therefore signs it together with a nonce from the request.
  */
 public final class SummaryClient {
-  /** The request header with the nonce. */
+  /**
+   * The request header with a random nonce, which the other speaker signs together with its
+   * response.
+   */
   public static final String NONCE = "Herald-Nonce";
 
-  /** The response header with the signature. */
+  /** The response header with the signature of the request's nonce and the response's body. */
   public static final String SIGNATURE = "Herald-Signature";
 
   private static final long REQUEST_TIMEOUT_MILLIS = 2000;
 
-  /** This is enough for about 10,000 members. */
+  /** The size limit of a cluster summary, which is enough for about 10,000 members. */
   private static final long MAX_RESPONSE_BYTES = 1 << 20;
 
   private static final int NONCE_BYTES = 16;
@@ -45,7 +49,10 @@ public final class SummaryClient {
     this.keys = keys;
   }
 
-  /** Requests the summary, and fails unless a valid response arrives within two seconds. */
+  /**
+   * Requests the cluster summary of the speaker at {@code host}. The result fails unless a valid
+   * response arrives within two seconds.
+   */
   CompletionStage<ClusterSummary> ask(String host) {
     byte[] bytes = new byte[NONCE_BYTES];
     random.nextBytes(bytes);
@@ -60,7 +67,11 @@ public final class SummaryClient {
         .orTimeout(REQUEST_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Returns whether the nonce is well-formed, so that it cannot alter the signed text after it. */
+  /**
+   * Returns whether {@code text} is a nonce of exactly 32 hexadecimal digits. A speaker signs the
+   * nonce followed by its response, so a longer nonce would let a client add its own text to the
+   * signed response.
+   */
   public static boolean isNonce(String text) {
     return NONCE_FORMAT.matcher(text).matches();
   }

@@ -43,7 +43,10 @@ public final class SummaryFormat {
     return Json.texts(summary, name).stream().map(SummaryFormat::lane).collect(Collectors.toSet());
   }
 
-  /** Validates a member's address, because this speaker may connect to it. */
+  /**
+   * Returns {@code text} if it is a member ID of the form {@code host:port#number}, and throws
+   * otherwise. IDs from another speaker are validated because this speaker may connect to them.
+   */
   private static String lane(String text) {
     if (!LANE.matcher(text).matches()) {
       throw new IllegalArgumentException("\"" + text + "\" is not a member address");

@@ -6,10 +6,17 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Optional;
 
-/** The management address of a speaker. The host is a name or an address without brackets. */
+/**
+ * The address of a speaker's management port, from the setting {@code contact-points}. The host is
+ * a name, or an IP address without brackets.
+ */
 public record ContactPoint(String host, int port) {
 
-  /** Reads {@code host}, {@code host:port}, {@code [v6]:port} or a bare IPv6 literal. */
+  /**
+   * Parses the list setting {@code name}, whose entries are {@code host}, {@code host:port}, {@code
+   * [IPv6]:port} or a bare IPv6 address. An invalid entry is skipped, and recorded as a problem in
+   * {@code section}.
+   */
   static List<ContactPoint> parse(Section section, String name, int defaultPort) {
     return section.texts(name).stream()
         .map(text -> parse(text, defaultPort).or(() -> unreadable(section, name, text)))

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Reads the pod's namespace from the files that Kubernetes mounts. */
+/** Reads the namespace of this pod from the service account files that Kubernetes mounts. */
 public final class InCluster {
   private static final Path NAMESPACE =
       Path.of("/var/run/secrets/kubernetes.io/serviceaccount/namespace");

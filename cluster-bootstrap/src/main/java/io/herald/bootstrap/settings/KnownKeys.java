@@ -7,9 +7,15 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The keys under {@code herald}, as {@code herald-settings.conf} lists them. */
+/**
+ * The keys of all settings, such as {@code herald.node.name}, as {@code herald-settings.conf} lists
+ * them.
+ */
 final class KnownKeys {
-  /** The default value of each full path. The value's origin carries its comment. */
+  /**
+   * The default value of each setting, by its full key. Each value's {@code origin()} has the
+   * comment that describes the setting.
+   */
   static final SortedMap<String, ConfigValue> ALL = read();
 
   private KnownKeys() {}
@@ -18,7 +24,10 @@ final class KnownKeys {
     return ALL.containsKey(path);
   }
 
-  /** Returns a key's environment variable: {@code HERALD_A_B_C} for {@code herald.a-b.c}. */
+  /**
+   * Returns the environment variable for a setting, such as {@code HERALD_NETWORK_MESH_PORT} for
+   * {@code herald.network.mesh-port}.
+   */
   static String variable(String path) {
     return path.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
   }

@@ -2,7 +2,7 @@ package io.herald.bootstrap.settings;
 
 import java.util.Locale;
 
-/** MetalLB's log levels, from the most to the least verbose. */
+/** The log levels, from the most to the least verbose. They have the same names as in MetalLB. */
 public enum LogLevel {
   ALL,
   DEBUG,

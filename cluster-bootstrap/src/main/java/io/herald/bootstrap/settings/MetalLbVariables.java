@@ -2,7 +2,10 @@ package io.herald.bootstrap.settings;
 
 import java.util.List;
 
-/** MetalLB's environment variables that Herald accepts, but reports as having no effect. */
+/**
+ * MetalLB's environment variables that have no effect in Herald. Setting one is reported, but is
+ * not an error.
+ */
 public final class MetalLbVariables {
 
   public static final List<String> WITHOUT_EFFECT =

@@ -6,11 +6,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** Finds this node's own address. */
+/** Finds the IP address at which other speakers reach this node. */
 final class OwnAddress {
   private OwnAddress() {}
 
-  /** Returns the setting {@code host}, or else the source address of the default route. */
+  /**
+   * Returns the setting {@code herald.network.host}, or the source address of the default route if
+   * that setting is empty.
+   */
   static String find(Section network) {
     var host = network.text("host");
     if (!host.isEmpty()) {
@@ -20,7 +23,8 @@ final class OwnAddress {
       }
       return host;
     }
-    // These documentation addresses are only looked up in the routing table; nothing is sent.
+    // Ask the kernel which source address it would use for a remote IPv4 or IPv6 host. The
+    // destinations are reserved for documentation, and no packet is sent to them.
     return towards("198.51.100.1")
         .or(() -> towards("2001:db8::1"))
         .orElseGet(

@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * Reads typed values from one block of settings. A bad value is recorded in {@code problems} and
- * replaced with a harmless one, so that a single start reports every error.
+ * Reads typed values from one block of settings, such as {@code herald.network}. An invalid value
+ * is recorded in {@code problems} and replaced with a harmless one instead of throwing, so that a
+ * single start reports every error.
  */
 record Section(Config config, String path, List<String> problems) {
 

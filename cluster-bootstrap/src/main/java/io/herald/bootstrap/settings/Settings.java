@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Everything an operator can set, validated. {@code herald-settings.conf} explains each value; the
- * records here have the same names. Immutable.
+ * The validated, immutable settings of a speaker. Each nested record is one block of {@code
+ * herald-settings.conf}, which explains every value.
  *
  * @param config the complete configuration, including Akka's
  */
@@ -39,10 +39,17 @@ public record Settings(
   private static final Pattern DNS_NAME =
       Pattern.compile("[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?", Pattern.CASE_INSENSITIVE);
 
-  /** The identity of this speaker's node. */
+  /** The name of this speaker's node, and the namespace in which Herald runs. */
   public record Node(String name, String namespace) {}
 
-  /** Where the speaker listens, and which interfaces it ignores. Both hosts are always set. */
+  /**
+   * The addresses and ports of this speaker, and the interfaces on which it never announces.
+   *
+   * @param host the address at which other speakers reach this one; never empty
+   * @param bindHost the address to listen on; never empty
+   * @param meshPort the TCP port for Akka's remoting, and the UDP port for heartbeats
+   * @param managementPort the HTTP port
+   */
   public record Network(
       String host,
       String bindHost,
@@ -51,13 +58,21 @@ public record Settings(
       List<Pattern> excludedInterfaces,
       boolean promiscuous) {}
 
-  /** The extra metrics port, or 0 for none. It uses plain HTTP without a {@code tlsFolder}. */
+  /**
+   * The settings of a second HTTP port that serves only metrics.
+   *
+   * @param port the port, or 0 for none
+   * @param tlsFolder the directory with the port's certificate; empty for plain HTTP
+   */
   public record Metrics(int port, String tlsFolder) {}
 
   /** How speakers find each other. */
   public record Discovery(
       Method method, List<ContactPoint> contactPoints, String podLabelSelector) {
-    /** Where the addresses of the speakers come from. */
+    /**
+     * Where the addresses of the speakers come from: their pods in the Kubernetes API, or a fixed
+     * list.
+     */
     public enum Method {
       KUBERNETES,
       LIST;
@@ -68,7 +83,12 @@ public record Settings(
     }
   }
 
-  /** Timeouts for cluster membership. State is persisted only with a {@code stateFolder}. */
+  /**
+   * The timeouts for forming, joining and leaving the Akka cluster.
+   *
+   * @param stateFolder the directory in which the speaker saves the plan and its keys for a
+   *     restart; empty for none
+   */
   public record Cluster(
       Duration stableMargin,
       Duration missingNodeGrace,
@@ -81,7 +101,10 @@ public record Settings(
       Duration updateTrial,
       String stateFolder) {}
 
-  /** The Secret or the folder with the speakers' keys; both may be empty. */
+  /**
+   * The name of the Secret and the path of the directory from which the speakers read their shared
+   * key. If both are empty, they do not encrypt.
+   */
   public record Encryption(String secret, String folder) {
 
     public boolean isOn() {
@@ -89,17 +112,31 @@ public record Settings(
     }
   }
 
-  /** The Kubernetes API. Without a {@code kubeconfig} the pod's service account is used. */
+  /**
+   * How the speaker uses the Kubernetes API.
+   *
+   * @param kubeconfig the path of a kubeconfig file; empty for the pod's service account
+   * @param withdrawDeadEndpoints whether pods on dead nodes are marked as not ready
+   */
   public record Kubernetes(boolean enabled, String kubeconfig, boolean withdrawDeadEndpoints) {}
 
-  /** Which Services are served; an empty {@code loadBalancerClass} means those without a class. */
+  /**
+   * Which Services Herald handles, and how it treats nodes that are labeled as excluded from load
+   * balancers.
+   *
+   * @param loadBalancerClass the class of the Services to handle; empty for those without a class
+   * @param configMap the name of the ConfigMap in the format of MetalLB 0.9
+   */
   public record Services(
       String loadBalancerClass,
       boolean ignoreExcludeLabel,
       boolean honourExcludeLabelStrictly,
       String configMap) {}
 
-  /** Failure detection between speakers. */
+  /**
+   * The timing of the heartbeats with which speakers detect failed nodes, and whether they run the
+   * forwarding check.
+   */
   public record Liveness(
       Duration heartbeatInterval,
       Duration heartbeatDeadline,
@@ -108,24 +145,40 @@ public record Settings(
       boolean checkForwarding) {}
 
   /**
-   * Limits for gratuitous ARP and NDP. Zero means no refresh, or no rate limit.
+   * The settings for announcing addresses with ARP and NDP.
    *
+   * @param refreshInterval how often gratuitous announcements are repeated; zero for never
+   * @param packetsPerSecond the rate limit for unsolicited packets; zero for none
    * @param standIn whether other speakers answer for a node whose speaker is down
    */
   public record Announcing(Duration refreshInterval, int packetsPerSecond, boolean standIn) {}
 
-  /** The node's BGP router; {@code frrSockets} is empty if there is none. */
+  /**
+   * The settings for FRR, the BGP router on this node.
+   *
+   * @param frrSockets the directory with FRR's sockets; empty if BGP is off
+   * @param exclusive whether only Herald uses this FRR
+   */
   public record Bgp(String frrSockets, boolean exclusive) {}
 
   /**
-   * The settings of the node rules.
+   * The settings of the node rules, Herald's nftables rules that keep connections open when an
+   * address moves.
    *
-   * @param silentNodeTimeout how long connections wait for a silent node
+   * @param silentNodeTimeout how long connections through a node that has stopped responding are
+   *     kept before they are reset
    * @param moveOnCordon whether a cordoned node hands its addresses over
    */
   public record NodeRules(boolean enabled, Duration silentNodeTimeout, boolean moveOnCordon) {}
 
-  /** Whether Services may ask for spreading, and what else the node rules do. */
+  /**
+   * The settings for spreading and for the other optional features of the node rules.
+   *
+   * @param pools the pools whose addresses may be spread; empty for all
+   * @param skipDeadPods whether the node rules keep clients away from the pods of dead nodes
+   * @param answerPing whether the node rules answer ping for announced addresses
+   * @param virtualMacPools the pools whose addresses may have a virtual MAC address; empty for all
+   */
   public record Spread(
       boolean enabled,
       List<String> pools,
@@ -134,20 +187,27 @@ public record Settings(
       boolean virtualMacs,
       List<String> virtualMacPools) {}
 
-  /** The Lease that fences allocation. */
+  /** The name and the timing of the Lease that an allocator must hold to assign addresses. */
   public record Allocator(
       String leaseName,
       Duration leaseDuration,
       Duration leaseRenewDeadline,
       Duration leaseRetryPeriod) {}
 
-  /** How much is logged. */
   public record Log(LogLevel level) {}
 
-  /** Settings that only the test lab uses. */
+  /**
+   * Settings that only tests use.
+   *
+   * @param wireEnabled whether the speaker opens network interfaces; if false, it announces nothing
+   */
   public record Lab(boolean wireEnabled) {}
 
-  /** Reads and validates the settings. The exception names every invalid key. */
+  /**
+   * Reads and validates the settings.
+   *
+   * @throws SettingsException if any setting is invalid; it names all of them
+   */
   static Settings from(Config config) {
     var problems = new ArrayList<String>();
     var herald = new Section(config, "herald", problems);
@@ -321,7 +381,8 @@ public record Settings(
     var duration = section.duration("lease-duration", LeaseSettings.MIN_DURATION, max);
     var renew = section.duration("lease-renew-deadline", LeaseSettings.MIN_TENURE, max);
     var retry = section.duration("lease-retry-period", Duration.ofMillis(100), max);
-    // If the user sets only some of the three, the defaults of the others are adjusted to fit.
+    // The Lease's durations must satisfy retry period < renew deadline < duration. If the user has
+    // set only some of them, adjust the defaults of the others to fit.
     var renewIsDefault = section.isDefault("lease-renew-deadline");
     var durationIsDefault = section.isDefault("lease-duration");
     var ceiling = !renewIsDefault ? renew : duration;

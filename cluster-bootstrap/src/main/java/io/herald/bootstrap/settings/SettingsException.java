@@ -2,7 +2,10 @@ package io.herald.bootstrap.settings;
 
 import java.util.List;
 
-/** Reports invalid settings. {@link #problems()} names each key, its error and the fix. */
+/**
+ * Thrown when settings are invalid. {@link #problems()} names each invalid key, its error and the
+ * fix.
+ */
 public final class SettingsException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -16,9 +16,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads the settings from their layers. The environment is passed in, so tests can set it. */
+/**
+ * Loads the settings from their sources. In order of precedence, these are the command line,
+ * Herald's environment variables, MetalLB's environment variables, a HOCON file, and the defaults.
+ */
 public final class SettingsLoader {
-  /** Maps MetalLB's variables to Herald's keys. The first variable that is set wins. */
+  /**
+   * Maps MetalLB's environment variables to the keys of Herald's settings. If two variables have
+   * the same key, the first one that is set wins.
+   */
   private static final Map<String, String> METALLB = new LinkedHashMap<>();
 
   static {
@@ -28,11 +34,19 @@ public final class SettingsLoader {
     METALLB.put("METALLB_ML_BIND_ADDR", "herald.network.host");
   }
 
-  /** Matches the variables that Kubernetes injects for a Service whose name starts with herald. */
+  /**
+   * Matches the names of the environment variables that Kubernetes injects for a Service whose name
+   * starts with "herald", such as {@code HERALD_SERVICE_HOST}. They are not reported as misspelled
+   * settings.
+   */
   private static final Pattern SERVICE_LINK =
       Pattern.compile("HERALD(_.*)?_(SERVICE_.*|PORT(_\\d+.*)?)");
 
-  /** Matches the value of such a variable, whose name can be a setting (HERALD_METRICS_PORT). */
+  /**
+   * Matches a value such as {@code tcp://10.96.0.5:7472}, which Kubernetes injects for a Service.
+   * Such a variable is ignored, because its name can be that of a setting: a Service called
+   * herald-metrics produces {@code HERALD_METRICS_PORT}.
+   */
   private static final Pattern SERVICE_LINK_VALUE = Pattern.compile("(tcp|udp|sctp)://.*");
 
   private final Map<String, String> environment;
@@ -42,8 +56,9 @@ public final class SettingsLoader {
   /**
    * Creates a loader.
    *
-   * @param commandLine values by full key, such as {@code herald.node.name}
-   * @param file a HOCON file, if one was named
+   * @param commandLine the values from the command line by full key, such as {@code
+   *     herald.node.name}
+   * @param file the HOCON file that was given with {@code --settings}, if any
    */
   public SettingsLoader(
       Map<String, String> environment, Map<String, String> commandLine, Optional<Path> file) {
@@ -53,9 +68,10 @@ public final class SettingsLoader {
   }
 
   /**
-   * Reads every layer and validates the result.
+   * Reads the settings from all sources, and validates them.
    *
-   * @throws SettingsException naming every invalid key, its layer and the fix
+   * @throws SettingsException if any setting is unknown or invalid; it names each such key and the
+   *     fix
    */
   public Settings load() {
     var user =
@@ -71,7 +87,10 @@ public final class SettingsLoader {
     }
   }
 
-  /** Returns a warning for each unknown {@code HERALD_} variable, with the nearest known one. */
+  /**
+   * Returns a problem for each {@code HERALD_} environment variable that is not a setting, which
+   * suggests the most similar one that is. {@code subject} says where the variables were found.
+   */
   public List<Problem> suspectVariables(String subject) {
     var known = KnownKeys.ALL.keySet().stream().map(KnownKeys::variable).toList();
     return environment.keySet().stream()

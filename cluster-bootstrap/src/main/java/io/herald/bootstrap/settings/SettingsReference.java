@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The reference page of the settings, generated from {@code herald-settings.conf}. */
+/**
+ * Generates {@code docs/settings.md} from the keys, defaults and comments in {@code
+ * herald-settings.conf}.
+ */
 public final class SettingsReference {
   private static final String INTRODUCTION =
       """

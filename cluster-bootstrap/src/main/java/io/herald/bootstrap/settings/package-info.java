@@ -1,7 +1,7 @@
 /**
- * The settings of a speaker, read once into a tree of records. {@code herald-settings.conf} is the
- * only list of keys, defaults and explanations. {@link
- * io.herald.bootstrap.settings.SettingsReference} generates the reference page from it.
+ * The settings of a speaker, which are read once at startup into a tree of records. {@code
+ * herald-settings.conf} is the only list of keys, defaults and explanations. {@link
+ * io.herald.bootstrap.settings.SettingsReference} generates the manual's reference page from it.
  */
 @NullMarked
 package io.herald.bootstrap.settings;

@@ -237,7 +237,7 @@ class DowningRuleTest {
 
   /**
    * Each row has the second from which each of the two detectors suspects node 1, as unreachable or
-   * as sending no hellos; 99 means never.
+   * as sending no heartbeats; 99 means never.
    */
   @ParameterizedTest(name = "unreachable from {0}, silent from {1}: removed at {2}")
   @CsvSource({

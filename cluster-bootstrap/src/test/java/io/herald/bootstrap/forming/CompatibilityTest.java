@@ -21,7 +21,7 @@ class CompatibilityTest {
   private final Loopback network = new Loopback();
 
   /**
-   * Returns the obstacle that is reported for the other speaker.
+   * Returns the incompatibility that is reported for the other speaker.
    *
    * @param page the HTTP status of the other speaker's page, which the first release does not have
    * @param keys the folder with this speaker's key

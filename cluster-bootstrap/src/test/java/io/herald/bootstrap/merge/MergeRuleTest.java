@@ -145,7 +145,8 @@ class MergeRuleTest {
   }
 
   /**
-   * Only the oldest reachable member looks for outsiders, so a dead member must not keep that role.
+   * Only the oldest reachable member looks for non-members, so a dead member must not keep that
+   * role.
    */
   @ParameterizedTest
   @CsvSource({"a1 b1, true", "b1 a1, false", "b1? a1 c1, true", "b1? a1+, false"})

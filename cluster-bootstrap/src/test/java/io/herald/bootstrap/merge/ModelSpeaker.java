@@ -283,7 +283,7 @@ final class ModelSpeaker {
         .orElse(Allocator.NOWHERE);
   }
 
-  /** The hello would report other clusters sooner, but only for speakers that it knows. */
+  /** The model omits heartbeats, which find other clusters sooner but only among known speakers. */
   private void merge() {
     Membership own = membership();
     int age = network.now - since;

@@ -33,13 +33,13 @@ class RbacIT {
           Map.entry(new Grant(Cluster.HERALD, "", "secrets", "get", "herald-speakers"), "the same"),
           Map.entry(
               new Grant(Cluster.HERALD, "", "secrets", "update", "herald-speakers"),
-              "the speakers' next key, after three months: SharedSecretTest"),
+              "the speakers' next key, after three months: SharedKeySecretTest"),
           Map.entry(
               new Grant(Cluster.HERALD, "", "secrets", "get", "herald-token"),
               "the read-only token, on the real cluster: OperatorIT"),
           Map.entry(
               new Grant(Cluster.HERALD, "", "secrets", "update", "herald-token"),
-              "the token of the next key: SharedSecretTest"),
+              "the token of the next key: SharedKeySecretTest"),
           Map.entry(
               new Grant("", "", "pods/status", "patch", ""),
               "that the pods of a dead node are not ready: TwoNodesIT; here every node lives"),

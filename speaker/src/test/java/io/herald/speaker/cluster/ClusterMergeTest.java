@@ -176,8 +176,7 @@ class ClusterMergeTest {
     for (int index = 0; index < size; index++) {
       int node = index;
       await().until(() -> up(node).size() == size);
-      // A member whose shard has not started is still waiting for the others, and would remove a
-      // lost one.
+      // A member that is still waiting for its announcer shard would remove an unreachable one.
       await().until(() -> clusterView(node).lanes().size() == size);
     }
   }

@@ -72,11 +72,12 @@ class DowningTest {
   }
 
   /**
-   * Otherwise the accused node would get no address for as long as the dead node stays a member.
+   * A live node that stayed marked unreachable would get no address for as long as the dead node
+   * stays a member.
    */
   @Test
   void nodeReportsAnotherUnreachable_andDies_theAccusedIsReachableAgain() {
-    // This is longer than gossip takes to show that the accused node is alive.
+    // This is longer than gossip takes to show that the reported node is alive.
     var patient = ConfigFactory.parseString("herald.cluster.remove-after = 5s");
     var detector = "akka.cluster.failure-detector.implementation-class";
     join(1, patient);

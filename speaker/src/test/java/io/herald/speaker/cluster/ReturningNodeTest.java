@@ -64,7 +64,7 @@ class ReturningNodeTest {
     awaitMembers(3, 0, 1, 3);
     // Meanwhile the three speakers prune the data that the removed member wrote.
     await().during(SETTLED).until(() -> !Members.all(system(0)).contains("127.0.0.3"));
-    // The partition does not block heartbeats, so the node may already know of its removal and be
+    // Heartbeats still get through, so the node may already have detected its removal and be
     // waiting to rejoin.
     var seen = speakers.get(2).system().map(Members::all).orElse(Set.of());
     if (!seen.isEmpty()) {

@@ -36,7 +36,7 @@ class SilentCallersTest {
   /** More connections than Akka HTTP accepts at a time. */
   private static final int MORE_THAN_AKKA_TAKES = 1100;
 
-  /** More connections than may stay open. */
+  /** More connections than a speaker keeps open on one port. */
   private static final int MANY = 300;
 
   /** The timeout of the kubelet's readiness probe. */
