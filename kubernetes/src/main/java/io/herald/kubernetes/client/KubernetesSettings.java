@@ -38,10 +38,6 @@ public record KubernetesSettings(
     return new KubernetesSettings(kubeconfig, namespace, configMap, other, watch);
   }
 
-  public KubernetesSettings withWatch(WatchSettings other) {
-    return new KubernetesSettings(kubeconfig, namespace, configMap, lease, other);
-  }
-
   /**
    * Settings for the Lease that elects a single allocator.
    *

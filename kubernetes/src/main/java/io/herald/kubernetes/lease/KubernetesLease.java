@@ -158,11 +158,6 @@ public final class KubernetesLease implements AllocatorLease {
     note = text;
   }
 
-  /** Returns the state. Only {@link #isHeld} says whether this process may write. */
-  LeaseState state() {
-    return state.get();
-  }
-
   /**
    * Returns why the Lease can never be held through this connection, such as an internal error or a
    * persistent refusal. The text is empty if there is no such problem.

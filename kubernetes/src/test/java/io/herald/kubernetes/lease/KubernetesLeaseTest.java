@@ -98,6 +98,18 @@ class KubernetesLeaseTest {
     return listener;
   }
 
+  private RecordingLeaseListener contendUntilLogged(KubernetesLease lease, String text) {
+    try (Logs logs = new Logs()) {
+      RecordingLeaseListener listener = contend(lease);
+      awaitLine(logs, text);
+      return listener;
+    }
+  }
+
+  private static void awaitLine(Logs logs, String text) {
+    await().until(() -> logs.lines().stream().anyMatch(line -> line.contains(text)));
+  }
+
   /** The listener is notified shortly after the Lease counts as held. */
   private static void awaitTerm(RecordingLeaseListener listener, long term) {
     await().until(() -> !listener.terms.isEmpty());
@@ -129,7 +141,7 @@ class KubernetesLeaseTest {
     RecordingLeaseListener listener = contend(lease);
     await().until(() -> listener.terms.equals(List.of(1L)));
     assertThat(lease.isHeld()).isTrue();
-    await().until(() -> lease.state() instanceof LeaseState.Holding);
+    assertThat(lease.term()).isEqualTo(1);
     assertThat(text("holderIdentity")).isEqualTo("node-a");
     assertThat(text("leaseDurationSeconds")).isEqualTo("3600");
     String first = text("renewTime");
@@ -145,8 +157,7 @@ class KubernetesLeaseTest {
     contend(first);
     await().until(first::isHeld);
     KubernetesLease second = lease("node-b");
-    RecordingLeaseListener listener = contend(second);
-    await().until(() -> second.state() instanceof LeaseState.Waiting);
+    RecordingLeaseListener listener = contendUntilLogged(second, "waiting for the Lease");
     assertThat(second.isHeld()).isFalse();
     first.close();
     assertThat(first.isHeld()).isFalse();
@@ -215,7 +226,8 @@ class KubernetesLeaseTest {
     KubernetesLease lease = lease("node-a");
     contend(lease);
 
-    await().until(() -> lease.state() instanceof LeaseState.NotAcquired);
+    // A second attempt to write the Lease shows that the first one has failed.
+    await().until(() -> server.count("PUT", "/leases/") > 1);
     assertThat(lease.isUncontested()).isTrue();
     assertThat(lease.isHeld()).isFalse();
 
@@ -329,13 +341,15 @@ class KubernetesLeaseTest {
     KubernetesLease lease = lease("node-a");
     RecordingLeaseListener listener = contend(lease);
     awaitTerm(listener, 1L);
-    server.freeze();
-    Thread.sleep(SHORT.minus(MARGIN).toMillis());
-    assertThat(lease.isHeld()).as("held at most until the margin before the end").isFalse();
-    await().until(() -> lease.state() instanceof LeaseState.Holding held && held.lapsed());
+    try (Logs logs = new Logs()) {
+      server.freeze();
+      Thread.sleep(SHORT.minus(MARGIN).toMillis());
+      assertThat(lease.isHeld()).as("held at most until the margin before the end").isFalse();
+      awaitLine(logs, "nothing is written until the Lease is renewed again");
+    }
     server.thaw();
 
-    await().until(() -> lease.isHeld() && lease.state() instanceof LeaseState.Holding);
+    await().until(lease::isHeld);
     assertThat(listener.terms).containsExactly(1L);
     assertThat(listener.losses).isEmpty();
     assertThat(text("leaseTransitions")).isEqualTo("1");
@@ -367,18 +381,18 @@ class KubernetesLeaseTest {
     assertThat(lease.isHeld()).as("held at most until the margin before the end").isFalse();
     await().until(() -> listener.losses.size() == 1);
     assertThat(listener.losses.get(0)).contains("the API does not answer");
-    assertThat(lease.state()).isInstanceOf(LeaseState.Finished.class);
+    assertThat(lease.term()).isZero();
     KubernetesLease successor = lease("node-a");
-    RecordingLeaseListener hears = contend(successor);
-    await().until(() -> successor.state() instanceof LeaseState.Unreachable);
+    RecordingLeaseListener successorListener =
+        contendUntilLogged(successor, "cannot determine who holds the Lease");
     server.thaw();
     await().until(successor::isHeld);
     long renewals = server.count("PUT", "/leases/");
     await().until(() -> server.count("PUT", "/leases/") > renewals + 5);
     assertThat(listener.terms).as("who has lost it contends no more").containsExactly(1L);
-    assertThat(hears.terms).hasSize(1);
-    assertThat(hears.losses).isEmpty();
-    assertThat(text("leaseTransitions")).isEqualTo(hears.terms.get(0).toString());
+    assertThat(successorListener.terms).hasSize(1);
+    assertThat(successorListener.losses).isEmpty();
+    assertThat(text("leaseTransitions")).isEqualTo(successorListener.terms.get(0).toString());
     assertThat(lease.remainingTime()).as("its fence stays closed").isEqualTo(Duration.ZERO);
     assertThat(lease.isContending()).isTrue();
   }
@@ -392,7 +406,7 @@ class KubernetesLeaseTest {
     await().until(() -> listener.losses.size() == 1);
     assertThat(listener.losses.get(0)).contains("taken by thief");
     assertThat(lease.isHeld()).isFalse();
-    assertThat(lease.state()).isInstanceOf(LeaseState.Finished.class);
+    assertThat(lease.term()).isZero();
   }
 
   @Test
@@ -403,8 +417,8 @@ class KubernetesLeaseTest {
     putHeldBy("node-a", 2, "2026-11-23T10:00:00.000000Z");
     await().until(() -> listener.losses.size() == 1);
     KubernetesLease successor = lease("node-a");
-    RecordingLeaseListener hears = contend(successor);
-    await().until(() -> hears.terms.equals(List.of(3L)));
+    RecordingLeaseListener successorListener = contend(successor);
+    await().until(() -> successorListener.terms.equals(List.of(3L)));
     assertThat(listener.terms).containsExactly(1L);
   }
 
@@ -468,9 +482,9 @@ class KubernetesLeaseTest {
     try (Logs logs = new Logs()) {
       KubernetesLease lease = lease("node-a");
       contend(lease);
-      await().until(() -> lease.state() instanceof LeaseState.Refused);
+      await().until(lease::isForbidden);
       server.interceptor = request -> Answer.status(503, "away");
-      await().until(() -> lease.state() instanceof LeaseState.Unreachable);
+      await().until(() -> !lease.isForbidden());
       // The state changes before the line is logged.
       await()
           .untilAsserted(

@@ -9,7 +9,9 @@ import io.herald.kubernetes.KubernetesConnection;
 import io.herald.kubernetes.Logs;
 import io.herald.kubernetes.Objects;
 import io.herald.kubernetes.RecordingListener;
+import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.client.KubernetesSettings;
+import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import io.herald.kubernetes.client.KubernetesSettings.WatchSettings;
 import io.herald.model.api.ClusterListener;
 import io.herald.model.config.ConfigurationProblem.Severity;
@@ -72,9 +74,12 @@ class ClusterWatchTest {
   private void watch(WatchSettings settings) throws Exception {
     connection =
         KubernetesConnection.open(
-            KubernetesSettings.of(Objects.NAMESPACE, "node-a")
-                .withKubeconfig(server.kubeconfig(directory))
-                .withWatch(settings));
+            new KubernetesSettings(
+                Kubeconfig.at(server.kubeconfig(directory)),
+                Objects.NAMESPACE,
+                "config",
+                LeaseSettings.heldBy("node-a"),
+                settings));
     connection.watch(listener);
   }
 

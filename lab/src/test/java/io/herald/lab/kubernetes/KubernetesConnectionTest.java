@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.kubernetes.KubernetesConnection;
+import io.herald.kubernetes.client.Kubeconfig;
 import io.herald.kubernetes.client.KubernetesSettings;
+import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 import io.herald.kubernetes.client.KubernetesSettings.WatchSettings;
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.apiserver.ApiServerOptions;
@@ -81,9 +83,12 @@ class KubernetesConnectionTest {
     server.applyYaml("{apiVersion: v1, kind: Namespace, metadata: {name: herald-system}}");
     connection =
         KubernetesConnection.open(
-            KubernetesSettings.of(NAMESPACE, "node-a")
-                .withKubeconfig(server.kubeconfig())
-                .withWatch(noticingNewKindsSoon()));
+            new KubernetesSettings(
+                Kubeconfig.at(server.kubeconfig()),
+                NAMESPACE,
+                "config",
+                LeaseSettings.heldBy("node-a"),
+                noticingNewKindsSoon()));
   }
 
   private static WatchSettings noticingNewKindsSoon() {
