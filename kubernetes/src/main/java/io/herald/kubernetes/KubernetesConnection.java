@@ -40,7 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The allocator's connection to the Kubernetes API: watches, writers and the Lease. Thread-safe.
+ * The allocator's connection to the Kubernetes API. It combines the watches, the writers of
+ * statuses and events, and the Lease. Thread-safe.
  *
  * <p>Once this process contends for the Lease, it writes a status only while it holds the Lease.
  * When the Lease is lost, queued writes fail and writes in flight are aborted.
@@ -49,7 +50,10 @@ public final class KubernetesConnection implements KubernetesApi {
 
   private static final Logger log = LoggerFactory.getLogger(KubernetesConnection.class);
 
-  /** These values in the Lease tell the next allocator where the configuration came from. */
+  /**
+   * The value of the Lease's annotation {@code herald.io/configuration-source} that tells the next
+   * allocator that the configuration came from custom resources, not from the ConfigMap.
+   */
   private static final String FROM_RESOURCES = "custom-resources";
 
   private static final String FROM_CONFIG_MAP = "config-map";
@@ -89,7 +93,10 @@ public final class KubernetesConnection implements KubernetesApi {
     return new KubernetesConnection(settings, ApiConnection.open(settings.kubeconfig()));
   }
 
-  /** Publishes one event over a new connection, and waits for the write. */
+  /**
+   * Publishes one Kubernetes event over a temporary connection, and waits up to 30 s for the write.
+   * A failure is only logged.
+   */
   public static void publish(KubernetesSettings settings, Event event) {
     try (ApiConnection connection = ApiConnection.open(settings.kubeconfig())) {
       EventWriter.publish(connection, event, Timeouts.REQUEST);
@@ -106,7 +113,7 @@ public final class KubernetesConnection implements KubernetesApi {
     return lease;
   }
 
-  /** Returns why writes are slow or refused, if they are. */
+  /** Returns why writes to the API server are slow or refused, or empty if they work normally. */
   public Optional<WriteProblem> writeProblem() {
     return connection.writeHealth().problem();
   }
@@ -204,7 +211,9 @@ public final class KubernetesConnection implements KubernetesApi {
   @Override
   public synchronized void close() {
     watches.forEach(this::stop);
-    // No write may be in flight when another speaker takes over.
+    // Stop the writers before giving up the Lease, so that no write is in flight when the next
+    // allocator starts. If a status write had to be interrupted, the server may still apply it, so
+    // the Lease is left to expire instead of being released.
     statuses.close();
     states.close();
     reports.close();

@@ -1,6 +1,7 @@
 /**
- * Access to the Kubernetes API through plain values. Start at {@link
- * io.herald.kubernetes.KubernetesConnection}; the module's DESIGN.md gives an overview.
+ * Herald's access to the Kubernetes API. Other modules see only plain values, never the classes of
+ * the Kubernetes client library. Start reading at {@link
+ * io.herald.kubernetes.KubernetesConnection}.
  */
 @NullMarked
 package io.herald.kubernetes;

@@ -18,25 +18,35 @@ public final class AccessException extends IOException {
     reason = problem.message();
   }
 
-  /** Returns the cause without the request. */
+  /**
+   * Returns why the request failed, such as "no answer in time". Unlike the exception's message,
+   * the text does not name the request.
+   */
   public String reason() {
     return reason;
   }
 
-  /** Returns whether the object or its kind does not exist. */
+  /**
+   * Returns whether the server answered 404, because the requested object or its kind does not
+   * exist.
+   */
   public boolean isNotFound() {
     return kind == ApiProblem.Kind.NOT_FOUND;
   }
 
   /**
-   * Returns whether the status is 403. Unlike {@link #isForbidden}, this excludes a failed login.
+   * Returns whether the server answered 403, which means that the user is authenticated but lacks
+   * the permission. Unlike {@link #isForbidden}, it returns false for invalid credentials (401).
    */
   public boolean isDenied() {
     return getCause() instanceof ApiException response
         && response.getCode() == HttpURLConnection.HTTP_FORBIDDEN;
   }
 
-  /** Returns whether the user lacks the permission. */
+  /**
+   * Returns whether the server rejected the user's credentials (401) or denied the permission
+   * (403).
+   */
   public boolean isForbidden() {
     return kind == ApiProblem.Kind.FORBIDDEN;
   }

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Reads and changes objects with the permissions of the CLI's user. Thread-safe. */
+/**
+ * Reads and changes Kubernetes objects for Herald's command-line tool, with the credentials in the
+ * user's kubeconfig. Thread-safe.
+ */
 public final class ClusterAccess implements AutoCloseable {
 
   private final ApiConnection connection;
@@ -33,7 +36,7 @@ public final class ClusterAccess implements AutoCloseable {
     return new ClusterAccess(ApiConnection.openForCli(kubeconfig));
   }
 
-  /** Returns the API server's address. */
+  /** Returns the API server's URL. */
   public String server() {
     return connection.server();
   }
@@ -43,25 +46,34 @@ public final class ClusterAccess implements AutoCloseable {
     return ask("read", path, () -> Tree.of(connection.get(path, Map.of(), Timeouts.REQUEST)));
   }
 
-  /** Returns all objects of a list. */
+  /** Returns all objects of the collection at {@code path}, such as {@code /api/v1/nodes}. */
   public List<Tree> list(String path) throws AccessException {
     return list(path, Map.of());
   }
 
-  /** Returns the objects of a list that {@code query} selects. */
+  /**
+   * Returns the objects of the collection at {@code path} that match the query parameters, such as
+   * {@code labelSelector}.
+   */
   public List<Tree> list(String path, Map<String, String> query) throws AccessException {
     List<Tree> objects = new ArrayList<>();
     each(path, query, object -> objects.add(Tree.of(object)));
     return objects;
   }
 
-  /** Streams the objects of a list to the consumer as they arrive. */
+  /**
+   * Lists the collection at {@code path} and passes each object to the consumer as it arrives, so
+   * that a large list is never in memory as a whole.
+   */
   public void each(String path, Map<String, String> query, Consumer<JsonObject> take)
       throws AccessException {
     ask("list", path, () -> connection.list(path, query, Selection.ALL, take, Timeouts.REQUEST));
   }
 
-  /** Applies a merge patch to an object. A null value removes its field. */
+  /**
+   * Applies {@code change} as a JSON merge patch to the object at {@code path}. A null value
+   * removes its field.
+   */
   public void patch(String path, Map<String, ?> change) throws AccessException {
     JsonObject body =
         new GsonBuilder().serializeNulls().create().toJsonTree(change).getAsJsonObject();
@@ -72,7 +84,8 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   /**
-   * Returns the response at {@code path} as text, such as a log or a proxied reply of a pod.
+   * Sends a GET request and returns the response as text, such as a pod's log, or a pod's HTTP
+   * response through the API server's proxy.
    *
    * @param headers the request's headers, besides the credentials
    */

@@ -13,9 +13,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON object without a schema. A missing or wrongly typed field reads as empty.
+ * A JSON object without a schema. The accessors never fail: for a field that is missing or has
+ * another type, they return an empty value, 0 or false.
  *
- * @param fields strings, numbers, booleans, lists and maps
+ * @param fields the values by name, which are strings, numbers, booleans, lists and maps
  */
 public record Tree(Map<String, Object> fields) {
 
@@ -63,7 +64,10 @@ public record Tree(Map<String, Object> fields) {
     return fields.containsKey(name);
   }
 
-  /** Returns the object at this path, or {@link #EMPTY} if there is none. */
+  /**
+   * Returns the nested object at a path of field names, such as {@code at("spec", "template")}, or
+   * {@link #EMPTY} if there is none.
+   */
   public Tree at(String... path) {
     Tree tree = this;
     for (String name : path) {

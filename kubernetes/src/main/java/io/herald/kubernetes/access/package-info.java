@@ -1,4 +1,7 @@
-/** Generic access to the API server for the CLI, by path and with untyped JSON. */
+/**
+ * Generic access to the API server for Herald's command-line tool, which names objects by their URL
+ * path and reads them as untyped JSON.
+ */
 @NullMarked
 package io.herald.kubernetes.access;
 

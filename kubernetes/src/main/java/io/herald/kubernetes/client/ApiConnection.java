@@ -34,43 +34,60 @@ import okhttp3.internal.http2.StreamResetException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to the Kubernetes API. The official client provides credentials, token renewal and
- * TLS. This class parses responses as streams and skips unused fields. Requests block. Thread-safe.
+ * An HTTP connection to the Kubernetes API server. The official Kubernetes client library provides
+ * credentials, token renewal and TLS. This class parses responses as streams and skips unused
+ * fields. Requests block. Thread-safe.
  *
  * <p>Lists and watches use a separate TCP connection, so that a large list cannot delay a Lease
- * renewal or a ping response.
+ * renewal or the response to an HTTP/2 ping.
  *
  * <p>If one of several API servers behind an address dies, HTTP/2 would keep using the dead
  * connection. So a connection is closed when a ping times out. It is also closed when a request
- * times out, because a proxy may answer the pings.
+ * times out, because a proxy in front of the dead server may still answer the pings.
  *
- * <p>Bodies are JSON trees, because the client's models write empty collections, which delete
- * fields in a patch.
+ * <p>Request bodies are JSON trees instead of the library's model classes, because those serialize
+ * empty collections, which would delete fields in a patch.
  */
 public final class ApiConnection implements AutoCloseable {
 
   public static final String MERGE_PATCH = "application/merge-patch+json";
 
-  /** Merges list elements by key. Only built-in kinds support it. */
+  /**
+   * The content type of a strategic merge patch, which merges list elements by key instead of
+   * replacing the list. Only built-in kinds support it.
+   */
   public static final String STRATEGIC_PATCH = "application/strategic-merge-patch+json";
 
   public static final String OBJECT = "application/json";
 
-  /** The limit for one attempt to connect, including a proxy's tunnel and the TLS handshake. */
+  /**
+   * The time limit for one attempt to connect, including a proxy's tunnel and the TLS handshake.
+   */
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(15);
 
-  /** A dead server delays a write by twice this time at most. See {@link Channel}. */
+  /**
+   * The interval between HTTP/2 pings on the connection for writes and single reads. The connection
+   * is closed if a ping is still unanswered when the next one is due, so a dead server delays a
+   * write by at most twice this time.
+   */
   private static final Duration PING_INTERVAL = Duration.ofMillis(500);
 
-  /** This interval is longer, because the ping response may be queued behind a page of a list. */
+  /**
+   * The interval between HTTP/2 pings on a connection that carries lists and watches. It is longer
+   * than {@link #PING_INTERVAL}, because the response to a ping may be queued behind a large page
+   * of a list.
+   */
   private static final Duration BULK_PING_INTERVAL = Duration.ofSeconds(3);
 
-  /** CLI commands often run over a slow connection, and are not repeated after a failure. */
+  /**
+   * The interval between HTTP/2 pings for the command-line tool. It is long because a missed ping
+   * fails the whole command, and users often reach the cluster over a slow network.
+   */
   private static final Duration CLI_PING_INTERVAL = Duration.ofSeconds(10);
 
   private static final int TOO_MANY_REQUESTS = 429;
 
-  /** The number of bytes that are read from an error response. */
+  /** The maximum number of bytes that are read from the body of an error response. */
   private static final long MAX_ERROR_BYTES = 1 << 16;
 
   static {
@@ -100,8 +117,9 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /**
-   * Opens a connection for a few urgent, idempotent requests. They share one TCP connection, so a
-   * live server has to be found only once, and they are retried at once after a server error.
+   * Opens a connection for a few urgent, idempotent requests, such as those that mark the pods of a
+   * dead node as not ready. All requests share one TCP connection, so a live API server has to be
+   * found only once. A request is retried at once after a 5xx response.
    */
   public static ApiConnection openForUrgentTask(Kubeconfig kubeconfig) throws IOException {
     ApiClient client =
@@ -128,11 +146,14 @@ public final class ApiConnection implements AutoCloseable {
             .getHttpClient()
             .newBuilder()
             .connectTimeout(Timeouts.CONNECT)
-            // Trying two addresses at once takes a thread for each new connection.
+            // Turn off Happy Eyeballs, because trying two addresses at once needs an extra thread
+            // for each new connection.
             .fastFallback(false)
-            // Every call is synchronous, so this dispatcher never starts a thread.
+            // Use OkHttp's default dispatcher. It never starts a thread, because every call is
+            // synchronous.
             .dispatcher(new Dispatcher());
-    // It comes first so that it runs once for each call, however often the others retry.
+    // Put the handshake limit before all other interceptors, so that it is installed once for each
+    // call, however often the later interceptors retry.
     http.interceptors().add(0, HandshakeLimit.of(HANDSHAKE_TIMEOUT));
     http.interceptors().addAll(List.of(retries));
     client.setHttpClient(http.build());
@@ -144,7 +165,10 @@ public final class ApiConnection implements AutoCloseable {
     return Credentials.namespace(kubeconfig).orElse("default");
   }
 
-  /** The client's own parser rejects unknown fields. */
+  /**
+   * Creates a parser for the client library's model classes that ignores unknown fields. The
+   * library's own parser rejects them.
+   */
   private static Gson lenientGson() {
     return JSON.createGson()
         .registerTypeAdapter(OffsetDateTime.class, new JSON.OffsetDateTimeTypeAdapter())
@@ -152,7 +176,10 @@ public final class ApiConnection implements AutoCloseable {
         .create();
   }
 
-  /** Returns a parser for the client's models that ignores unknown fields. */
+  /**
+   * Returns a parser for the client library's model classes, such as {@code V1Service}, that
+   * ignores unknown fields.
+   */
   public static Gson gson() {
     return JSON.getGson();
   }
@@ -170,14 +197,16 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /**
-   * Sends one request and waits for the response. After a 429 with Retry-After, it sends the
-   * request again if the timeout allows. It does not if the query has a {@code timeout} for the
-   * server, because that time would start over.
+   * Sends one request and waits for the response. After a 429 with Retry-After, the request is sent
+   * again if {@code timeout} allows. A request whose query has a server-side {@code timeout} is
+   * never sent again, because the server would count that time anew and could apply the request too
+   * late.
    *
-   * @param path starts with {@code /api} and has no query
-   * @param body is sent including its JSON nulls
+   * @param path the URL path, which starts with {@code /api} and has no query
+   * @param body the request body, which is sent including its JSON nulls
    * @param selection the fields to read from the response
-   * @param timeout applies to the whole exchange
+   * @param timeout the time limit for the whole exchange, from connecting to the end of the
+   *     response
    * @throws ApiException if there is no response (code 0) or an error response
    */
   public JsonObject send(
@@ -214,7 +243,10 @@ public final class ApiConnection implements AutoCloseable {
     return send(method, path, Map.of(), body, contentType, Selection.ALL, timeout);
   }
 
-  /** Sends a GET whose response need not be JSON, for example to a pod through the proxy. */
+  /**
+   * Sends a GET request and returns the response as text, which need not be JSON. An example is a
+   * request to a pod through the API server's proxy.
+   */
   public String text(
       String path, Map<String, String> query, Map<String, String> headers, Duration timeout)
       throws ApiException {
@@ -224,9 +256,10 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /**
-   * Lists all objects page by page, and returns the list's resource version.
+   * Lists a collection page by page, passes each object to {@code each}, and returns the list's
+   * resource version.
    *
-   * @param timeout applies to each page
+   * @param timeout the time limit for each page
    * @throws ApiException as in {@link #send}; {@code each} may already have received some objects
    */
   public String list(
@@ -257,7 +290,14 @@ public final class ApiConnection implements AutoCloseable {
     return page.version;
   }
 
-  /** A page of a list, with its continue token (empty on the last) and length in characters. */
+  /**
+   * A summary of one page of a list response.
+   *
+   * @param version the list's resource version
+   * @param next the continue token for the next page, or an empty string on the last page
+   * @param objects the number of objects in the page
+   * @param length the length of the page in characters
+   */
   private record Page(String version, String next, int objects, long length) {}
 
   private static Page page(Reader text, Selection selection, Consumer<JsonObject> each)
@@ -293,7 +333,8 @@ public final class ApiConnection implements AutoCloseable {
   }
 
   /**
-   * Prepares a watch, so that it can be cancelled while it waits for the response headers.
+   * Prepares a watch request without sending it; {@link #watch} sends it. The two steps are
+   * separate so that another thread can cancel the request while it waits for the response headers.
    *
    * @param idleTimeout the watch fails if it receives nothing for this long
    */
@@ -361,7 +402,8 @@ public final class ApiConnection implements AutoCloseable {
       throws ApiException {
     List<Pair> parameters = new ArrayList<>();
     query.forEach((name, value) -> parameters.add(new Pair(name, value)));
-    // Pass bytes, because the client would drop the nulls from a JSON tree.
+    // Serialize the body here, because the client library would drop the nulls from a JSON tree,
+    // and a patch needs them to delete fields.
     byte[] bytes = body == null ? null : body.toString().getBytes(StandardCharsets.UTF_8);
     return client.buildCall(
         null,
@@ -403,10 +445,12 @@ public final class ApiConnection implements AutoCloseable {
       reachability.succeeded();
       throw new JsonParseException(server() + " did not return JSON: " + e.getMessage(), e);
     } catch (IOException e) {
-      // OkHttp reports a missed ping by resetting the streams of the connection.
+      // Treat a stream reset as a missed HTTP/2 ping, because that is how OkHttp reports one.
       boolean missedPing = e instanceof StreamResetException;
       if (cancelled.getAsBoolean()) {
-        // The caller suspects the connection, but has learned nothing about the server.
+        // Replace the connection, but do not count a failure against the server. The caller
+        // cancelled the request because the connection may be dead, which does not show that the
+        // server is down.
         channel.abandon(used, missedPing, System.nanoTime());
       } else {
         failed(channel, used, ApiProblem.unreachable(e), missedPing);
@@ -423,7 +467,10 @@ public final class ApiConnection implements AutoCloseable {
     }
   }
 
-  /** Counts requests that failed on the same connection as one failure. */
+  /**
+   * Replaces the connection on which a request got no response, and records a failure to reach the
+   * server. If several requests fail on the same connection, only the first one counts.
+   */
   private void failed(Channel channel, OkHttpClient used, ApiProblem problem, boolean missedPing) {
     if (channel.abandon(used, missedPing, System.nanoTime())) {
       reachability.failed(problem.message());

@@ -21,24 +21,32 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/** A failed request to the Kubernetes API, with the server's Retry-After time if it sent one. */
+/**
+ * The classified cause of a failed request to the Kubernetes API, with a message for operators and
+ * the server's Retry-After time if it sent one.
+ */
 public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfter) {
 
-  /** The categories of failure. */
   public enum Kind {
-    /** There was no response, or a proxy reported that the server is down. */
+    /**
+     * There was no response, or the status was 502, 503 or 504, as when a proxy cannot reach the
+     * server.
+     */
     UNREACHABLE,
-    /** The server is overloaded or had an internal error. A retry may succeed. */
+    /** The server is overloaded (429) or had an internal error (500). A retry may succeed. */
     BUSY,
-    /** The object, or the whole kind, does not exist. */
+    /** The object, or its whole kind, does not exist (404). */
     NOT_FOUND,
-    /** Another client wrote or created the object first. */
+    /** Another client wrote or created the object first (409). */
     CONFLICT,
-    /** The requested resource version is too old. */
+    /** The requested resource version is too old (410). */
     EXPIRED,
-    /** Authentication or authorization failed. */
+    /** Authentication (401) or authorization (403) failed. */
     FORBIDDEN,
-    /** The server rejects the request permanently. */
+    /**
+     * The server rejected the request with any other status, such as 422 for an invalid object. An
+     * immediate retry would fail too.
+     */
     REFUSED
   }
 
@@ -68,7 +76,8 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
       return "there is no route to it";
     }
     if (cause instanceof ConnectException) {
-      // The JDK has one type for ETIMEDOUT and ECONNREFUSED, so only the text tells them apart.
+      // Tell a connect timeout from a refused connection by the message, because the JDK throws
+      // ConnectException for both.
       return text.contains("timed out") ? "no answer" : text.replaceFirst("^F(.* )/", "f$1");
     }
     if (cause instanceof InterruptedIOException) {
@@ -97,7 +106,8 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
       return "its certificate is signed by an unknown authority; set certificate-authority in the"
           + " kubeconfig";
     }
-    // The JDK reports this as a plain SSLException without a cause, so only the text identifies it.
+    // Recognize a server that does not use TLS by the message, because the JDK reports that case as
+    // a plain SSLException without a cause.
     return text.contains("Unsupported or unrecognized SSL message")
         ? "it does not speak TLS"
         : "no TLS connection: " + text;
@@ -112,13 +122,16 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
     return false;
   }
 
-  /** A request for something that may not exist. */
+  /** An API request that {@link #ifFound} sends. */
   @FunctionalInterface
   public interface Request<T> {
     T send() throws ApiException;
   }
 
-  /** Returns the response, or empty if the object or its kind does not exist. */
+  /**
+   * Sends the request and returns its result, or empty if the server answers 404 because the object
+   * or its kind does not exist.
+   */
   public static <T> Optional<T> ifFound(Request<T> request) throws ApiException {
     try {
       return Optional.of(request.send());
@@ -130,7 +143,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
     }
   }
 
-  /** Converts the error event of a watch. */
+  /** Converts the Status object in a watch's {@code ERROR} event into a problem. */
   public static ApiProblem ofStatus(JsonObject status) {
     int code = Json.number(status, "code");
     int seconds = Json.number(Json.child(status, "details"), "retryAfterSeconds");
@@ -171,7 +184,10 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
         .map(value -> Duration.ofSeconds(Long.parseLong(value)));
   }
 
-  /** Returns the message of the API server's Status object, or else the raw body. */
+  /**
+   * Returns the message of the Status object in an error response. If the body has none, returns
+   * the body's first 200 characters.
+   */
   private static String serverMessage(ApiException exception) {
     String body = exception.getResponseBody();
     if (body == null || body.isBlank()) {
@@ -183,7 +199,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
         return message;
       }
     } catch (JsonParseException e) {
-      // The body is probably the error page of a proxy.
+      // Fall back to the raw body. A body that is not JSON is probably the error page of a proxy.
     }
     return body.length() > 200 ? body.substring(0, 200) + "…" : body;
   }

@@ -6,18 +6,26 @@ import okhttp3.ConnectionPool;
 import okhttp3.OkHttpClient;
 
 /**
- * The HTTP/2 connection that some requests share, which is replaced when it may be dead.
+ * Holds the HTTP/2 connection that a group of requests shares, and replaces that connection when it
+ * may be dead. An idle connection is closed after one minute. Thread-safe.
  *
- * <p>A ping that is not answered when the next is due closes the connection. A short interval
- * leaves a dead server quickly, but would close every connection over a slow line. So the successor
- * of a broken connection gets a long interval, until the line proves to be fast. Thread-safe.
+ * <p>OkHttp closes a connection if a ping is still unanswered when the next one is due. A short
+ * ping interval detects a dead server quickly, but would close every connection over a slow
+ * network. So after a missed ping, the next connection uses an interval of 15 s. The short interval
+ * applies again when a response arrives quickly, at least 30 s later.
  */
 final class Channel {
 
-  /** Kubernetes' own clients wait this long for the response to a ping. */
+  /**
+   * The interval between HTTP/2 pings after a ping was missed. Kubernetes' own clients wait this
+   * long for the response to a ping.
+   */
   static final Duration SLOW_PING_INTERVAL = Duration.ofSeconds(15);
 
-  /** Limits how often a line whose latency varies can break a connection. */
+  /**
+   * The minimum time for which {@link #SLOW_PING_INTERVAL} stays in use after a missed ping. It
+   * limits how often a network with varying latency can break the connection.
+   */
   static final Duration MIN_SLOW_TIME = Duration.ofSeconds(30);
 
   private final Duration pingInterval;
@@ -43,9 +51,12 @@ final class Channel {
   }
 
   /**
-   * Switches to a new connection, unless {@code used} has already been replaced.
+   * Switches to a new connection after a request has failed. Returns false and does nothing if the
+   * request's connection has already been replaced.
    *
-   * @param missedPing whether a late ping response may have caused the failure
+   * @param used the HTTP client that sent the failed request
+   * @param missedPing whether a late ping response may have caused the failure, in which case the
+   *     new connection uses the long ping interval
    */
   boolean abandon(OkHttpClient used, boolean missedPing, long now) {
     synchronized (this) {
@@ -62,7 +73,11 @@ final class Channel {
     return true;
   }
 
-  /** Returns to the short interval if this response came well within it. */
+  /**
+   * Records that a request sent at time {@code sent} was answered. If the long ping interval has
+   * been in use for 30 s and the response took at most half of the short interval, switches to a
+   * new connection with the short interval.
+   */
   void answered(long sent, long now) {
     OkHttpClient used;
     synchronized (this) {

@@ -21,19 +21,22 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 
 /**
- * A client certificate and its private key, read from PEM (RFC 7468) with the JDK's own classes,
- * since the client library would need 10 MB of BouncyCastle for it. The JDK reads only PKCS#8, so
- * the two older key formats are converted.
+ * A TLS client certificate and its private key, read from PEM (RFC 7468). Only the JDK's own
+ * classes are used, because the Kubernetes client library would need 10 MB of BouncyCastle for
+ * this. The JDK reads only PKCS#8 keys, so PKCS#1 (RSA) and SEC1 (EC) keys are converted.
  */
 record ClientCertificate(List<Certificate> chain, PrivateKey key) {
 
   private static final Pattern PRIVATE_KEY =
       Pattern.compile("-----BEGIN ((?:RSA |EC )?PRIVATE KEY)-----([^-]+)-----END \\1-----");
 
-  /** AlgorithmIdentifier rsaEncryption, NULL (RFC 8017, appendix A.1). */
+  /**
+   * The DER encoding of the AlgorithmIdentifier for RSA keys: rsaEncryption with NULL parameters
+   * (RFC 8017, appendix A.1).
+   */
   private static final byte[] RSA = hex("300d06092a864886f70d0101010500");
 
-  /** The object identifier id-ecPublicKey (RFC 5480, section 2.1.1). */
+  /** The DER encoding of the object identifier id-ecPublicKey (RFC 5480, section 2.1.1). */
   private static final byte[] EC_PUBLIC_KEY = hex("06072a8648ce3d0201");
 
   private static final byte[] VERSION_0 = hex("020100");
@@ -102,7 +105,8 @@ record ClientCertificate(List<Certificate> chain, PrivateKey key) {
   private static byte[] tagged(int tag, byte[] content) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(content.length + 4);
     out.write(tag);
-    // DER requires the shortest encoding of a length. Two bytes are enough for any key.
+    // Write the length in its shortest form, as DER requires. Two length bytes are enough for any
+    // key.
     if (content.length >= 0x100) {
       out.write(0x82);
       out.write(content.length >> 8);
@@ -120,7 +124,8 @@ record ClientCertificate(List<Certificate> chain, PrivateKey key) {
 
   KeyManager[] keyManagers() {
     try {
-      // The store stays in memory, and PKCS12 would need tenths of a second to encrypt the key.
+      // Use a JKS key store, because PKCS12 would need tenths of a second to encrypt the key. The
+      // weaker protection does not matter, since the store stays in memory.
       KeyStore store = KeyStore.getInstance("JKS");
       store.load(null, null);
       store.setKeyEntry("client", key, new char[0], chain.toArray(Certificate[]::new));

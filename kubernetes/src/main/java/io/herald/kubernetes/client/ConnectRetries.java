@@ -16,17 +16,18 @@ import okhttp3.Interceptor;
 import okhttp3.Response;
 
 /**
- * Connects again at once when a connection is not accepted quickly.
+ * Opens a new TCP connection at once when the API server does not accept one quickly.
  *
- * <p>The Service {@code kubernetes} keeps a dead API server for up to 25 s, and kube-proxy picks a
- * server at random for each connection. A SYN that is sent again goes to the same server, so only a
- * new connection can reach another. Nothing has been sent at that point, so this is safe for every
- * request.
+ * <p>The Service {@code default/kubernetes} keeps a dead API server among its endpoints for up to
+ * 25 s, and kube-proxy picks a server at random for each connection. A retransmitted SYN goes to
+ * the same server, so only a new connection can reach another one. No part of the request has been
+ * sent at that point, so retrying is safe for every request.
  */
 final class ConnectRetries implements Interceptor {
   /**
-   * If one of three servers is dead, the five shortest attempts all fail for one connection in 243.
-   * The others keep that connection from waiting for the whole timeout.
+   * The connect timeouts of the successive quick attempts. If one of three API servers is dead, all
+   * five attempts of 100 ms go to that server in 1 of 243 cases. The two attempts of 1 s then
+   * usually avoid waiting for the full timeout of 10 s.
    */
   private static final List<Integer> TIMEOUTS_MILLIS = List.of(100, 100, 100, 100, 100, 1000, 1000);
 
@@ -43,11 +44,16 @@ final class ConnectRetries implements Interceptor {
         }
       }
     }
-    // A distant or overloaded server needs the client's whole timeout.
+    // Make a last attempt with the full connect timeout, which a distant or overloaded server may
+    // need.
     return chain.proceed(chain.request());
   }
 
-  /** Behind a SOCKS proxy, the JDK reports a timeout as a plain {@link SocketException}. */
+  /**
+   * Returns whether the exception means that no TCP connection was established. A plain {@link
+   * SocketException} while connecting counts too, because that is how the JDK reports a timeout
+   * behind a SOCKS proxy.
+   */
   private static boolean isConnectFailure(IOException e, Phase phase) {
     return e instanceof ConnectException
         || e instanceof NoRouteToHostException
@@ -55,7 +61,10 @@ final class ConnectRetries implements Interceptor {
             && (e instanceof SocketTimeoutException || e instanceof SocketException));
   }
 
-  /** Tells a failure to connect from a later failure, which can have the same type. */
+  /**
+   * Tracks whether a call is still establishing its TCP connection. The exception alone does not
+   * show that, because a later failure can have the same type.
+   */
   private static final class Phase extends EventListener {
     private volatile boolean connecting;
 

@@ -17,9 +17,15 @@ import java.util.Optional;
 import okhttp3.OkHttpClient;
 import org.jose4j.lang.JoseException;
 
-/** Configures the client from a kubeconfig file or from the pod's service account. */
+/**
+ * Configures the Kubernetes client library from a kubeconfig file or from the pod's service
+ * account.
+ */
 final class Credentials {
-  /** Limits how long a pod keeps using a token that has been rotated. */
+  /**
+   * How often the service account's token file is read again. This limits how long a pod keeps
+   * using a token that the kubelet has rotated.
+   */
   private static final Duration TOKEN_RELOAD_INTERVAL = Duration.ofSeconds(10);
 
   private Credentials() {}
@@ -92,7 +98,8 @@ final class Credentials {
     } catch (IOException e) {
       throw new IOException("kubeconfig " + names(files) + " is unusable: " + e.getMessage(), e);
     } catch (RuntimeException e) {
-      // The client parses auth-provider tokens itself, and passes on its parser's error.
+      // Replace the JWT parser's error with advice for the user. The client library parses the
+      // token of an auth-provider itself, and lets that parser's exception escape.
       String why =
           ApiProblem.isCausedBy(e, JoseException.class)
               ? "the token of its auth-provider is invalid; log in again"

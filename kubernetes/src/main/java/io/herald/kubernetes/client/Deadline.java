@@ -3,10 +3,13 @@ package io.herald.kubernetes.client;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** The end of the time for one request and its retries. */
+/** The time by which one request, including its retries, must be complete. */
 public final class Deadline {
 
-  /** The server may ask for no pause at all, which must not cause a busy loop. */
+  /**
+   * The shortest pause before a retry. It prevents a busy loop if the server sends {@code
+   * Retry-After: 0}.
+   */
   private static final Duration MIN_PAUSE = Duration.ofMillis(100);
 
   private final long end;
@@ -15,14 +18,18 @@ public final class Deadline {
     end = System.nanoTime() + timeout.toNanos();
   }
 
-  /** Returns at least 1, because sockets and calls take 0 to mean that there is no limit. */
+  /**
+   * Returns the milliseconds until the deadline, but at least 1, because sockets and HTTP calls
+   * treat a timeout of 0 as unlimited.
+   */
   public long millisLeft() {
     return Math.max(1, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()));
   }
 
   /**
-   * Waits for the server's Retry-After time, and returns whether to send the request again. It
-   * returns false at once if the retry would have less time than the pause takes.
+   * Sleeps for the server's Retry-After time, and returns whether to send the request again.
+   * Returns false without sleeping if less than twice that time remains until the deadline, because
+   * the retry itself needs time too.
    */
   public boolean awaitRetry(Duration retryAfter) {
     long pause = Math.max(retryAfter.toMillis(), MIN_PAUSE.toMillis());

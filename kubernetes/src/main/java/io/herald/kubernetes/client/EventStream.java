@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.Optional;
 import okhttp3.Response;
 
-/** The events of a watch, until the server ends it. Not thread-safe. */
+/** Reads the events in the response to a watch request, one at a time. Not thread-safe. */
 public final class EventStream implements AutoCloseable {
 
   private final Response response;
@@ -24,7 +24,7 @@ public final class EventStream implements AutoCloseable {
     this.response = response;
     this.selection = selection.and("code", "message", "details").under("object").and("type");
     in = new JsonReader(response.body().charStream());
-    // A stream of several JSON values requires lenient mode.
+    // Use Gson's lenient mode, because the stream consists of several top-level JSON values.
     in.setStrictness(Strictness.LENIENT);
   }
 

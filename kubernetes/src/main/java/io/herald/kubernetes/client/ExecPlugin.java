@@ -36,15 +36,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExecPlugin implements Interceptor {
 
-  /** All connections of a command share one login. */
+  /**
+   * The instances by their {@code exec} and cluster settings. All connections of this process share
+   * them, so that the user has to log in only once for a command.
+   */
   private static final Map<Map<?, ?>, ExecPlugin> KNOWN = new ConcurrentHashMap<>();
 
   private static final int UNAUTHORIZED = 401;
 
-  /** The cluster extension that holds settings for the plugin. */
+  /**
+   * The name of the entry in a kubeconfig cluster's {@code extensions} that holds settings for the
+   * plugin.
+   */
   private static final String CONFIG_EXTENSION = "client.authentication.k8s.io/exec";
 
-  /** This leaves time to log in through a browser. */
+  /**
+   * How long the plugin may run before it is killed. The limit leaves the user time to log in
+   * through a browser.
+   */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final Map<?, ?> exec;
@@ -52,7 +61,7 @@ final class ExecPlugin implements Interceptor {
   private final Duration timeout;
   private @Nullable Login login;
 
-  /** The plugin's credentials. The token may be empty if there is a certificate. */
+  /** The credentials that the plugin returned. The token may be empty if there is a certificate. */
   record Login(String token, Optional<ClientCertificate> certificate, Optional<Instant> expires) {}
 
   ExecPlugin(Map<?, ?> exec, Map<?, ?> cluster, Duration timeout) {
@@ -71,7 +80,9 @@ final class ExecPlugin implements Interceptor {
                 key -> new ExecPlugin(exec, context.cluster(), TIMEOUT)));
   }
 
-  /** Logs in, unless an earlier login is still valid. */
+  /**
+   * Returns the cached credentials. Runs the plugin first if there are none or they have expired.
+   */
   synchronized Login login() throws IOException {
     Login known = login;
     if (known == null || known.expires().filter(Instant.now()::isAfter).isPresent()) {
@@ -141,7 +152,7 @@ final class ExecPlugin implements Interceptor {
     }
     try {
       process.getOutputStream().close();
-      // A read from a pipe has no timeout.
+      // Read the plugin's output on another thread, because a read from a pipe cannot time out.
       var result =
           new FutureTask<>(
               () -> {
@@ -168,7 +179,11 @@ final class ExecPlugin implements Interceptor {
     }
   }
 
-  /** Also checks /proc, because Java has no console if only the output is piped. */
+  /**
+   * Returns whether standard input is a terminal, on which the plugin can prompt the user. Besides
+   * {@link System#console}, it checks {@code /proc}, because Java has no console as soon as
+   * standard output is piped.
+   */
   private static boolean isInputATerminal() {
     try {
       return System.console() != null
@@ -187,7 +202,10 @@ final class ExecPlugin implements Interceptor {
             .formatted(command, what, hint.isEmpty() ? "" : "; " + hint));
   }
 
-  /** Builds the plugin's input, which describes the cluster only if the kubeconfig requests it. */
+  /**
+   * Builds the ExecCredential object that the plugin receives in {@code KUBERNETES_EXEC_INFO}. It
+   * describes the cluster only if the kubeconfig sets {@code provideClusterInfo}.
+   */
   private Map<String, Object> execInfo(boolean interactive) throws IOException {
     Map<String, Object> spec = new LinkedHashMap<>(Map.of("interactive", interactive));
     if (Boolean.TRUE.equals(exec.get("provideClusterInfo"))) {

@@ -8,21 +8,26 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests that only the Lease holder may send. A request starts only if the fence leaves
- * time for a response, and is aborted when that time ends. The server gets the same timeout, so
- * that it drops the request if it is still queued. Thread-safe.
+ * Sends the requests that only the holder of the allocator's Lease may send. A request starts only
+ * if the {@link Fence} leaves time for a response, and is aborted when that time ends. The server
+ * receives the same timeout, so that it drops the request if it is still queued by then.
+ * Thread-safe.
  *
- * <p>A request can still take effect too late if the server was already executing it, or if this
- * process stalled between the check and the send. The Lease margin covers the first case. In both
- * cases, the resource version makes a status patch fail once another client has written the
- * Service.
+ * <p>A request can still take effect after its timeout in two cases. The server may already be
+ * executing it, which the safety margin before the Lease's expiry allows for. Or this process may
+ * have stalled between checking the time and sending. In both cases, a patch of a Service's status
+ * carries a resource version, so it fails once another client has written that Service.
  */
 public final class FencedWrites {
 
   private static final Selection METADATA =
       Selection.of("metadata name", "metadata uid", "metadata resourceVersion");
 
-  /** With less time left, a write waits for the next renewal. */
+  /**
+   * The least time that the fence must leave for a request to be sent. With less, {@link #send}
+   * throws {@link FenceClosedException}, and the write can be tried again after the next renewal of
+   * the Lease.
+   */
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(200);
 
   private final ApiConnection connection;
@@ -34,11 +39,12 @@ public final class FencedWrites {
   }
 
   /**
-   * Sends one request, and waits for the response as long as the fence allows.
+   * Sends one request, and waits for the response for as long as the Lease permits writing, but at
+   * most 30 s.
    *
    * @return the object's current name, UID and resource version
    * @throws ApiException if there is no response (code 0) or an error response
-   * @throws FenceClosedException if nothing was sent
+   * @throws FenceClosedException if nothing was sent, because the Lease leaves too little time
    */
   public JsonObject send(String method, String path, @Nullable JsonObject body, String contentType)
       throws ApiException, FenceClosedException {
@@ -57,7 +63,10 @@ public final class FencedWrites {
         timeout);
   }
 
-  /** Applies a merge patch (RFC 7396) to the status. Returns empty if the object is gone. */
+  /**
+   * Applies a JSON merge patch (RFC 7396) to the status of the object at {@code path}. Returns the
+   * object's name, UID and resource version, or empty if the object no longer exists.
+   */
   public Optional<JsonObject> patchStatus(String path, JsonObject patch)
       throws ApiException, FenceClosedException {
     return unlessGone("PATCH", path + "/status", patch);

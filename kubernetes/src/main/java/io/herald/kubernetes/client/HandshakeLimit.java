@@ -14,15 +14,19 @@ import okio.AsyncTimeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cancels a call whose new connection is not ready in time. The kernel of a hung server accepts
- * connections, and pings start only after the proxy's tunnel and the TLS handshake.
+ * Cancels an HTTP call whose new connection is not ready in time. Neither the connect timeout nor
+ * HTTP/2 pings cover this phase: the kernel of a hung server still accepts TCP connections, and
+ * pings start only after the proxy's tunnel and the TLS handshake are complete.
  */
 final class HandshakeLimit extends EventListener {
 
   private final AsyncTimeout timer;
   private volatile boolean expired;
 
-  /** Returns an interceptor that applies the limit, and reports its expiry as a timeout. */
+  /**
+   * Returns an interceptor that cancels a call if a new connection takes longer than {@code limit}
+   * to become ready, and then throws an {@link InterruptedIOException}.
+   */
   static Interceptor of(Duration limit) {
     return chain -> {
       var handshake = new HandshakeLimit(chain.call(), limit);
@@ -33,7 +37,8 @@ final class HandshakeLimit extends EventListener {
         if (!handshake.expired) {
           throw e;
         }
-        // What a cancelled call throws depends on the step that it had reached.
+        // Report the expired limit as a timeout. The exception of the cancelled call is not useful,
+        // because its type depends on how far the connection had got.
         var timeout = new InterruptedIOException("the connection was not ready in time");
         timeout.initCause(e);
         throw timeout;

@@ -8,7 +8,10 @@ import okhttp3.Interceptor;
 import okhttp3.Request;
 import okhttp3.Response;
 
-/** Adds the impersonation headers for a kubeconfig user with the field {@code as}. */
+/**
+ * Adds Kubernetes' {@code Impersonate-*} headers to each request if the kubeconfig's user has the
+ * field {@code as} or a related field such as {@code as-groups}.
+ */
 record Impersonation(Headers headers) implements Interceptor {
 
   static Optional<Impersonation> of(Map<?, ?> user) {

@@ -7,7 +7,8 @@ import java.util.Map;
 /**
  * The context that was selected from the kubeconfig files.
  *
- * @param config contains only this context, without its exec plugin, for the client library
+ * @param config the input for the Kubernetes client library. It contains only this context, and
+ *     omits the exec plugin, which {@link ExecPlugin} runs instead
  * @param cluster the cluster's fields, including those that the client library ignores
  * @param user the user's fields; empty if the context has no user
  */

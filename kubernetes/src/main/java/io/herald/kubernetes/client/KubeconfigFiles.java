@@ -22,7 +22,10 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 /** Merges kubeconfig files as kubectl does: the first file that defines a name wins. */
 final class KubeconfigFiles {
 
-  /** Fields that hold a path, relative to the folder of their file. */
+  /**
+   * The kubeconfig fields that hold a file path. A relative path is resolved against the directory
+   * of the kubeconfig file that contains it.
+   */
   private static final List<String> PATHS =
       List.of("certificate-authority", "client-certificate", "client-key", "tokenFile");
 
@@ -33,7 +36,10 @@ final class KubeconfigFiles {
 
   private KubeconfigFiles() {}
 
-  /** Returns the files to read, or none if the pod's service account is to be used. */
+  /**
+   * Returns the kubeconfig files to read. An empty list means that the pod's service account is to
+   * be used.
+   */
   static List<Path> of(Kubeconfig kubeconfig, Map<String, String> environment) throws IOException {
     if (kubeconfig.file().isPresent()) {
       return List.of(kubeconfig.file().get());
@@ -112,7 +118,8 @@ final class KubeconfigFiles {
         result.put(field, folder.resolve(path).toString());
       }
     }
-    // A command without a slash is looked up in $PATH.
+    // Make the exec plugin's command absolute only if it contains a slash. A bare name is looked up
+    // in $PATH.
     if (result.get("exec") instanceof Map<?, ?> exec
         && exec.get("command") instanceof String command
         && command.contains(File.separator)) {
@@ -138,7 +145,8 @@ final class KubeconfigFiles {
                   .formatted(where, name, String.join(", ", contexts.keySet())));
     }
     Map<Object, Object> cluster = part(clusters, "cluster", context, name, where);
-    // kubectl itself writes an empty name where there is no user.
+    // Treat an empty user name like a missing one, because kubectl writes an empty name for a
+    // context without a user.
     boolean anonymous = context.get("user") == null || context.get("user").equals("");
     Map<Object, Object> user = anonymous ? Map.of() : part(users, "user", context, name, where);
     Map<Object, Object> withoutLogin = new LinkedHashMap<>(user);

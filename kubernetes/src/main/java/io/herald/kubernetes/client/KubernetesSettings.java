@@ -7,7 +7,8 @@ import java.time.Duration;
  * Settings for the connection to the Kubernetes API.
  *
  * @param namespace the namespace of the Lease, the ConfigMap and the custom resources
- * @param configMap the name of the v0.9 ConfigMap
+ * @param configMap the name of the ConfigMap that holds a configuration in the format of MetalLB
+ *     v0.9
  */
 public record KubernetesSettings(
     Kubeconfig kubeconfig,
@@ -41,20 +42,25 @@ public record KubernetesSettings(
   /**
    * Settings for the Lease that elects a single allocator.
    *
-   * @param identity must be unique, because a process that finds its own identity in the Lease
-   *     acquires it at once. The node name is unique: only one speaker per node can bind port 7946
-   * @param duration how long others must see the Lease unchanged before they acquire it
-   * @param renewInterval how often the holder renews the Lease and others poll it
-   * @param margin how long before the end of {@code duration} the holder starts no more writes,
-   *     counted from when it sent its last successful renewal
+   * @param identity this process's name in the Lease. It must be unique, because a process that
+   *     finds its own identity in the Lease acquires it at once. The node name is unique, since
+   *     only one speaker per node can bind port 7946
+   * @param duration how long other processes must see the Lease unchanged before they acquire it
+   * @param renewInterval how often the holder renews the Lease and other processes read it
+   * @param margin the safety margin. The holder starts writes only until {@code duration - margin}
+   *     after it sent its last successful renewal
    */
   public record LeaseSettings(
       String name, String identity, Duration duration, Duration renewInterval, Duration margin) {
 
-    /** The API stores the duration in seconds. */
+    /** The shortest allowed Lease duration. A Lease object stores its duration in whole seconds. */
     public static final Duration MIN_DURATION = Duration.ofSeconds(1);
 
-    /** A shorter tenure leaves hardly any time to write between two renewals. */
+    /**
+     * The lowest allowed value of {@code duration - margin}, which is how long the holder may start
+     * writes after a renewal. A shorter time would leave hardly any time to write between two
+     * renewals.
+     */
     public static final Duration MIN_TENURE = Duration.ofMillis(500);
 
     public LeaseSettings {
@@ -66,12 +72,15 @@ public record KubernetesSettings(
           || duration.minus(margin).compareTo(MIN_TENURE) < 0
           || renewInterval.plus(margin).compareTo(duration) >= 0) {
         throw new IllegalArgumentException(
-            "Lease times do not fit: renewing every %s, giving up %s before %s"
+            "invalid Lease settings: renewal interval %s, safety margin %s, duration %s; use a longer duration"
                 .formatted(renewInterval, margin, duration));
       }
     }
 
-    /** Returns the default settings for a holder. */
+    /**
+     * Returns the default settings for the process named {@code identity}: the Lease lasts 15 s, is
+     * renewed every 2 s, and has a safety margin of 5 s.
+     */
     public static LeaseSettings heldBy(String identity) {
       return new LeaseSettings(
           "herald-allocator",
@@ -90,7 +99,8 @@ public record KubernetesSettings(
    *     {@code serverTimeout}, so it only affects half-open connections
    * @param minBackOff the delay after the first failure; each further failure doubles it
    * @param absentKindInterval how often to check whether missing CRDs have been installed
-   * @param batchInterval the minimum time between two snapshots; the first change is not delayed
+   * @param batchInterval the minimum time between two snapshots of the cluster that are delivered
+   *     to the allocator; the first change is not delayed
    */
   public record WatchSettings(
       Duration serverTimeout,

@@ -12,7 +12,10 @@ public final class PacedRequests {
 
   private final CpuThrottle pace = new CpuThrottle(System.nanoTime());
 
-  /** Waits until the next request may be sent, and returns the time for {@link #answered}. */
+  /**
+   * Waits until the rate limit allows the next request. Returns the current {@link
+   * System#nanoTime}, which the caller passes to {@link #answered} when that request has ended.
+   */
   public long next() throws InterruptedException {
     TimeUnit.NANOSECONDS.sleep(pace.requiredPause(System.nanoTime()).toNanos());
     return System.nanoTime();

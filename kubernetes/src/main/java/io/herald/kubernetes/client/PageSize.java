@@ -1,12 +1,15 @@
 package io.herald.kubernetes.client;
 
 /**
- * Adapts the page size of a list, so that a page arrives within about a second even if the objects
- * are large. Not thread-safe.
+ * Chooses how many objects to request in each page of a list. It aims at about 2 MB per page, so
+ * that a page arrives within about a second even if the objects are large. Not thread-safe.
  */
 final class PageSize {
 
-  /** The first page is small, because the size of the objects is not known yet. */
+  /**
+   * The number of objects in the first page. It is small because the size of the objects is not
+   * known yet.
+   */
   private static final int FIRST = 20;
 
   private static final int MIN_OBJECTS = 10;
@@ -21,7 +24,10 @@ final class PageSize {
     return size;
   }
 
-  /** Records a page and its length in characters. */
+  /**
+   * Adapts the size of the next page to the page just received, which had {@code objects} objects
+   * in {@code length} characters.
+   */
   void update(int objects, long length) {
     long fitting = objects == 0 ? MAX_OBJECTS : TARGET_LENGTH * objects / Math.max(1, length);
     size = (int) Math.max(MIN_OBJECTS, Math.min(MAX_OBJECTS, fitting));

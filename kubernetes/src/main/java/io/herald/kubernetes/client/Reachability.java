@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks whether the API server responds. Two consecutive failures make it unreachable, and one
- * success makes it reachable. Thread-safe; listeners run on the thread of the request.
+ * Tracks whether the API server responds. The server counts as unreachable after two consecutive
+ * requests without a response, and as reachable again after one response. Thread-safe; listeners
+ * run on the thread of the request that caused the change.
  */
 public final class Reachability {
 
@@ -30,12 +31,18 @@ public final class Reachability {
     listeners.add(listener);
   }
 
-  /** Removes a listener, so that a connection that outlives a watch does not retain its cache. */
+  /**
+   * Removes a listener. A watch must do so when it is closed, or the longer-lived connection would
+   * keep the watch's cached objects in memory.
+   */
   public void remove(Consumer<Boolean> listener) {
     listeners.remove(listener);
   }
 
-  /** Also returns true before the first request. */
+  /**
+   * Returns whether the API server counts as reachable, which it also does before the first
+   * request.
+   */
   public synchronized boolean isReachable() {
     return reachable;
   }

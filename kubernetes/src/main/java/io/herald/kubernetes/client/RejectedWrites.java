@@ -4,10 +4,16 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Records rejected writes, so that each is retried only after a delay. Not thread-safe. */
+/**
+ * Records the writes that the API server rejected, so that each is retried only after a minute. Not
+ * thread-safe.
+ */
 public final class RejectedWrites {
 
-  /** The cause of the rejection may be fixed after this time. */
+  /**
+   * The delay before a rejected write is tried again, in case the cause of the rejection has been
+   * fixed.
+   */
   public static final Duration RETRY = Duration.ofMinutes(1);
 
   private static final Duration MAX_AGE = Duration.ofMinutes(10);
@@ -19,7 +25,10 @@ public final class RejectedWrites {
     return when == null || nanos - when >= RETRY.toNanos();
   }
 
-  /** Records a rejection, and returns whether it is new. */
+  /**
+   * Records that the server rejected {@code change} at time {@code nanos}. Returns true unless the
+   * same change was already rejected in the last 10 minutes.
+   */
   public boolean add(Object change, long nanos) {
     rejectedAt.values().removeIf(when -> nanos - when >= MAX_AGE.toNanos());
     return rejectedAt.put(change, nanos) == null;

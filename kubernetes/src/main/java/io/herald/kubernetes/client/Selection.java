@@ -19,8 +19,9 @@ public final class Selection {
   public static final Selection ALL = new Selection(Map.of(), true);
 
   /**
-   * At the end of a path, this selects the names of an object's first other fields, without their
-   * values.
+   * A wildcard for the end of a path, as in {@code "metadata annotations *"}. It keeps the names of
+   * that object's unselected fields, with null values, until the parsed object has 64 fields. This
+   * reveals misspelled annotations without storing their values.
    */
   public static final String OTHER_NAMES = "*";
 
@@ -37,9 +38,10 @@ public final class Selection {
   }
 
   /**
-   * Selects fields with all their content.
+   * Returns a selection of the given fields, each with all its content.
    *
-   * @param paths field names joined by spaces, outermost first; a path applies to each list item
+   * @param paths field names joined by spaces, outermost first, such as {@code "spec ports name"}.
+   *     Where a field is a list, the rest of the path applies to each item
    */
   public static Selection of(String... paths) {
     Selection selection = new Selection(new LinkedHashMap<>(), false);
@@ -66,7 +68,9 @@ public final class Selection {
     return new Selection(more, false);
   }
 
-  /** Returns this selection nested under {@code field}. */
+  /**
+   * Returns a selection that applies this one to the value of {@code field} in an enclosing object.
+   */
   Selection under(String field) {
     return new Selection(Map.of(field, this), false);
   }

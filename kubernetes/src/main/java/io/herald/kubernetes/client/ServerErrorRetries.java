@@ -5,8 +5,9 @@ import okhttp3.Interceptor;
 import okhttp3.Response;
 
 /**
- * Retries an idempotent request at once after a server error, within its timeout. Requests that
- * wait for etcd fail with "leader changed" at the very moment when a retry would succeed.
+ * Retries an idempotent request at once, at most twice, after a 5xx response without Retry-After.
+ * Waiting would not help: when etcd has elected a new leader, pending requests fail with "leader
+ * changed" at the very moment when a retry would succeed.
  */
 final class ServerErrorRetries implements Interceptor {
   private static final int MAX_RETRIES = 2;

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 record ServerProxy(Proxy.Type type, InetSocketAddress address, String login) {
 
-  /** Returns the proxy for the URL {@code server}, or empty for a direct connection. */
+  /**
+   * Returns the proxy for the URL {@code server}, or empty for a direct connection. A non-empty
+   * {@code proxyUrl} from the kubeconfig takes precedence over the environment.
+   */
   static Optional<ServerProxy> to(String server, String proxyUrl, Map<String, String> environment)
       throws IOException {
     if (!proxyUrl.isEmpty()) {
@@ -49,7 +52,10 @@ record ServerProxy(Proxy.Type type, InetSocketAddress address, String login) {
     return upper.isEmpty() ? environment.getOrDefault(name.toLowerCase(Locale.ROOT), "") : upper;
   }
 
-  /** Bypasses the proxy for loopback and for the entries of {@code NO_PROXY}, as Go does. */
+  /**
+   * Returns whether the host is reached without the proxy. As in Go, that applies to loopback hosts
+   * and to hosts that match {@code exceptions}, the value of {@code NO_PROXY}.
+   */
   private static boolean isDirect(String urlHost, int port, String exceptions) {
     String host = Hosts.bare(urlHost).toLowerCase(Locale.ROOT);
     Optional<IpAddress> address = IpAddress.tryParse(host);
@@ -138,7 +144,10 @@ record ServerProxy(Proxy.Type type, InetSocketAddress address, String login) {
     return client;
   }
 
-  /** Java's SOCKS client uses only the global authenticator, so this one checks the host. */
+  /**
+   * Returns an authenticator that gives the credentials only to this SOCKS proxy. It must check who
+   * is asking, because Java's SOCKS client uses only the JVM-wide default authenticator.
+   */
   private Authenticator socksLogin(String user, String password) {
     return new Authenticator() {
       @Override

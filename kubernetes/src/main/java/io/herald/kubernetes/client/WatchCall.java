@@ -10,7 +10,10 @@ public final class WatchCall {
   private final OkHttpClient client;
   private final Call call;
 
-  /** OkHttp's own flag is not enough, because timeouts cancel calls too. */
+  /**
+   * True once {@link #cancel} was called. OkHttp's own flag cannot show that, because a timeout
+   * sets it too.
+   */
   private volatile boolean cancelled;
 
   WatchCall(OkHttpClient client, Call call) {
@@ -18,7 +21,10 @@ public final class WatchCall {
     this.call = call;
   }
 
-  /** Ends the watch. The resulting error does not count against the server's reachability. */
+  /**
+   * Aborts the watch request. The resulting I/O error does not count as a failure to reach the
+   * server.
+   */
   public void cancel() {
     cancelled = true;
     call.cancel();
@@ -28,7 +34,10 @@ public final class WatchCall {
     return cancelled;
   }
 
-  /** Returns the channel's client whose connection the request uses. */
+  /**
+   * Returns the HTTP client that sends this request, so that {@link Channel#abandon} can tell
+   * whether the request's connection has already been replaced.
+   */
   OkHttpClient client() {
     return client;
   }

@@ -14,24 +14,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks whether the writes that allocation needs are slow or refused, and logs each change. The
- * Lease is written every few seconds, so the result is current without any probe. Thread-safe.
+ * Tracks whether writes of the Lease and of Service statuses are slow or refused, and logs when
+ * that changes. No test writes are needed to keep the result current, because the Lease is renewed
+ * every few seconds. Thread-safe.
  */
 public final class WriteHealth {
   private static final Logger log = LoggerFactory.getLogger(WriteHealth.class);
 
-  /** Kubernetes' own objective is that 99% of writes take less. */
+  /**
+   * The latency from which a write counts as slow. Kubernetes' own service level objective is that
+   * 99% of writes take less than this.
+   */
   static final Duration SLOW = Duration.ofSeconds(1);
 
-  /** A single slow write may be due to a new connection or a pause of this process. */
+  /**
+   * The number of consecutive slow writes from which a problem is reported. A single slow write may
+   * be due to a new connection or a pause of this process.
+   */
   private static final int SLOW_WRITES_IN_A_ROW = 2;
 
-  /** Refused writes are retried sooner, so an older refusal concerns a deleted object. */
+  /**
+   * How long a refused or slow write is reported as a problem. Refused writes are retried within
+   * this time, so an older refusal concerns an object that has since been deleted.
+   */
   static final Duration MAX_AGE = Duration.ofSeconds(30);
 
   private static final int MAX_REFUSALS = 100;
 
-  /** A request that writes. */
   @FunctionalInterface
   public interface Write<T, E extends Exception> {
     T send() throws ApiException, E;
@@ -42,7 +51,10 @@ public final class WriteHealth {
   private final LongSupplier nanoTime;
   private final BooleanSupplier reachable;
 
-  /** The last refusal of each object, since a webhook may refuse only some. The newest is last. */
+  /**
+   * The refusal of each object whose last write was refused, with the newest last. They are kept by
+   * object because an admission webhook may refuse some objects while writes of others succeed.
+   */
   private final Map<String, Observed> refusals = new LinkedHashMap<>();
 
   private @Nullable Observed lastSlow;
@@ -54,7 +66,11 @@ public final class WriteHealth {
     this.reachable = reachable;
   }
 
-  /** Sends a write of {@code object}, such as "Service default/web", and records the outcome. */
+  /**
+   * Sends a write, and records how long it took and whether it was refused.
+   *
+   * @param object names the written object in messages, such as "Service default/web"
+   */
   public <T, E extends Exception> T track(String object, Write<T, E> write) throws ApiException, E {
     long begun = nanoTime.getAsLong();
     try {
@@ -72,7 +88,8 @@ public final class WriteHealth {
     boolean slow = now - begun >= SLOW.toNanos();
     boolean unanswered = failure != null && failure.kind() == ApiProblem.Kind.UNREACHABLE;
     if (unanswered && !slow) {
-      // The connection is broken, which says nothing about writes.
+      // Ignore a write that failed quickly without a response. It shows a broken connection, not
+      // that the server is slow or refuses writes.
       return;
     }
     refusals.remove(object);
@@ -104,16 +121,20 @@ public final class WriteHealth {
   }
 
   private void logChange() {
-    Optional<WriteProblem> now = problem();
-    if (reachable.getAsBoolean() && !now.map(WriteProblem::kind).equals(logged)) {
-      logged = now.map(WriteProblem::kind);
-      now.ifPresentOrElse(
+    Optional<WriteProblem> current = problem();
+    if (reachable.getAsBoolean() && !current.map(WriteProblem::kind).equals(logged)) {
+      logged = current.map(WriteProblem::kind);
+      current.ifPresentOrElse(
           problem -> log.warn("{}; {}", problem.message(), problem.fix()),
           () -> log.info("writes to the API server work normally again"));
     }
   }
 
-  /** Returns the current problem. There is none while the server does not answer reads either. */
+  /**
+   * Returns the latest refusal of a write, or else the latest slow write, if it occurred in the
+   * last 30 s. Returns empty while the API server is unreachable, because that is not a problem of
+   * writes alone.
+   */
   public synchronized Optional<WriteProblem> problem() {
     long now = nanoTime.getAsLong();
     return refusals.values().stream()

@@ -14,13 +14,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Marks the pods of dead nodes, with a separate API connection for each node. */
+/**
+ * Marks the pods of dead nodes as not ready through the Kubernetes API, and reverts that when a
+ * node recovers. Each node gets a short-lived API connection of its own.
+ */
 public final class ApiPodWithdrawal implements PodWithdrawal {
 
   private final KubernetesSettings settings;
   private final Executor executor;
 
-  /** {@code executor} runs the blocking requests. */
+  /** Creates an instance that runs its blocking API requests on {@code executor}. */
   public ApiPodWithdrawal(KubernetesSettings settings, Executor executor) {
     this.settings = settings;
     this.executor = executor;
@@ -64,7 +67,11 @@ public final class ApiPodWithdrawal implements PodWithdrawal {
     return result;
   }
 
-  /** A case with an API connection that is opened when the vote starts. */
+  /**
+   * The withdrawal of one node's pods. It connects to the API server and lists the node's pods as
+   * soon as the speakers start to vote on whether the node is dead, so that the pods are known when
+   * the vote ends.
+   */
   private final class Connected implements Case {
     private final CompletableFuture<DeadEndpoints> endpoints;
     private final CompletableFuture<DeadEndpoints.Survey> survey;

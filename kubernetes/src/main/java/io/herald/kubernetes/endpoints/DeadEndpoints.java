@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Marks the pods of a dead node as not ready. An instance is opened when a node fails and closed
- * right afterwards, so that no speaker keeps a connection. Methods block.
+ * Marks the pods of a dead node as not ready, which removes them from their Services. An instance
+ * is opened when a node fails and closed right afterwards, so that a speaker does not keep an API
+ * connection for this. The methods block.
  */
 public final class DeadEndpoints implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DeadEndpoints.class);
@@ -61,7 +62,10 @@ public final class DeadEndpoints implements AutoCloseable {
         ApiConnection.openForUrgentTask(settings.kubeconfig()), settings, node);
   }
 
-  /** The node's serving pods, and the other nodes that serve their Services. */
+  /**
+   * The result of listing all EndpointSlices: the serving pods on the dead node, and the other
+   * nodes that have serving pods for the same Services.
+   */
   public final class Survey {
     private final EndpointSurvey endpointSurvey;
 
@@ -70,12 +74,13 @@ public final class DeadEndpoints implements AutoCloseable {
     }
 
     /**
-     * Marks pods as not ready, except those that a Service depends on.
+     * Marks the dead node's pods as not ready, except those of a Service that has no serving
+     * endpoint on a live node.
      *
-     * @param silent all nodes that no speaker can reach
-     * @param announced the Services whose pods are marked first
+     * @param silent all nodes that no speaker can reach; their pods do not count as serving
+     * @param announced the Services whose addresses Herald announces; their pods are marked first
      * @param before the pods that an earlier attempt marked. If one of them is ready again, its
-     *     kubelet reported that, so the node is alive
+     *     kubelet must have reported that, so the node is alive and nothing is marked
      */
     public Outcome withdraw(
         Set<String> silent, Set<ServiceKey> announced, Collection<ObjectRef> before) {
@@ -115,17 +120,21 @@ public final class DeadEndpoints implements AutoCloseable {
   }
 
   /**
-   * Reverts the marks that other speakers put on the pods of this speaker's node, and returns how
-   * many pods are ready again. It tries every unready pod; the policy rejects unmarked ones.
+   * Marks the pods on this speaker's own node as ready again after other speakers took the node for
+   * dead, and returns how many pods were changed. Every pod that is not ready is patched. Herald's
+   * admission policy rejects the patch for the pods that Herald did not mark.
    */
   public int revertMarks() throws IOException {
     return revertMarks(List.copyOf(read().unready()));
   }
 
   /**
-   * Ends this speaker's verdict on a recovered node, and returns how many pods are ready again.
+   * Reverts this speaker's withdrawal of a node that has recovered: marks {@code pods} as ready,
+   * and removes this speaker's entry for the node from the {@link DeadNodeLease}. Returns how many
+   * pods are ready again.
    *
-   * @param pods the pods to mark as ready; empty if the node may have rebooted
+   * @param pods the pods to mark as ready; empty if the node may have rebooted, in which case its
+   *     kubelet reports their state
    */
   public int release(List<ObjectRef> pods) {
     int ready = revertMarks(pods);
@@ -148,7 +157,8 @@ public final class DeadEndpoints implements AutoCloseable {
   }
 
   private EndpointSurvey read() throws IOException {
-    // Read from the server's watch cache, which is fast and recent enough.
+    // Pass resourceVersion=0 to read from the API server's watch cache instead of etcd. The cache
+    // is fast and recent enough.
     Map<String, String> query = Map.of("resourceVersion", "0");
     try {
       return requests.send(
@@ -162,7 +172,12 @@ public final class DeadEndpoints implements AutoCloseable {
     }
   }
 
-  /** The reason why nothing may be written. It is empty if the policy works. */
+  /**
+   * The result of the dry run that checks whether Herald's admission policy restricts its writes to
+   * pods.
+   *
+   * @param reason why no pod may be patched, or an empty string if the policy is in force
+   */
   private record PolicyCheck(String reason, boolean retryable) {
     static final PolicyCheck NONE = new PolicyCheck("", false);
   }
@@ -191,7 +206,11 @@ public final class DeadEndpoints implements AutoCloseable {
     return PolicyCheck.NONE;
   }
 
-  /** The result of one write. It is neither done nor failed if the pod is gone or up to date. */
+  /**
+   * The result of patching one pod's status. If the pod no longer exists, or the admission policy
+   * denied the patch because it was not needed or not allowed, {@code done} is false and {@code
+   * problem} is empty.
+   */
   private record Write(ObjectRef pod, boolean done, String problem, boolean retryable) {}
 
   private List<Write> write(List<ObjectRef> pods, Function<ObjectRef, JsonObject> patch) {

@@ -23,13 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Orders the verdicts of all speakers, so that together they never remove a Service's last
- * endpoints.
+ * Records in one Lease, {@code herald-dead-nodes}, which nodes the speakers have declared dead.
+ * This keeps speakers that handle different dead nodes at the same time from together removing all
+ * endpoints of a Service.
  *
- * <p>Before it marks pods, a speaker adds the dead node to the annotations of one Lease. The API
- * server applies patches one at a time and returns the whole object, so each speaker learns of all
- * earlier verdicts, even from speakers that it cannot reach. An entry is valid until its node
- * recovers, and for one minute at most by the speakers' clocks.
+ * <p>Before a speaker marks a node's pods as not ready, it adds an annotation for that node to the
+ * Lease. The API server applies patches one at a time and returns the whole object. So each speaker
+ * receives all earlier entries, even those of speakers that it cannot reach. An entry is valid
+ * until its node recovers, and for one minute at most by the speakers' clocks.
  */
 final class DeadNodeLease {
   static final String NAME = "herald-dead-nodes";
@@ -37,7 +38,10 @@ final class DeadNodeLease {
   private static final Logger log = LoggerFactory.getLogger(DeadNodeLease.class);
   private static final String PREFIX = "dead-nodes.herald.io/";
 
-  /** After this time, the EndpointSlices reflect the marked pods. */
+  /**
+   * How long a dead node's entry in the Lease is valid. After this time, the entry is no longer
+   * needed, because the EndpointSlices show that the node's pods are not ready.
+   */
   private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
   private final ApiConnection connection;
@@ -46,7 +50,10 @@ final class DeadNodeLease {
   private final String node;
   private final String key;
 
-  /** Manages the entry that the speaker on {@code self} writes about {@code node}. */
+  /**
+   * Creates an accessor for one annotation of the Lease: the one in which the speaker on the node
+   * {@code self} declares {@code node} dead.
+   */
   DeadNodeLease(
       ApiConnection connection,
       UrgentRequests requests,
@@ -57,14 +64,16 @@ final class DeadNodeLease {
     this.requests = requests;
     this.node = node;
     leases = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
-    // A node name can be too long for an annotation key.
+    // Use a hash of the two node names as the annotation key, because a node name can be too long
+    // for a key.
     key = PREFIX + UUID.nameUUIDFromBytes((self + " " + node).getBytes(StandardCharsets.UTF_8));
   }
 
   /**
-   * Adds the entry, and returns the nodes of all current entries.
+   * Records in the Lease that the node is dead, and returns all nodes that any speaker has
+   * currently recorded there. If the server refuses the write, returns only this instance's node.
    *
-   * @throws ApiException if another attempt may succeed
+   * @throws ApiException if the server is unreachable or busy, so that another attempt may succeed
    */
   Set<String> add(Instant now) throws ApiException {
     JsonObject lease;
@@ -75,10 +84,13 @@ final class DeadNodeLease {
       if (problem.isTransient()) {
         throw e;
       }
-      // The Role of an earlier release does not allow it.
+      // Continue without the other speakers' entries. The likely cause is the RBAC Role of an
+      // earlier release, which does not allow writing this Lease.
       log.atWarn()
           .addKeyValue("reason", problem.message())
-          .log("cannot write the Lease {}; apply this release's Role", NAME);
+          .log(
+              "cannot write the Lease {}; apply the Role herald-speaker from this release's manifests",
+              NAME);
       return Set.of(node);
     }
     Map<String, String> entries =
@@ -103,7 +115,10 @@ final class DeadNodeLease {
     }
   }
 
-  /** Removes the entry. If that fails, it expires. */
+  /**
+   * Removes this speaker's entry for the node from the Lease. A failure is ignored, because the
+   * entry expires after a minute anyway.
+   */
   void remove() {
     remove(List.of(key));
   }

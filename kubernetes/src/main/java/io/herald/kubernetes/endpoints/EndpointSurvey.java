@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Collects the serving pods of one node, and the other nodes that serve the same Services. It
- * processes one slice at a time, so that a large cluster's slices are never all in memory.
+ * Collects from the EndpointSlices the serving pods of one node, and the other nodes that have
+ * serving pods for the same Services. It processes one slice at a time, so that a large cluster's
+ * slices are never all in memory.
  */
 final class EndpointSurvey {
   private static final String SERVICE_NAME = "kubernetes.io/service-name";
@@ -96,7 +97,10 @@ final class EndpointSurvey {
         Json.text(target, "uid"));
   }
 
-  /** A missing condition means true. */
+  /**
+   * Returns whether an endpoint's conditions {@code ready} and {@code serving} are both true. A
+   * missing condition counts as true.
+   */
   private static boolean isServing(JsonObject conditions) {
     return !Json.text(conditions, "ready").equals("false")
         && !Json.text(conditions, "serving").equals("false");
@@ -107,7 +111,10 @@ final class EndpointSurvey {
     return (int) proxied().count();
   }
 
-  /** Skips pods that are only in headless Services, whose clients choose a pod themselves. */
+  /**
+   * Returns the node's serving pods to which kube-proxy sends connections. Pods that are only in
+   * headless Services are skipped, because their clients choose a pod themselves.
+   */
   private Stream<ObjectRef> proxied() {
     return pods.keySet().stream().filter(pod -> !headless.containsAll(pods.get(pod)));
   }
@@ -118,13 +125,16 @@ final class EndpointSurvey {
   }
 
   /**
-   * Returns the pods that no Service depends on, the most urgent first: those behind announced
-   * addresses, then DNS servers, which every client in the cluster uses.
+   * Returns the node's pods that can be marked as not ready, because each of their Services has a
+   * serving endpoint on a live node. The most urgent come first: those behind addresses that Herald
+   * announces, and then DNS servers, which every client in the cluster uses.
    *
-   * <p>A pod with its own DNS name is included only if it is behind an announced address, because
-   * resolvers cache a missing name for longer than a false verdict lasts.
+   * <p>A pod with its own DNS name in a headless Service is included only if it is behind an
+   * announced address. If the node was declared dead by mistake, resolvers would cache the missing
+   * name for longer than it takes to correct the mistake.
    *
    * @param silent the unreachable nodes, whose pods do not count as serving
+   * @param announced the Services whose addresses Herald announces
    */
   List<ObjectRef> expendable(Set<String> silent, Set<ServiceKey> announced) {
     return proxied()

@@ -5,9 +5,11 @@ import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 
 /**
- * Chooses the timeouts of the idempotent requests about one dead node. They are short at first,
- * because the node may have run an API server or etcd's leader. Once that was not enough, the
- * server counts as slow, and that request and all later ones get the usual timeout. Thread-safe.
+ * Sends the idempotent requests that mark one dead node's pods, and chooses their timeouts. The
+ * timeout is 3 s at first, because the dead node may have run an API server or the etcd leader, in
+ * which case a retry succeeds sooner than waiting. After a request gets no response or a 429, the
+ * server counts as slow: that request is sent again, and it and all later ones get 30 s.
+ * Thread-safe.
  */
 final class UrgentRequests {
 

@@ -6,14 +6,17 @@ import io.herald.kubernetes.client.ApiProblem;
 enum WriteRejection {
   /** Herald's admission policy denied the write. It also denies writes that change nothing. */
   BY_POLICY,
-  /** The account may not patch pods/status. */
+  /** Herald's service account lacks the RBAC permission to patch {@code pods/status}. */
   NO_PERMISSION,
   /** The pod was deleted, or another pod has its name. */
   POD_IS_GONE,
-  /** There is another cause, such as another policy or a webhook. */
+  /** The write failed for any other reason, such as another admission policy or a webhook. */
   OTHER;
 
-  /** Classifies by message, because webhooks and policies can return any status code. */
+  /**
+   * Classifies a failed write to a pod's status. The server's message is examined as well as the
+   * status code, because webhooks and admission policies can return any code.
+   */
   static WriteRejection of(ApiProblem problem) {
     String message = problem.message();
     return switch (problem.kind()) {

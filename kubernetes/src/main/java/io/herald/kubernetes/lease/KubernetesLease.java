@@ -28,39 +28,51 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Leader election on a Kubernetes Lease. An instance runs on one thread and acquires the Lease at
- * most once.
+ * Elects the one allocator that may write, using a Kubernetes Lease. An instance runs on one thread
+ * and acquires the Lease at most once.
  *
- * <p><b>Never two holders.</b> No other machine's clock is trusted. The holder counts from the
- * moment it <em>sent</em> its last successful renewal, and stops a safety margin before the Lease
- * expires, even if the API server does not answer. Other candidates count from the moment they
- * <em>saw</em> the Lease change, and acquire it when it has not changed for its whole duration.
- * Every write carries a resource version, so only one of two concurrent attempts succeeds.
+ * <p><b>There are never two holders.</b> No process relies on another machine's clock. The holder
+ * counts from the moment it <em>sent</em> its last successful renewal, and stops writing a safety
+ * margin before the Lease expires, even if the API server does not answer. The other candidates
+ * count from the moment they <em>saw</em> the Lease change, and acquire it when it has not changed
+ * for its whole duration. Every write carries a resource version, so only one of two concurrent
+ * attempts succeeds.
  *
- * <p><b>Late renewals.</b> A holder whose renewals fail stops writing in time, but keeps trying to
- * renew. If a renewal then succeeds, no other process has held the Lease, so the term continues.
- * Otherwise an overloaded API server would have to list every object again after each delay.
+ * <p><b>A late renewal keeps the Lease.</b> A holder whose renewals fail stops writing in time, but
+ * keeps trying to renew. If a renewal then succeeds, no other process has held the Lease in
+ * between, so the holder continues. Otherwise each delay would start a new allocator, which would
+ * list every object again on an API server that is already overloaded.
  *
- * <p><b>Terms.</b> Each acquisition, even by the previous holder, increments {@code
- * leaseTransitions}, so that no term number is used twice. Old numbers come back if etcd is
- * restored or the Lease is deleted; the allocator then calls {@link #raiseTermAbove}.
+ * <p><b>Each period of holding the Lease has a number, its term.</b> Every acquisition, even by the
+ * previous holder, increments {@code spec.leaseTransitions}, so that no term is used twice. That
+ * field falls back to an old value if etcd is restored or the Lease is deleted. The allocator then
+ * calls {@link #raiseTermAbove}.
  *
- * <p><b>Without writes.</b> Reading the Lease is enough to see whether another process renews it. A
- * holder that seemed overdue and then renewed is slow, so from then on holders get the whole
- * duration before the Lease counts as {@linkplain #isUncontested uncontested}.
+ * <p><b>Reading the Lease shows whether another process is active.</b> The Lease is {@linkplain
+ * #isUncontested uncontested} as soon as its holder has missed a renewal, which lets an allocator
+ * choose owners even while writes fail. If a holder renews the Lease after seeming overdue, it was
+ * only slow. From then on, the Lease counts as uncontested only after it has been unchanged for its
+ * whole duration.
  *
- * <p><b>Single use.</b> A process that finds its own identity in the Lease acquires it at once,
- * because the entry is from its previous run. That run must have ended, so an instance that has
- * lost the Lease never acquires it again, and a new instance must be created.
+ * <p><b>An instance is used once.</b> A process that finds its own identity in the Lease acquires
+ * it at once, because its previous run wrote that identity. This is safe only if that run has
+ * ended. So an instance that has lost the Lease never acquires it again, and a new instance must be
+ * created.
  */
 public final class KubernetesLease implements AllocatorLease {
 
   private static final Logger log = LoggerFactory.getLogger(KubernetesLease.class);
 
-  /** This is longer than a transient failure lasts. */
+  /**
+   * How long the API server must keep refusing to return the Lease before {@link #problem} reports
+   * that. The time is longer than a transient failure lasts.
+   */
   private static final Duration PROBLEM_TIMEOUT = Duration.ofSeconds(30);
 
-  /** How long {@link #close} waits for the thread, and for a server that may be down. */
+  /**
+   * How long {@link #close} waits for the Lease's thread to end, and then for the Lease to be read
+   * before it is released. The time is short because the server may be down.
+   */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final LeaseSettings settings;
@@ -70,7 +82,10 @@ public final class KubernetesLease implements AllocatorLease {
   private final LeaseObject lease;
   private final Loop loop = new Loop("herald-lease", this::round);
 
-  /** Only the Lease's thread changes it, except that any thread may finish it. */
+  /**
+   * This process's state in the election. Only the Lease's thread changes it, except that {@link
+   * #close} and {@link #abandon} set it to {@link Finished} from any thread.
+   */
   private final AtomicReference<LeaseState> state =
       new AtomicReference<>(
           new LeaseState.Starting(
@@ -80,7 +95,10 @@ public final class KubernetesLease implements AllocatorLease {
   private volatile String inheritedNote = "";
   private volatile @Nullable String note;
 
-  /** The term's number must be above this. */
+  /**
+   * The argument of the last {@link #raiseTermAbove}. The next write of the Lease sets {@code
+   * spec.leaseTransitions} to a higher number than this.
+   */
   private volatile long termFloor;
 
   public KubernetesLease(ApiConnection connection, KubernetesSettings settings) {
@@ -143,17 +161,27 @@ public final class KubernetesLease implements AllocatorLease {
     return state.get() instanceof Holding held ? held.nanosLeft() : 0;
   }
 
-  /** Returns whether {@link #contend} was called. From then on only the holder may write. */
+  /**
+   * Returns whether {@link #contend} was called. From then on, this process may write statuses only
+   * while it holds the Lease.
+   */
   public boolean isContending() {
     return listener != null;
   }
 
-  /** Returns the note that the previous holder {@linkplain #leave left}, which may be empty. */
+  /**
+   * Returns where the previous allocator's configuration came from, custom resources or the
+   * ConfigMap, as recorded in an annotation of the Lease. Returns an empty string if that is not
+   * known.
+   */
   public String inheritedNote() {
     return inheritedNote;
   }
 
-  /** Sets a note for the next holder. It is written with the next renewal. */
+  /**
+   * Records for the next allocator where the configuration comes from, custom resources or the
+   * ConfigMap. The next renewal writes the text to an annotation of the Lease.
+   */
   public void leave(String text) {
     note = text;
   }
@@ -163,34 +191,41 @@ public final class KubernetesLease implements AllocatorLease {
    * persistent refusal. The text is empty if there is no such problem.
    */
   public String problem() {
-    LeaseState now = state.get();
-    if (now instanceof Finished finished) {
+    LeaseState current = state.get();
+    if (current instanceof Finished finished) {
       return finished.problem();
-    } else if (now instanceof Refused refused
+    } else if (current instanceof Refused refused
         && System.nanoTime() - refused.since() >= PROBLEM_TIMEOUT.toNanos()) {
-      return "the API refuses the Lease " + lease + ": " + refused.reason();
+      return "the API server refuses to let Herald read the Lease "
+          + lease
+          + ": "
+          + refused.reason();
     }
     return loop.problem(PROBLEM_TIMEOUT.plus(times.maxSilence()));
   }
 
-  /** Returns whether the API does not let this process read the Lease. */
+  /**
+   * Returns whether the API server refused the last attempt to read the Lease, typically because a
+   * permission is missing.
+   */
   public boolean isForbidden() {
     return state.get() instanceof Refused;
   }
 
   private void round(Progress progress) {
-    LeaseState now = state.get();
-    if (now instanceof Finished) {
+    LeaseState current = state.get();
+    if (current instanceof Finished) {
       loop.close();
       return;
     }
     try {
-      Step step = step(now);
-      moveTo(now, step.next());
+      Step step = step(current);
+      moveTo(current, step.next());
       progress.markIdle();
       pause(step.pause());
     } catch (RuntimeException | Error e) {
-      // A failing listener or a malformed object must not stop the renewals silently.
+      // Give up the Lease and tell the listener. Otherwise an exception from the listener or from a
+      // malformed Lease could stop the renewals without the allocator noticing.
       if (state.get() instanceof Holding held) {
         moveTo(held, new Finished("internal error: " + e, "renewing the Lease failed: " + e));
       }
@@ -198,16 +233,20 @@ public final class KubernetesLease implements AllocatorLease {
     }
   }
 
-  private Step step(LeaseState now) {
-    if (now instanceof Holding held) {
+  private Step step(LeaseState current) {
+    if (current instanceof Holding held) {
       return steps.renew(held, termFloor, note);
     }
-    return now instanceof Acquiring free
+    return current instanceof Acquiring free
         ? steps.acquire(free, termFloor)
-        : steps.poll((Candidate) now);
+        : steps.poll((Candidate) current);
   }
 
-  /** Changes the state and tells the listener, unless the instance was closed in the meantime. */
+  /**
+   * Moves to the state {@code next}, logs the change, and notifies the listener if the Lease was
+   * acquired, was lost or became uncontested. The state stays as it is if this instance was closed
+   * in the meantime.
+   */
   private void moveTo(LeaseState before, LeaseState next) {
     if (next instanceof Candidate candidate && candidate.observed().view().seen() != null) {
       inheritedNote = candidate.observed().view().seen().note();
@@ -256,11 +295,15 @@ public final class KubernetesLease implements AllocatorLease {
     } else if (next instanceof Unreachable unreachable && !(before instanceof Unreachable)) {
       logReason(log.atWarn(), unreachable.reason(), "cannot determine who holds the Lease");
     } else if (next instanceof Refused refused && !(before instanceof Refused)) {
-      logReason(log.atError(), refused.reason(), "the API refuses the Lease");
+      logReason(
+          log.atError(), refused.reason(), "the API server refuses to let Herald read the Lease");
     }
   }
 
-  /** Returns early on {@link #close} or {@link #raiseTermAbove}. An extra poll is harmless. */
+  /**
+   * Waits until the next request for the Lease is due. {@link #close} and {@link #raiseTermAbove}
+   * end the wait early. A spurious wake-up is harmless, since it only causes an extra request.
+   */
   private static void pause(long millis) {
     LockSupport.parkNanos(millis * 1_000_000);
     if (Thread.interrupted()) {
@@ -268,9 +311,13 @@ public final class KubernetesLease implements AllocatorLease {
     }
   }
 
-  /** Leaves the election for good, and returns the last state. */
+  /**
+   * Withdraws from the election permanently, and returns the state that this process had until
+   * then.
+   */
   private LeaseState finish() {
-    return state.getAndUpdate(now -> now instanceof Finished ? now : new Finished("closed", ""));
+    return state.getAndUpdate(
+        current -> current instanceof Finished ? current : new Finished("closed", ""));
   }
 
   private void logReason(LoggingEventBuilder line, String reason, String message) {
@@ -285,13 +332,20 @@ public final class KubernetesLease implements AllocatorLease {
     }
   }
 
-  /** Stops without releasing the Lease, so that others must wait until it expires. */
+  /**
+   * Stops renewing the Lease without releasing it, so that other processes must wait until it
+   * expires. Use this instead of {@link #close} if the server may still apply one of this process's
+   * writes.
+   */
   public void abandon() {
     finish();
     end();
   }
 
-  /** Stops the thread, and returns whether it ended with no request in flight. */
+  /**
+   * Stops the Lease's thread, and returns whether it ended in time. If it did not, one of its
+   * requests may still be in flight.
+   */
   private boolean end() {
     loop.close();
     return loop.join(closeTimeout);
@@ -299,9 +353,9 @@ public final class KubernetesLease implements AllocatorLease {
 
   private void release(Holding last) {
     try {
-      LeaseRecord now = lease.get(closeTimeout);
-      if (now.holder().equals(settings.identity()) && now.transitions() == last.term()) {
-        lease.replace(now.released(Instant.now()), times.timeout());
+      LeaseRecord current = lease.get(closeTimeout);
+      if (current.holder().equals(settings.identity()) && current.transitions() == last.term()) {
+        lease.replace(current.released(Instant.now()), times.timeout());
         log.atInfo()
             .addKeyValue("lease", lease)
             .addKeyValue("term", last.term())

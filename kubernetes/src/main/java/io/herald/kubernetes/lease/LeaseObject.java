@@ -38,7 +38,10 @@ final class LeaseObject {
     return write("POST", collection, object, timeout);
   }
 
-  /** Fails with a conflict if the Lease has changed since {@code object} was read. */
+  /**
+   * Overwrites the Lease on the server and returns the stored result. The request fails with a
+   * conflict (409) if the Lease has changed since {@code object} was read.
+   */
   LeaseRecord replace(LeaseRecord object, Duration timeout) throws ApiException {
     return write("PUT", collection + "/" + name, object, timeout);
   }

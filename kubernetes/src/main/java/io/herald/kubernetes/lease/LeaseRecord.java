@@ -12,16 +12,22 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.stream.Stream;
 
-/** A Lease object as JSON. Changes are made on copies, which preserves unknown fields. */
+/**
+ * A Kubernetes Lease object as JSON. Each change returns a modified copy of the whole JSON, so that
+ * fields unknown to Herald are preserved.
+ */
 record LeaseRecord(JsonObject object) {
 
-  /** The API accepts exactly six digits after the decimal point. */
+  /**
+   * The format of the Lease's timestamps. The API server requires exactly six digits after the
+   * decimal point.
+   */
   private static final DateTimeFormatter MICRO_TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'").withZone(ZoneOffset.UTC);
 
   private static final String NOTE = "herald.io/configuration-source";
 
-  /** Returns an object that does not exist on the server yet. */
+  /** Returns a Lease without a holder, for use when none exists on the server yet. */
   static LeaseRecord fresh(String namespace, String name) {
     return new LeaseRecord(
         Json.object(
@@ -35,7 +41,11 @@ record LeaseRecord(JsonObject object) {
     return text("holderIdentity");
   }
 
-  /** Returns how often the Lease was acquired, or 0 if the number is not a valid term. */
+  /**
+   * Returns {@code spec.leaseTransitions}, which grows with each acquisition and serves as the
+   * holder's term number. Returns 0 if the field is missing, malformed, or higher than the highest
+   * term that a plan can carry.
+   */
   long transitions() {
     long number = number("leaseTransitions");
     return number <= PlanVersion.LAST_TERM ? number : 0;
@@ -45,12 +55,19 @@ record LeaseRecord(JsonObject object) {
     return Duration.ofSeconds(number("leaseDurationSeconds"));
   }
 
-  /** The value is only compared for changes, so the holder's clock does not matter. */
+  /**
+   * Returns {@code spec.renewTime} as text. It is only compared with an earlier value to detect a
+   * renewal, so the holder's clock need not be right.
+   */
   String renewTime() {
     return text("renewTime");
   }
 
-  /** Returns the previous holder's note for the next one, which may be empty. */
+  /**
+   * Returns the annotation {@code herald.io/configuration-source}, or an empty string. With it, an
+   * allocator tells the next one whether its configuration came from custom resources or from the
+   * ConfigMap.
+   */
   String note() {
     return Json.text(annotations(object), NOTE);
   }

@@ -2,13 +2,21 @@ package io.herald.kubernetes.lease;
 
 import io.herald.kubernetes.client.KubernetesSettings.LeaseSettings;
 
-/** The states of one process in the election. Times are those of {@link System#nanoTime}. */
+/**
+ * The state of one process in the election for the allocator's Lease. All points in time are values
+ * of {@link System#nanoTime}.
+ */
 sealed interface LeaseState {
 
-  /** The next state, and the milliseconds until its request. */
+  /**
+   * The outcome of one step in the election.
+   *
+   * @param next the state that this process enters
+   * @param pause the milliseconds to wait before the next request for the Lease
+   */
   record Step(LeaseState next, long pause) {}
 
-  /** A state before the Lease is held. */
+  /** A state in which this process has not acquired the Lease yet. */
   sealed interface Candidate extends LeaseState {
     Observed observed();
   }
@@ -16,27 +24,39 @@ sealed interface LeaseState {
   /** Another process holds the Lease. */
   record Waiting(Observed observed, String holder) implements Candidate {}
 
-  /** The Lease is free, and is written next. */
+  /**
+   * The Lease is free, so the next request tries to acquire it.
+   *
+   * @param record the Lease as it was last read
+   * @param exists false if the Lease has to be created
+   */
   record Acquiring(Observed observed, LeaseRecord record, boolean exists) implements Candidate {}
 
-  /** The API does not answer, so the holder is unknown. */
+  /** The API server is unreachable or overloaded, so the Lease's holder is unknown. */
   record Unreachable(Observed observed, String reason) implements Candidate {}
 
-  /** The Lease was free, but the write failed or another process was faster. */
+  /** The Lease was free, but the write to acquire it failed or another process was faster. */
   record NotAcquired(Observed observed) implements Candidate {}
 
   /** The Lease has not been read yet. */
   record Starting(Observed observed) implements Candidate {}
 
-  /** The API does not let this process read the Lease. */
+  /**
+   * The API server has refused to return the Lease since the time {@code since}, typically because
+   * a permission is missing.
+   */
   record Refused(Observed observed, String reason, long since) implements Candidate {}
 
   /**
-   * The Lease is being renewed.
+   * This process has acquired the Lease and keeps renewing it.
    *
-   * @param until when this process must stop writing, unless a renewal succeeds
+   * @param term the number under which the Lease is held, as written to {@code
+   *     spec.leaseTransitions}
+   * @param until the time from which this process may start no more writes, unless a renewal
+   *     succeeds
+   * @param lastAnswer when the Lease was last read or written successfully
    * @param failure why the last request failed, or an empty string
-   * @param lapsed whether it was logged that {@code until} has passed
+   * @param lapsed whether the warning that {@code until} has passed was already logged
    */
   record Holding(
       LeaseRecord record, long term, long until, long lastAnswer, String failure, boolean lapsed)
@@ -63,15 +83,20 @@ sealed interface LeaseState {
   }
 
   /**
-   * The Lease was lost or closed, and is never held again. {@code problem} describes an internal
-   * error, if there was one.
+   * The final state: the Lease was lost, or this process has withdrawn from the election.
+   *
+   * @param problem describes the internal error that caused this state, or is empty
    */
   record Finished(String reason, String problem) implements LeaseState {}
 
   /**
-   * What a candidate has learned from reading the Lease.
+   * The results of a candidate's reads of the Lease.
    *
-   * @param holderIsSlow whether a holder has renewed after it seemed overdue
+   * @param highestTerm the highest {@code spec.leaseTransitions} that was read
+   * @param lastAnswer when the Lease was last read successfully
+   * @param holderIsSlow whether a holder has ever renewed the Lease after its renewal seemed
+   *     overdue
+   * @param uncontested whether no other process appears to be renewing the Lease
    */
   record Observed(
       LeaseView view,
@@ -93,12 +118,20 @@ sealed interface LeaseState {
       return new Observed(view, highestTerm, lastAnswer, holderIsSlow, false);
     }
 
-    /** Counts from the last read, so that time without an answer is not held against the holder. */
+    /**
+     * Returns how long it takes until the Lease may be acquired, if it stays unchanged. Only the
+     * time up to the last successful read counts as elapsed, because the holder may have renewed
+     * the Lease since then.
+     */
     long nanosUntilFree(LeaseSettings settings) {
       return view.nanosToWait(settings.identity(), settings.duration(), lastAnswer);
     }
 
-    /** Returns when an unchanged Lease becomes uncontested, or else free. */
+    /**
+     * Returns how long it takes until an unchanged Lease should be read again: until the holder's
+     * renewal is overdue, or until the Lease may be acquired if the renewal is already overdue or
+     * holders are known to be slow.
+     */
     long nanosUntilChange(LeaseSettings settings) {
       return uncontested || holderIsSlow
           ? nanosUntilFree(settings)

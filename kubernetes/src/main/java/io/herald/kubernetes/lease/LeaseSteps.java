@@ -20,8 +20,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the request of each {@link LeaseState}, and returns the next state. It has no state of its
- * own.
+ * The transitions of the election for the Lease. Depending on the current {@link LeaseState}, a
+ * method reads, acquires or renews the Lease, and returns the next state. This class has no mutable
+ * state.
  */
 final class LeaseSteps {
 
@@ -76,7 +77,8 @@ final class LeaseSteps {
           term,
           sent);
     } catch (ApiException e) {
-      // The connection's WriteHealth reports the cause. It is no reason to restart the allocator.
+      // Go back to reading the Lease. A failed write is not treated as a reason to restart the
+      // allocator, and WriteHealth already reports its cause.
       return new Step(new LeaseState.NotAcquired(state.observed()), untilRetry(ApiProblem.of(e)));
     }
   }
@@ -104,8 +106,9 @@ final class LeaseSteps {
   }
 
   /**
-   * The tenure and the pause count from the request, so on a slow server one renewal follows the
-   * other at once.
+   * Returns the state after a successful acquisition or renewal. Both the deadline for writes and
+   * the pause until the next renewal count from {@code sent}, the time at which the request was
+   * sent. On a slow server, one renewal therefore follows the other without a pause.
    */
   private Step hold(LeaseRecord record, long term, long sent) {
     long now = System.nanoTime();
@@ -122,16 +125,23 @@ final class LeaseSteps {
     } else if (problem.kind() == ApiProblem.Kind.CONFLICT) {
       return checkHolder(state, attemptedTerm);
     } else if (untilEnd <= 0) {
-      // A webhook may refuse the write before the server notices that the Lease has changed.
+      // The deadline for renewing has passed, so read the Lease to see whether another process has
+      // taken it. The failed write does not show that, because a webhook may refuse it before the
+      // server checks for a conflict.
       return new Step(checkHolder(state, attemptedTerm).next(), untilRetry(problem));
     }
-    // Without an answer, retry soon: that uses a new connection, perhaps to another server.
+    // Retry sooner if there was no response, because the retry uses a new connection, which may
+    // reach another API server.
     long pause = problem.kind() == ApiProblem.Kind.UNREACHABLE ? interval / 10 : interval / 2;
     return new Step(
         state, Math.min(untilEnd, Math.max(pause, Math.min(retryAfter(problem), untilEnd / 2))));
   }
 
-  /** Reads the Lease, which may have been edited, taken, or renewed by a request that timed out. */
+  /**
+   * Reads the Lease after a failed renewal to find out whether this process still holds it. The
+   * Lease may have been taken by another process, edited, or renewed by an earlier request whose
+   * response was lost.
+   */
   private Step checkHolder(Holding state, long attemptedTerm) {
     try {
       LeaseRecord found = lease.find(times.timeout()).orElse(null);
@@ -143,7 +153,10 @@ final class LeaseSteps {
               && (found.transitions() == state.term() || found.transitions() == attemptedTerm);
       return ours
           ? new Step(state.reread(found), 0)
-          : lose("it was taken by " + (found.holder().isEmpty() ? "nobody" : found.holder()));
+          : lose(
+              found.holder().isEmpty()
+                  ? "its holder was cleared"
+                  : "it was taken by " + found.holder());
     } catch (ApiException e) {
       return new Step(state.failed(describe(ApiProblem.of(e))), interval / 10);
     }

@@ -5,40 +5,57 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
-/** The timeouts that follow from the Lease's settings. The comments name the defaults. Pure. */
+/** Derives the timeouts of the election from the Lease's settings. */
 record LeaseTimes(LeaseSettings settings) {
-  /** A short Lease does not make the API server any faster. */
+  /**
+   * The lower bound for the timeout of a request. Timeouts shrink with the Lease's duration, but
+   * the API server is no faster for a short Lease.
+   */
   private static final Duration MIN_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The time that a write may need to reach the server, which then enforces its timeout. */
+  /**
+   * The time allowed for a write to reach the API server. A write must time out this long before
+   * the Lease can expire, because the server counts the timeout only from the write's arrival.
+   */
   private static final Duration TRANSIT = Duration.ofSeconds(1);
 
-  /** How long the Lease is held after a successful renewal was sent: 10 s. */
+  /**
+   * Returns how long the holder may start writes after it sent a successful renewal: 10 s by
+   * default.
+   */
   Duration tenure() {
     return settings.duration().minus(settings.margin());
   }
 
-  /** How long a write that started in time may continue after the tenure: 4 s. */
+  /**
+   * Returns how long a write may continue after the holder has stopped starting new ones for lack
+   * of a renewal: 4 s by default.
+   */
   Duration writeGrace() {
     return longer(settings.margin().minus(TRANSIT), Duration.ZERO);
   }
 
-  /** The timeout of a read or a renewal, which leaves time for a second attempt: 6 s. */
+  /**
+   * Returns the timeout for reading or renewing the Lease: 6 s by default. It leaves time for a
+   * second attempt before the holder must stop writing.
+   */
   Duration timeout() {
     return longer(tenure().multipliedBy(3).dividedBy(5), MIN_TIMEOUT);
   }
 
   /**
-   * The timeout of a write that no tenure limits: 15 s. It outlasts the default timeout of an
-   * admission webhook, so that the server's own explanation arrives.
+   * Returns the timeout for acquiring the Lease, and for renewing it after a failed attempt: 15 s
+   * by default. That is longer than the default timeout of an admission webhook, so if a webhook
+   * hangs, the server's own error message arrives in time.
    */
   Duration longTimeout() {
     return longer(settings.duration(), MIN_TIMEOUT);
   }
 
   /**
-   * How long a holder waits for any answer before it gives up its term: 35 s. By then the
-   * connection itself may be at fault, for example because the server's certificate was replaced.
+   * Returns how long a holder may go without a successful read or write of the Lease before it
+   * gives the Lease up: 35 s by default. By then the connection itself may be at fault, for example
+   * because the server's certificate was replaced, so a new one is needed.
    */
   Duration maxSilence() {
     return settings.duration().multipliedBy(2).plusSeconds(5);

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 record LeaseView(@Nullable LeaseRecord seen, long since) {
   static final LeaseView NONE = new LeaseView(null, 0);
 
-  /** A renewal is overdue after 1.3 intervals. Up to 0.1 of that is the holder's own jitter. */
+  /**
+   * The time after which the holder's renewal is overdue, in tenths of the renewal interval. Up to
+   * one of the three extra tenths is the random jitter that the holder adds.
+   */
   private static final int OVERDUE_TENTHS = 13;
 
   LeaseView observe(LeaseRecord record, long now) {
@@ -24,7 +27,8 @@ record LeaseView(@Nullable LeaseRecord seen, long since) {
   /**
    * Returns how long to wait before acquiring the Lease. Zero or less means no wait.
    *
-   * @param identity the candidate; if it is the holder, the entry is from its previous run
+   * @param identity the candidate's identity. If the Lease already names it as the holder, the
+   *     candidate's previous run wrote that, and there is no wait
    * @param own the Lease duration that the candidate would write
    */
   long nanosToWait(String identity, Duration own, long now) {
@@ -35,14 +39,16 @@ record LeaseView(@Nullable LeaseRecord seen, long since) {
     if (record.holder().isEmpty() || record.holder().equals(identity)) {
       return 0;
     }
-    // Wait for the holder's Lease duration, but never less than our own.
+    // Wait for the duration that the holder wrote into the Lease, but at least for this process's
+    // own Lease duration.
     long duration = Math.max(record.duration().toNanos(), own.toNanos());
     return duration - (now - since);
   }
 
   /**
-   * Returns how long to wait until the holder has missed a renewal. Zero or less means no wait.
-   * This is much sooner than {@link #nanosToWait}, and proves nothing: the holder may only be slow.
+   * Returns how long it takes until the holder has missed a renewal, or zero or less if it already
+   * has. That happens much sooner than {@link #nanosToWait} ends, and does not permit acquiring the
+   * Lease, because the holder may only be slow.
    */
   long nanosUntilOverdue(LeaseSettings own, long now) {
     long overdue = own.renewInterval().toNanos() / 10 * OVERDUE_TENTHS - (now - since);

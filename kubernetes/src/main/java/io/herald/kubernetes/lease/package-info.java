@@ -1,16 +1,19 @@
 /**
- * The Lease (coordination.k8s.io/v1) that lets a single allocator write. {@code KubernetesLease}
- * explains why there are never two holders.
+ * Leader election on a Lease (coordination.k8s.io/v1), so that only one allocator writes to the API
+ * server. {@code KubernetesLease} explains why there are never two holders.
  *
- * <p>The default durations are those of Kubernetes' own controllers. The API server prioritizes
- * their Leases, whereas Herald's requests share the queue of all service accounts. A FlowSchema
- * would fix that, but no version of its API is served by all releases from 1.25 on, and {@code
- * kubectl apply -k} fails on an unknown kind. So a term can resume after an overload.
+ * <p>The default durations are those of Kubernetes' own controllers. However, the API server gives
+ * priority to those controllers' Leases, whereas Herald's requests share a queue with all other
+ * service accounts. A FlowSchema would fix that, but Herald cannot ship one: no version of that API
+ * is served by all Kubernetes releases from 1.25 on, and {@code kubectl apply -k} fails on an
+ * unknown kind. Instead, a holder whose renewals were delayed by an overload keeps the Lease if no
+ * other process has taken it.
  *
- * <p>A write that {@code FencedWrites} could not stop in time cannot undo the next allocator's
- * writes, because the patch conflicts. It can give a Service an address that the next allocator has
- * given to another. Both statuses then show the address until the next pass gives one Service a new
- * one. The plan always has a single owner for the address.
+ * <p>In rare cases, the server applies an allocator's write after the Lease has passed to the next
+ * allocator. Such a write cannot undo the next allocator's writes, because its resource version
+ * conflicts. It can give a Service an address that the next allocator has given to another Service.
+ * Both statuses then show the address, until the next allocation pass gives one of the Services a
+ * new one. Even then, the plan has a single owner for the address.
  */
 @NullMarked
 package io.herald.kubernetes.lease;

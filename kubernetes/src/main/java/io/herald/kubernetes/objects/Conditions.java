@@ -16,7 +16,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes status conditions. A transition time changes only with the status. */
+/**
+ * Converts the {@code status.conditions} of custom resources from and to JSON. A condition's {@code
+ * lastTransitionTime} changes only when its {@code status} field does, for example from True to
+ * False.
+ */
 final class Conditions {
 
   private static final int MAX_MESSAGE_LENGTH = 8_000;
@@ -39,7 +43,12 @@ final class Conditions {
     return conditions;
   }
 
-  /** Returns the conditions as JSON. {@code before} is the status that they replace. */
+  /**
+   * Returns the conditions, which are given by type, as JSON.
+   *
+   * @param before the object's current {@code status}, from which each condition keeps its
+   *     transition time unless it changes between True and False
+   */
   static JsonArray write(Map<String, Condition> conditions, JsonObject before, Instant now) {
     Map<String, JsonObject> earlier = new TreeMap<>();
     Json.objects(before, "conditions")

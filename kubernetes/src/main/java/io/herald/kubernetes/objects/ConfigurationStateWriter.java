@@ -25,16 +25,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the ConfigurationState objects, and the conditions of custom resources with problems, up to
- * date. A new report is written at once. An unchanged one is compared with the server's objects
- * once a minute, which repairs deleted or edited objects. Thread-safe.
+ * Publishes the result of validating the configuration: in MetalLB's ConfigurationState objects,
+ * and as status conditions on the custom resources that have problems. A changed {@link
+ * ConfigurationReport} is written at once. An unchanged one is compared with the objects on the
+ * server at most once a minute, which repairs objects that were deleted or edited. Thread-safe.
  */
 public final class ConfigurationStateWriter implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ConfigurationStateWriter.class);
   private static final Selection NAME_AND_STATUS = Selection.of("metadata name", "status");
 
-  /** How long the objects on the server are assumed to be unchanged. */
+  /**
+   * How long the objects on the server are assumed to be unchanged after they were written. Until
+   * then, reporting the same result again causes no requests.
+   */
   static final Duration RESYNC_INTERVAL = Duration.ofMinutes(1);
 
   private final ApiConnection connection;
@@ -49,7 +53,10 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   private volatile @Nullable ConfigurationReport latest;
   private volatile @Nullable Written lastWritten;
 
-  /** The kinds that may have conditions. A previous allocator may have left some on any kind. */
+  /**
+   * The kinds of custom resources that may carry conditions written by Herald. At first these are
+   * all kinds, because a previous allocator may have left conditions on any of them.
+   */
   private Set<ResourceKind> withConditions = EnumSet.allOf(ResourceKind.class);
 
   private boolean conditionsForbidden;
@@ -65,8 +72,9 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   }
 
   /**
-   * Returns whether a previous allocator has written ConfigurationStates, which are deleted with
-   * Herald's CRDs. Blocks, and returns false if the request fails.
+   * Returns whether any ConfigurationState object exists, or false if the request fails. The
+   * objects are deleted together with Herald's CRDs, so if a previous allocator's objects are gone,
+   * the CRDs were deleted in the meantime. Blocks.
    */
   public boolean exist() {
     try {
@@ -79,7 +87,10 @@ public final class ConfigurationStateWriter implements AutoCloseable {
     }
   }
 
-  /** Records in the background that this node is now the allocator. */
+  /**
+   * Schedules a write that names this node as the allocator's node in the ConfigurationState {@code
+   * controller}, and returns at once.
+   */
   public void begin() {
     begins = true;
     loop.wake();
@@ -122,7 +133,11 @@ public final class ConfigurationStateWriter implements AutoCloseable {
     lastWritten = new Written(report, System.nanoTime());
   }
 
-  /** Lists only kinds that have or had a condition, so a valid configuration costs nothing. */
+  /**
+   * Updates the status conditions of custom resources to match {@code problems}, which are grouped
+   * by kind and object name. Only kinds that have or recently had a problem are listed, so a valid
+   * configuration causes no requests after the first time.
+   */
   private void writeConditions(Map<ResourceKind, Map<String, List<ConfigurationProblem>>> problems)
       throws ApiException, FenceClosedException, InterruptedException {
     Set<ResourceKind> kinds = EnumSet.noneOf(ResourceKind.class);
@@ -150,8 +165,9 @@ public final class ConfigurationStateWriter implements AutoCloseable {
   }
 
   /**
-   * The API server validates the whole object on a status update, so it may reject an object that
-   * predates one of its rules. Only that object is left without a condition.
+   * Patches the status conditions of one custom resource. The API server validates the whole object
+   * on a status update, so it may reject the patch if the object is older than a validation rule of
+   * its CRD. That is logged, and does not keep other objects from being written.
    */
   private void writeConditions(ResourceKind kind, ObjectConditions.Patch patch)
       throws ApiException, FenceClosedException, InterruptedException {
@@ -163,10 +179,14 @@ public final class ConfigurationStateWriter implements AutoCloseable {
             log.atWarn()
                 .addKeyValue("object", object)
                 .addKeyValue("reason", problem.message())
-                .log("the server rejected the condition of an object"));
+                .log("the API server rejected the condition that shows this object's problems"));
   }
 
-  /** A missing permission is not retried: events and ConfigurationStates report the same. */
+  /**
+   * Warns once that Herald may not write the conditions of custom resources. This does not count as
+   * a failure to retry, because events and ConfigurationState objects show the same configuration
+   * problems.
+   */
   private void logForbidden(ApiProblem problem) {
     if (!conditionsForbidden) {
       conditionsForbidden = true;

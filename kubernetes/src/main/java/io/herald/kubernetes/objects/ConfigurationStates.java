@@ -21,16 +21,20 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Computes the changes that make the ConfigurationState objects match a report. One object is
- * called {@code controller}, as with MetalLB, and the others {@code speaker-NODE}. The speakers
- * have the same result, because one allocator reads the configuration for all of them.
+ * Computes the writes that make MetalLB's ConfigurationState objects show the current configuration
+ * problems. As with MetalLB, one object is called {@code controller}, and each speaker has one
+ * called {@code speaker-NODE}. All speakers' objects show the same result, because the allocator
+ * reads the configuration for all of them.
  */
 final class ConfigurationStates {
 
   static final String COMPONENT = "metallb.io/component-type";
   static final String NODE = "metallb.io/node-name";
 
-  /** The condition whose message names the allocator's node. */
+  /**
+   * The type of the condition, in the ConfigurationState {@code controller}, whose message is the
+   * name of the allocator's node.
+   */
   static final String ALLOCATING = "allocating";
 
   private static final String CONTROLLER = "controller";
@@ -39,7 +43,10 @@ final class ConfigurationStates {
   private static final int MAX_NAME_LENGTH = 253;
   private static final int MAX_LABEL_LENGTH = 63;
 
-  /** MetalLB's controller does not read these kinds, so their errors leave it valid. */
+  /**
+   * The kinds whose errors do not make the ConfigurationState {@code controller} invalid, but only
+   * the speakers' objects. This matches MetalLB, whose controller does not read these kinds.
+   */
   private static final Set<String> SPEAKER_KINDS =
       Set.of("BGPPeer", "BGPAdvertisement", "BFDProfile", "L2Advertisement");
 
@@ -48,16 +55,24 @@ final class ConfigurationStates {
   sealed interface Change {
     String name();
 
-    /** Creates a missing object and then patches it, because a create drops the status. */
+    /**
+     * Creates a missing ConfigurationState and then patches its status, because the server ignores
+     * the status in a create request.
+     */
     record Create(String name, JsonObject object, JsonObject patch) implements Change {}
 
     record Patch(String name, JsonObject patch) implements Change {}
 
-    /** Deletes the object of a node that no longer exists. */
+    /** Deletes the ConfigurationState of a node that no longer exists. */
     record Delete(String name) implements Change {}
   }
 
-  /** Returns the changes that the objects need. {@code node} is the allocator's node. */
+  /**
+   * Returns the writes that make the {@code existing} ConfigurationState objects match {@code
+   * report}.
+   *
+   * @param node the allocator's node
+   */
   static List<Change> changes(
       ConfigurationReport report,
       String namespace,
@@ -108,8 +123,10 @@ final class ConfigurationStates {
   }
 
   /**
-   * Updates only the allocator's node, ahead of the first report, because an admission policy may
-   * allow only that node to write the status of a Service.
+   * Returns the patch that names {@code node} as the allocator's node in the ConfigurationState
+   * {@code controller}, or empty if that object is missing or already names it. A new allocator
+   * sends this patch before it has read the configuration, because an admission policy may allow
+   * only the named node to write the status of Services.
    */
   static Optional<Change> initialChange(String node, List<JsonObject> existing, Instant now) {
     return existing.stream()
@@ -180,7 +197,10 @@ final class ConfigurationStates {
             .toList());
   }
 
-  /** MetalLB calls a configuration without pools valid. */
+  /**
+   * Returns whether the problem makes a ConfigurationState invalid. The lack of any pool does not,
+   * because MetalLB reports such a configuration as valid.
+   */
   private static boolean isError(ConfigurationProblem problem) {
     return problem.isError() && !ConfigurationReader.isLackOfPools(problem);
   }

@@ -46,7 +46,9 @@ final class EventObject {
     return reference;
   }
 
-  /** Truncates to whole seconds, as the API server does. */
+  /**
+   * Formats a time for the Kubernetes API, truncated to whole seconds as the API server stores it.
+   */
   static String time(Instant when) {
     return when.truncatedTo(ChronoUnit.SECONDS).toString();
   }

@@ -7,12 +7,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Aggregates and rate-limits events. A repeated event only increments a count, and after a burst an
- * object gets one event every five minutes. Not thread-safe.
+ * Aggregates and rate-limits Kubernetes events. A repeated event only increments the count of the
+ * earlier Event object. After a burst of 25 events about the same object, that object gets one
+ * event every five minutes. Not thread-safe.
  */
 final class EventSeries {
 
-  /** An event that repeats within this time continues its series. */
+  /**
+   * An event that repeats within this time increments the count of the earlier Event object instead
+   * of creating a new one.
+   */
   static final Duration WINDOW = Duration.ofMinutes(10);
 
   static final int BURST = 25;
@@ -31,7 +35,10 @@ final class EventSeries {
     };
   }
 
-  /** Takes a token from the object's bucket, and returns whether there was one. */
+  /**
+   * Returns whether the rate limit allows this event. If so, one token is removed from the token
+   * bucket of the object that the event is about.
+   */
   boolean admit(Event event, long nanos) {
     Bucket bucket = buckets.computeIfAbsent(event.regarding().toString(), key -> new Bucket(nanos));
     return bucket.tryTakeToken(nanos);

@@ -34,14 +34,20 @@ public final class EventWriter implements AutoCloseable {
   private static final int MAX_MESSAGE_LENGTH = 1000;
   private static final int MAX_NAME_LENGTH = 230;
 
-  /** An event is delayed so that the more urgent change that it describes is written first. */
+  /**
+   * How long each event is delayed, so that the more urgent write that it describes, such as a
+   * Service's new address, reaches the server first.
+   */
   private static final Duration DELAY = Duration.ofMillis(200);
 
   private final ApiConnection connection;
   private final ThreadPoolExecutor thread = Threads.pool("herald-events", 1, QUEUE_SIZE);
   private final AtomicBoolean warned = new AtomicBoolean();
 
-  /** These fields are used only by the writer's thread. */
+  /**
+   * The recent events, for aggregation and rate limiting. Only the writer's thread uses this field
+   * and the two below it.
+   */
   private final EventSeries series = new EventSeries();
 
   private final PacedRequests requests = new PacedRequests();
@@ -124,7 +130,8 @@ public final class EventWriter implements AutoCloseable {
               connection.write(
                   "POST", path(event), object, ApiConnection.OBJECT, Timeouts.REQUEST));
     } catch (ApiException e) {
-      // A conflict means that an earlier attempt succeeded and its response was lost.
+      // Ignore a conflict. The event's name is unique, so a conflict means that an earlier attempt
+      // created the event and its response was lost.
       if (ApiProblem.of(e).kind() != ApiProblem.Kind.CONFLICT) {
         throw e;
       }
@@ -165,7 +172,10 @@ public final class EventWriter implements AutoCloseable {
     return "/api/v1/namespaces/" + namespace(event) + "/events";
   }
 
-  /** Events about cluster-scoped objects are stored in the namespace "default". */
+  /**
+   * Returns the namespace in which to store the event: that of the object that it is about, or
+   * {@code default} for a cluster-scoped object such as a Node.
+   */
   private static String namespace(Event event) {
     ObjectRef object = event.regarding();
     return object.namespace().isEmpty() ? "default" : object.namespace();
@@ -179,13 +189,13 @@ public final class EventWriter implements AutoCloseable {
         + Long.toHexString(lastStamp);
   }
 
-  /** Stops accepting events, and waits up to a second for the queued ones. */
+  /** Stops accepting events, and waits up to a second for the queued ones to be written. */
   @Override
   public void close() {
     close(Duration.ofSeconds(1));
   }
 
-  /** Stops accepting events, and waits up to {@code timeout} for the queued ones. */
+  /** Stops accepting events, and waits up to {@code timeout} for the queued ones to be written. */
   public void close(Duration timeout) {
     thread.shutdown();
     try {

@@ -13,13 +13,20 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Caches the objects of one kind by name, from a watch and from our own writes. Thread-safe. */
+/**
+ * Caches the objects of one kind by name. It combines the events of a watch with the results of
+ * this process's own writes, so that a write is not repeated while the watch lags behind.
+ * Thread-safe.
+ */
 final class ObjectCache<V> implements Sink<Stored<String, V>> {
 
   private final Runnable onChange;
   private final Map<String, Entry<V>> objects = new HashMap<>();
 
-  /** The UIDs of recently deleted objects. A response to an earlier write may still arrive. */
+  /**
+   * The UIDs of recently deleted objects. They keep a late response to an earlier write from
+   * putting a deleted object back into the cache.
+   */
   private final Set<String> deletedUids = Collections.newSetFromMap(new RecentUids());
 
   private boolean listed;
@@ -37,19 +44,26 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
   /**
    * A cached object.
    *
-   * @param seenVersion the last resource version from the watch; may be empty
-   * @param awaitedVersion the written version that the watch has not shown yet; may be empty
+   * @param seenVersion the last resource version that the watch delivered, or an empty string
+   * @param awaitedVersion the resource version of this process's last write, or an empty string
+   *     once the watch has delivered it. Until then, the watch's events are older and do not
+   *     replace {@code value}
    */
   private record Entry<V>(V value, String seenVersion, String awaitedVersion) {}
 
   /**
-   * @param onChange called after each change from the watch; must not block
+   * Creates an empty cache.
+   *
+   * @param onChange called after each change that the watch delivers; must not block
    */
   ObjectCache(Runnable onChange) {
     this.onChange = onChange;
   }
 
-  /** Returns empty until the objects have been listed, or while the CRD is missing. */
+  /**
+   * Returns the cached objects by name, or empty if they have not been listed yet or their CRD is
+   * missing.
+   */
   synchronized Optional<Map<String, V>> all() {
     if (!listed) {
       return Optional.empty();
@@ -59,7 +73,10 @@ final class ObjectCache<V> implements Sink<Stored<String, V>> {
     return Optional.of(all);
   }
 
-  /** Records a write before the watch delivers it. {@code answer} is the server's response. */
+  /**
+   * Caches a value that this process has just written, without waiting for the watch to deliver it.
+   * {@code answer} is the server's response to the write.
+   */
   synchronized void wrote(V value, JsonObject answer) {
     JsonObject metadata = answer.getAsJsonObject("metadata");
     String version = metadata.get("resourceVersion").getAsString();

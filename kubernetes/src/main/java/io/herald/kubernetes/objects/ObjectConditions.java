@@ -20,9 +20,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The conditions of custom resources with problems: {@code Valid} is {@code False} where there is
- * an error, {@code WarningsAbsent} where there is a warning. They are removed when the problem is
- * fixed, so that valid objects are never written.
+ * Computes the status conditions of custom resources that have configuration problems. An object
+ * with an error gets {@code Valid=False}, and one with a warning gets {@code WarningsAbsent=False}.
+ * When the problem is fixed, the condition is removed instead of being set to True, so an object
+ * that never had a problem is never written.
  */
 final class ObjectConditions {
 
@@ -31,7 +32,10 @@ final class ObjectConditions {
 
   private ObjectConditions() {}
 
-  /** Groups the problems by the kind and name of their object. */
+  /**
+   * Groups the problems by the kind and name of their object. Problems that do not concern a custom
+   * resource in {@code namespace} are omitted.
+   */
   static Map<ResourceKind, Map<String, List<ConfigurationProblem>>> byObject(
       Collection<ConfigurationProblem> problems, String namespace) {
     Map<ResourceKind, Map<String, List<ConfigurationProblem>>> found =
@@ -52,7 +56,10 @@ final class ObjectConditions {
 
   record Patch(String name, JsonObject patch) {}
 
-  /** Returns the patches for the objects of one kind, given their problems by object name. */
+  /**
+   * Returns a status patch for each of the {@code objects}, which are of one kind, whose conditions
+   * do not match its problems. {@code problems} is keyed by object name.
+   */
   static List<Patch> patches(
       Map<String, List<ConfigurationProblem>> problems, List<JsonObject> objects, Instant now) {
     List<Patch> patches = new ArrayList<>();

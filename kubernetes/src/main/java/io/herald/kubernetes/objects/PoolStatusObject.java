@@ -25,7 +25,10 @@ final class PoolStatusObject {
 
   private PoolStatusObject() {}
 
-  /** A missing or invalid field reads as -1, so that it differs from every real value. */
+  /**
+   * Reads the status of an IPAddressPool. An address count that is missing or invalid is read as
+   * -1, so that it differs from every real count and gets rewritten.
+   */
   static PoolStatus read(JsonObject object) {
     JsonObject status = Json.child(object, "status");
     return new PoolStatus(
@@ -57,7 +60,12 @@ final class PoolStatusObject {
     return object(field("status", fields));
   }
 
-  /** Whether a write would only record renewals, and the recorded expiries are still recent. */
+  /**
+   * Returns whether the pool's status on the server, {@code recorded}, needs no update. It may
+   * differ from {@code wanted} only by renewals of DHCP leases, and each recorded expiry must be
+   * off by less than half the lease time or 10 minutes, whichever is longer. This avoids a write
+   * for every renewal.
+   */
   static boolean isCurrent(PoolStatus recorded, PoolStatus wanted) {
     NetworkState state = wanted.network();
     List<DhcpLease> leases =

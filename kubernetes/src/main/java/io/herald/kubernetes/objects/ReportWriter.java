@@ -26,12 +26,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the status objects match the newest report. Thread-safe. */
+/**
+ * Keeps the ServiceL2Status and ServiceBGPStatus objects, and the status of IPAddressPools, in line
+ * with the allocator's latest {@link StatusReport}. It watches these objects, so it also repairs
+ * those that another client edits or deletes. Thread-safe.
+ */
 public final class ReportWriter implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ReportWriter.class);
 
-  /** The debounce delay, which lets related reports arrive before anything is written. */
+  /**
+   * How long to wait after a change before writing, so that several changes in quick succession are
+   * written together.
+   */
   private static final Duration DEBOUNCE = Duration.ofMillis(200);
 
   private static final String GROUP = "/apis/metallb.io/v1beta1/namespaces/";
@@ -77,7 +84,10 @@ public final class ReportWriter implements AutoCloseable {
     return new ListWatch<>(connection, kind, objects, settings.watch());
   }
 
-  /** Replaces the last report and returns at once. */
+  /**
+   * Sets the desired state of the status objects, and returns at once; they are written in the
+   * background. The first call starts the watches on those objects.
+   */
   public synchronized void report(StatusReport report) {
     if (loop.isClosed()) {
       return;

@@ -17,8 +17,8 @@ final class Retries {
   private Retries() {}
 
   /**
-   * Sends the request until it succeeds, fails permanently, or runs out of attempts. Gives up at
-   * once if the server is known to be unreachable.
+   * Sends the request until it succeeds, fails permanently, or has failed four times. There is no
+   * retry if the server is known to be unreachable.
    *
    * @throws ApiException the last failure
    */

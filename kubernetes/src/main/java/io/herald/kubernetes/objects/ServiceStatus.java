@@ -8,9 +8,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * States that a node announces a Service.
+ * The content of a ServiceL2Status or ServiceBGPStatus object, which states that a node announces a
+ * Service.
  *
- * @param names the interfaces at layer 2 (empty for all), or the BGPPeers for BGP
+ * @param names for layer 2, the node's interfaces that announce the Service (empty for all); for
+ *     BGP, the BGPPeers to which it is advertised
  */
 record ServiceStatus(Subject subject, SortedSet<String> names) {
 

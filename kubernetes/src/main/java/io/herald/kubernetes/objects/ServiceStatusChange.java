@@ -9,22 +9,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** One change that brings the status objects of one kind closer to a report. */
+/**
+ * One write that brings the ServiceL2Status or ServiceBGPStatus objects in line with the current
+ * announcements.
+ */
 sealed interface ServiceStatusChange {
 
-  /** No object exists yet. */
+  /** Creates the status object for an announcement that has none yet. */
   record Create(ServiceStatus status) implements ServiceStatusChange {}
 
-  /** The object's status is outdated or missing. */
+  /** Writes the {@code status} of an existing object, in which it is outdated or missing. */
   record Patch(String name, ServiceStatus status) implements ServiceStatusChange {}
 
-  /** The announcement has ended, or the object is a duplicate. */
+  /** Deletes a status object whose announcement has ended, or that duplicates another one. */
   record Delete(String name) implements ServiceStatusChange {}
 
   /**
-   * Returns the required changes. A matching object is kept, whoever created it, and one that names
-   * no Service or node is ignored. Deletions come last, so that a Service that moves always has an
-   * object.
+   * Returns the writes that make the existing {@code objects}, given by name, match {@code wanted}.
+   * An object for a wanted Service and node is reused, whoever created it. An object that names no
+   * Service or node is ignored. Deletions come last, so that a Service that moves to another node
+   * has a status object at all times.
    */
   static List<ServiceStatusChange> between(
       Set<ServiceStatus> wanted, Map<String, ServiceStatusObject> objects) {

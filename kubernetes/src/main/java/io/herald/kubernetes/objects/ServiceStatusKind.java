@@ -2,11 +2,17 @@ package io.herald.kubernetes.objects;
 
 import io.herald.model.json.Json;
 
-/** The two kinds of status objects that say who announces a Service. They differ in one field. */
+/**
+ * The two kinds of MetalLB's status objects that say which node announces a Service. Their statuses
+ * differ in only one field.
+ */
 enum ServiceStatusKind {
-  /** Layer 2 has {@code interfaces}, a list of objects with a name. */
+  /**
+   * ServiceL2Status, whose {@code status.interfaces} is a list of objects that each have a {@code
+   * name}.
+   */
   L2("ServiceL2Status", "servicel2statuses", "l2-", "interfaces"),
-  /** BGP has {@code peers}, a list of names. */
+  /** ServiceBGPStatus, whose {@code status.peers} is a list of BGPPeer names. */
   BGP("ServiceBGPStatus", "servicebgpstatuses", "bgp-", "peers");
 
   private final String kind;
@@ -33,7 +39,10 @@ enum ServiceStatusKind {
     return prefix;
   }
 
-  /** Returns the name of the status field that only this kind has. */
+  /**
+   * Returns the name of the status field that only this kind has: {@code interfaces} or {@code
+   * peers}.
+   */
   String list() {
     return list;
   }

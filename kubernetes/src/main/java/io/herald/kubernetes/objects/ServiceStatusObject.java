@@ -14,10 +14,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * A status object that says who announces a Service.
+ * A ServiceL2Status or ServiceBGPStatus object as it exists on the API server.
  *
- * @param labelSubject the Service and node in its labels; empty if one is missing
- * @param status empty while it is missing or incomplete
+ * @param labelSubject the Service and node that the object's labels name; empty if a label is
+ *     missing
+ * @param status the object's status; empty while it is missing or incomplete
  */
 record ServiceStatusObject(Optional<Subject> labelSubject, Optional<ServiceStatus> status) {
 
@@ -52,12 +53,19 @@ record ServiceStatusObject(Optional<Subject> labelSubject, Optional<ServiceStatu
     return names;
   }
 
-  /** Returns the Service and node from the status, or else from the labels. */
+  /**
+   * Returns the Service and node that this object describes, taken from its status or else from its
+   * labels.
+   */
   Optional<Subject> subject() {
     return status.map(ServiceStatus::subject).or(() -> labelSubject);
   }
 
-  /** The server drops the status of a new object, so it is written separately. */
+  /**
+   * Returns the JSON for creating a ServiceL2Status or ServiceBGPStatus. It has labels but no
+   * status, because the server ignores the status in a create request. {@link #patch} supplies the
+   * status afterwards.
+   */
   static JsonObject create(ServiceStatusKind kind, Subject subject, String namespace) {
     JsonObject labels = new JsonObject();
     label(labels, NODE, subject.node());
@@ -74,7 +82,10 @@ record ServiceStatusObject(Optional<Subject> labelSubject, Optional<ServiceStatu
                 field("labels", labels))));
   }
 
-  /** A node name may be too long for a label value. The status always has the full name. */
+  /**
+   * Adds a label, unless the value exceeds the 63 characters that Kubernetes allows, as a node name
+   * can. The object's status always has the full name.
+   */
   private static void label(JsonObject labels, String name, String value) {
     if (value.length() <= MAX_LABEL_LENGTH) {
       labels.addProperty(name, value);
@@ -82,7 +93,7 @@ record ServiceStatusObject(Optional<Subject> labelSubject, Optional<ServiceStatu
   }
 
   static JsonObject patch(ServiceStatusKind kind, ServiceStatus wanted) {
-    // An empty list is sent as null, which removes the field in a merge patch.
+    // Send an empty list as null, which removes the field in a merge patch.
     JsonArray items = wanted.names().isEmpty() ? null : Json.array(wanted.names(), kind::item);
     return object(
         field(

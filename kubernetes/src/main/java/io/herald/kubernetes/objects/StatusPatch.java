@@ -18,16 +18,20 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The patch that writes a Service's addresses, conditions and pool. It is a strategic merge patch,
- * which leaves conditions of other types alone. Its {@code metadata.resourceVersion} is the
- * optimistic lock. {@code ipMode} and {@code ports} of an ingress entry are never sent: servers
- * before 1.29 lack {@code ipMode}, and newer ones default it.
+ * Builds the patch that writes a Service's addresses, its conditions, and the annotation that names
+ * its pool. It is a strategic merge patch, so conditions of other types are left alone. It carries
+ * the resource version on which the allocator based its decision, so it fails if the Service has
+ * changed since. The fields {@code ipMode} and {@code ports} of an ingress entry are never sent:
+ * servers before 1.29 lack {@code ipMode}, and newer ones fill in its default.
  */
 final class StatusPatch {
 
   static final String POOL = "metallb.io/ip-allocated-from-pool";
 
-  /** The deprecated form of the annotation is removed whenever anything else is written. */
+  /**
+   * MetalLB's deprecated name for the annotation that records a Service's pool. Every patch removes
+   * it, but no patch is sent only for that purpose.
+   */
   static final String DEPRECATED_POOL = "metallb.universe.tf/ip-allocated-from-pool";
 
   private StatusPatch() {}

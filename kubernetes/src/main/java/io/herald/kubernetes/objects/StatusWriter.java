@@ -24,14 +24,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the status of Services, several at a time. Each attempt checks the fence, because a queued
- * update may outlive the Lease. Thread-safe.
+ * Writes the status of Services, up to eight at a time. Each attempt first checks that this process
+ * still holds the allocator's Lease, because an update may wait in the queue until after the Lease
+ * is lost. Thread-safe.
  */
 public final class StatusWriter implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(StatusWriter.class);
 
-  /** Writes run in parallel because they mostly wait, and there may be thousands. */
+  /**
+   * The number of status writes that run in parallel. Thousands may be queued, and each spends most
+   * of its time waiting for the server.
+   */
   private static final int MAX_IN_FLIGHT = 8;
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
@@ -48,7 +52,10 @@ public final class StatusWriter implements AutoCloseable {
     this.fencedWrites = new FencedWrites(connection, fence);
   }
 
-  /** Queues the update. The stage completes on a thread of the writer. */
+  /**
+   * Queues the update of a Service's status. The returned stage completes on one of this writer's
+   * threads.
+   */
   public CompletionStage<StatusResult> write(StatusUpdate update) {
     CompletableFuture<StatusResult> result = new CompletableFuture<>();
     try {
@@ -78,7 +85,8 @@ public final class StatusWriter implements AutoCloseable {
       Thread.currentThread().interrupt();
       return new StatusResult.Failed("shutting down");
     } catch (RuntimeException | Error e) {
-      // If this were rethrown, the caller's future would never complete.
+      // Turn an unexpected exception into a failed result. If it were rethrown, the future that
+      // write() returned would never complete.
       log.atError()
           .addKeyValue("service", update.service().key())
           .setCause(e)
@@ -119,7 +127,7 @@ public final class StatusWriter implements AutoCloseable {
     };
   }
 
-  /** Fails the queued updates, and waits briefly for those in flight. */
+  /** Fails the queued updates, waits up to 500 ms for those in flight, and then interrupts them. */
   @Override
   public void close() {
     threads.shutdown();

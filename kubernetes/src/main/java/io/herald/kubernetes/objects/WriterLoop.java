@@ -14,8 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Updates informational objects on one thread, one request at a time, so that they do not compete
- * with the status of Services. A failed pass is retried with backoff. Thread-safe.
+ * Runs the writes of informational objects, such as ServiceL2Status or ConfigurationState, on one
+ * thread. It sends one request at a time, so that they do not compete with the more urgent writes
+ * of Service statuses. Each {@link #wake} runs a function that writes whatever is out of date, and
+ * that function is retried with backoff if it fails. Thread-safe.
  */
 final class WriterLoop implements AutoCloseable {
 
@@ -40,11 +42,14 @@ final class WriterLoop implements AutoCloseable {
   private String lastProblem = "";
 
   /**
-   * The thread starts with the first {@link #wake}.
+   * Creates the loop. Its thread starts with the first {@link #wake}.
    *
-   * @param debounce the debounce delay before a pass
-   * @param pass writes everything that differs
-   * @param onProblem called once for each problem that prevents a write
+   * @param name the thread's name
+   * @param debounce how long to wait after {@link #wake}, so that further calls are handled
+   *     together
+   * @param pass writes all objects that differ from their desired state
+   * @param onProblem called when {@code pass} fails with a different error than before, unless the
+   *     server is unreachable
    */
   WriterLoop(String name, Duration debounce, Writes pass, Consumer<ApiProblem> onProblem) {
     this.debounce = debounce;
@@ -53,7 +58,7 @@ final class WriterLoop implements AutoCloseable {
     this.loop = new Loop(name, this::round);
   }
 
-  /** Schedules a pass and returns at once. */
+  /** Makes the loop's thread write all objects that are out of date, and returns at once. */
   synchronized void wake() {
     wake.release();
     if (!started && !closed) {
@@ -76,7 +81,8 @@ final class WriterLoop implements AutoCloseable {
       backOff.reset();
       lastProblem = "";
     } catch (FenceClosedException e) {
-      // If the Lease is lost for good, this writer is about to be closed.
+      // The Lease does not permit writing at the moment, so retry later, when it may have been
+      // renewed. If it is lost permanently, this writer is about to be closed anyway.
       tryLater();
     } catch (ApiException e) {
       onProblem(ApiProblem.of(e));
@@ -100,9 +106,12 @@ final class WriterLoop implements AutoCloseable {
   }
 
   /**
-   * Writes a change unless the server recently rejected it, so that it does not block the others.
+   * Runs {@code write} within the rate limit, unless the server rejected the same change in the
+   * last minute. A rejection, such as a validation error, is not thrown, so that one bad object
+   * does not block the writes of other objects.
    *
-   * @param refused called for the first rejection
+   * @param change identifies the write, and is compared with earlier ones by {@code equals}
+   * @param refused called when the server rejects this change for the first time
    */
   void unlessRefused(Object change, Writes write, Consumer<ApiProblem> refused)
       throws ApiException, FenceClosedException, InterruptedException {

@@ -1,11 +1,14 @@
 /**
- * Writes to the Kubernetes API: the status of Services, events, and status objects.
+ * Writes the status of Services, Kubernetes events, and MetalLB's status objects.
  *
- * <p>All writes except events are fenced, because a queue may outlive the Lease. Status objects
- * (ServiceL2Status, ServiceBGPStatus, the status of IPAddressPools) are compared with a watch, and
- * ConfigurationStates with a list once a minute. A deleted or edited object is therefore repaired,
- * and one left by MetalLB or a dead node is adopted if it matches and deleted otherwise. These
- * objects have no owner reference, because the allocator moves between pods.
+ * <p>Except for events, each write is sent only while this process holds the allocator's Lease,
+ * because it may have been queued before the Lease was lost.
+ *
+ * <p>ServiceL2Status and ServiceBGPStatus objects and the status of IPAddressPools are watched, and
+ * ConfigurationState objects are listed once a minute. An object that another client deletes or
+ * edits is therefore repaired. An object left by MetalLB or by a dead node is reused if it is still
+ * needed, and deleted otherwise. These objects have no owner reference, because the allocator moves
+ * between pods.
  */
 @NullMarked
 package io.herald.kubernetes.objects;

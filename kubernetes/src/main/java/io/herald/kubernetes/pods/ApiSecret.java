@@ -13,17 +13,27 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A Secret that the first speaker creates and every speaker reads. Thread-safe. */
+/**
+ * Stores files that all speakers share, such as their keys, in a Kubernetes Secret. The first
+ * speaker creates the Secret, and every speaker reads it. Thread-safe.
+ */
 public final class ApiSecret implements SharedFiles {
   private final ServiceAccount account;
   private final String namespace;
   private final String name;
   private final ServerClock clock = new ServerClock();
 
-  /** Taken from the existing Secret, whose type cannot be changed. */
+  /**
+   * The Secret's {@code type} for writes. Each read replaces it with the type of the existing
+   * Secret, because Kubernetes rejects an update that changes the type.
+   */
   private volatile String type;
 
-  /** The type, such as {@code Opaque}, applies if the Secret has to be created. */
+  /**
+   * Creates an accessor for a Secret, without sending a request.
+   *
+   * @param type the type, such as {@code Opaque}, that the Secret gets if it has to be created
+   */
   public ApiSecret(ServiceAccount account, String namespace, String name, String type) {
     this.type = type;
     this.account = account;

@@ -6,14 +6,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A speaker's pod during an update, which is while other speakers run from another pod template.
+ * The state of a speaker's pod during a rolling update of the DaemonSet, that is, while other
+ * speakers run from a different pod template.
  *
  * @param restarts how often the pod's containers have restarted
- * @param memoryLimit the speaker's memory limit as Kubernetes writes it, or empty if it has none
+ * @param memoryLimit the speaker's memory limit as Kubernetes writes it, such as {@code 256Mi}, or
+ *     empty if it has none
  */
 public record PodUpdate(long restarts, String memoryLimit) {
 
-  /** Returns the update that the pod on this node is part of, if there is one. */
+  /**
+   * Returns the state of the speaker pod on {@code node} if a rolling update is in progress, that
+   * is, if another of the {@code pods} has a different revision. Otherwise returns empty.
+   */
   static Optional<PodUpdate> of(String node, List<JsonObject> pods) {
     return pods.stream()
         .filter(pod -> Json.text(Json.child(pod, "spec"), "nodeName").equals(node))

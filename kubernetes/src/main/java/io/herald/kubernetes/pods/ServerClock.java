@@ -22,6 +22,8 @@ final class ServerClock {
   }
 
   /**
+   * Creates a clock that has no time from the server yet.
+   *
    * @param nanos a monotonic clock, such as {@link System#nanoTime()}
    */
   ServerClock(InstantSource localClock, LongSupplier nanos) {

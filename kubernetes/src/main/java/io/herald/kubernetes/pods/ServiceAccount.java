@@ -29,11 +29,12 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * A minimal API client that uses the pod's service account. The token and certificates are read for
- * each request, because the kubelet rotates the token.
+ * A minimal HTTPS client for the Kubernetes API that authenticates as the pod's service account.
+ * Each request uses a new connection, and reads the token and the CA certificates again, because
+ * the kubelet rotates the token.
  *
  * @param folder the mounted directory with {@code token} and {@code ca.crt}
- * @param timeout the limit for a request after its first attempt
+ * @param timeout the time limit for the retries that follow the short first attempt of a request
  */
 public record ServiceAccount(URI server, Path folder, Duration timeout) {
   private static final Path MOUNTED = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
@@ -54,7 +55,7 @@ public record ServiceAccount(URI server, Path folder, Duration timeout) {
   record Answer(int status, String body, Optional<Instant> date, Optional<Duration> retryAfter) {}
 
   /**
-   * Returns the service account of this process's pod.
+   * Returns a client that uses the service account of this process's pod.
    *
    * @throws IOException if the process does not run in a pod
    */
@@ -77,15 +78,21 @@ public record ServiceAccount(URI server, Path folder, Duration timeout) {
     return send("GET", pathAndQuery, "");
   }
 
-  /** Makes only the first attempt, and therefore blocks for a few seconds at most. */
+  /**
+   * Sends a GET request once, with 2 s to connect and 3 s for each read. Unlike {@link #get}, it
+   * does not retry after a timeout or a 429, so it blocks for only a few seconds.
+   */
   Answer getQuickly(String pathAndQuery) throws IOException {
     return attempt(
         "GET", pathAndQuery, "", FIRST_CONNECT_TIMEOUT, Timeouts.FIRST_ATTEMPT.toMillis());
   }
 
   /**
-   * Sends a request that is safe to repeat. The first attempt is short, because a new connection
-   * may reach another server than a dead one. The JSON content may be empty.
+   * Sends a request that is safe to repeat. The first attempt has short timeouts, because it may
+   * have gone to a dead API server, and a new connection may reach a live one. After a timeout, or
+   * a 429 with Retry-After, the request is sent again with longer timeouts.
+   *
+   * @param content the JSON body, or an empty string for none
    */
   Answer send(String method, String pathAndQuery, String content) throws IOException {
     Optional<Answer> answer;
@@ -104,7 +111,11 @@ public record ServiceAccount(URI server, Path folder, Duration timeout) {
     return answer.get();
   }
 
-  /** The read timeout also applies to the TLS handshake. The content fits the socket's buffer. */
+  /**
+   * Sends the request once over a new connection. {@code readMillis} limits each read, including
+   * those of the TLS handshake. Writing needs no timeout, because the body fits into the socket's
+   * send buffer.
+   */
   private Answer attempt(
       String method, String pathAndQuery, String content, Duration connectTimeout, long readMillis)
       throws IOException {

@@ -16,22 +16,27 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Asks the API server for the speakers' pods. */
+/**
+ * Lists the speakers' pods, to find the other speakers' addresses and to detect a rolling update.
+ */
 public record SpeakerPods(ServiceAccount account, String namespace, String labelSelector) {
   private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
 
-  /** Pages are small, because a pod is about 10 KB of JSON and ten times that when parsed. */
+  /**
+   * The number of pods in each page of the list. Pages are small, because a pod is about 10 KB of
+   * JSON and takes ten times as much memory when parsed.
+   */
   private static final int PAGE_SIZE = 50;
 
   private static final int MAX_PAGES = 200;
 
   /**
    * Returns the sorted IP addresses of all speaker pods that have one and have not terminated. A
-   * terminating pod is included while it still answers, because it may be the last to have the plan
-   * and the key. Blocks.
+   * pod that is being deleted is included while its speaker still responds, because it may be the
+   * last speaker that has the plan and the cluster's shared key. Blocks.
    *
-   * @param answers whether a speaker answers at a terminating pod's address
-   * @throws IOException with the cause and how to fix it
+   * @param answers tests whether a speaker responds at the address of a pod that is being deleted
+   * @throws IOException if the pods cannot be listed; the message gives the cause and how to fix it
    */
   public List<String> addresses(Predicate<String> answers) throws IOException {
     Set<String> addresses = new TreeSet<>();
@@ -50,8 +55,10 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
   }
 
   /**
-   * Returns the update that this node's pod is part of. Terminating pods do not count, because it
-   * is too late to keep them. Blocks.
+   * Returns the state of the speaker pod on {@code node} if a rolling update is in progress, that
+   * is, if another speaker runs from a different pod template. Otherwise returns empty. Pods that
+   * are being deleted do not count, because delaying the update can no longer preserve them.
+   * Blocks.
    */
   public Optional<PodUpdate> update(String node) throws IOException {
     List<JsonObject> pods = new ArrayList<>();
@@ -64,7 +71,10 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
     return Json.child(pod, "metadata").has("deletionTimestamp");
   }
 
-  /** Passes on every pod that has not terminated. */
+  /**
+   * Lists the speaker pods page by page, and calls {@code action} for each one whose phase is
+   * neither Succeeded nor Failed.
+   */
   private void forEachPod(Consumer<JsonObject> action) throws IOException {
     String next = "";
     int pages = 0;
@@ -78,7 +88,10 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
     } while (!next.isEmpty());
   }
 
-  /** Returns the page for a continue token, or the first page for an empty token. */
+  /**
+   * Requests one page of the speaker pods. {@code token} is the previous page's continue token, or
+   * empty for the first page.
+   */
   private JsonObject list(String token) throws IOException {
     String path = "/api/v1/namespaces/" + namespace + "/pods";
     String selector = URLEncoder.encode(labelSelector, StandardCharsets.UTF_8);

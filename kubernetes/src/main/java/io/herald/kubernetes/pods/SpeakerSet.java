@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Asks the API server whether a stopping speaker will be replaced by its DaemonSet.
+ * Reads the speakers' DaemonSet from the API server, so that a stopping speaker can find out
+ * whether it will be replaced.
  *
  * @param labelSelector selects the DaemonSet and its pods
  */
@@ -34,9 +35,9 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
           "DoesNotExist", Operator.DOES_NOT_EXIST);
 
   /**
-   * Returns whether no speaker will run on this node again: the DaemonSet or the node was deleted,
-   * the DaemonSet no longer selects the node, or a taint keeps speakers off it but not off all
-   * others. Blocks.
+   * Returns whether no new speaker will start on {@code node}. That is the case if the DaemonSet or
+   * the Node was deleted, if the DaemonSet no longer selects the node, or if a taint keeps speakers
+   * off this node while some other node still gets one. Blocks.
    */
   public boolean hasLeft(String node) throws IOException {
     Optional<List<JsonObject>> sets = daemonSets();
@@ -52,9 +53,10 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
   }
 
   /**
-   * Returns whether the next speaker will run without the node rules. It then lacks the capability
-   * to delete them. An admission webhook can add that capability to the pods, so the settings have
-   * to be gone too. Blocks.
+   * Returns whether the DaemonSet's pod template has the node rules turned off. The stopping
+   * speaker must then delete the rules, because its successor will lack the capability NET_ADMIN to
+   * do so. The template must have neither that capability nor a setting that enables the rules,
+   * because an admission webhook can add the capability to the pods. Blocks.
    */
   public boolean turnsNodeRulesOff() throws IOException {
     List<JsonObject> speakers =
@@ -75,7 +77,10 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
             .anyMatch(variable -> !Json.text(variable, "value").equals("false"));
   }
 
-  /** Returns whether only other nodes get a speaker. Blocks. */
+  /**
+   * Returns whether the DaemonSet's node selector, affinity or tolerations keep a speaker off
+   * {@code node}, while at least one other node still gets a speaker. Blocks.
+   */
   public boolean runsOnlyElsewhere(String node) throws IOException {
     List<JsonObject> pods = pods(daemonSets().orElse(List.of()));
     return !pods.isEmpty() && runsOnlyElsewhere(pods, nodesNamed(node));
@@ -88,8 +93,8 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
   }
 
   /**
-   * Returns whether no speaker will run on any node again: the DaemonSet was deleted or selects no
-   * node. Taints do not count, because they come and go. Blocks.
+   * Returns whether no new speaker will start on any node, because the DaemonSet was deleted or
+   * selects no node. Taints are ignored, because they are often temporary. Blocks.
    */
   public boolean hasLeftEverywhere() throws IOException {
     Optional<List<JsonObject>> sets = daemonSets();
@@ -97,7 +102,8 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
       return hasNoPermissions();
     }
     List<JsonObject> pods = pods(sets.get());
-    // The status spares the list of all nodes, but it is also 0 while all of them are tainted.
+    // List all nodes only if the DaemonSet's status wants no pods. That status alone is not
+    // conclusive, because desiredNumberScheduled is also 0 while all nodes are tainted.
     boolean noneDesired =
         sets.get().stream()
             .allMatch(
@@ -106,7 +112,7 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
         || (noneDesired && allNodes().stream().noneMatch(node -> selects(pods, node)));
   }
 
-  /** The specs of the DaemonSets' pods. */
+  /** Returns the pod spec from the template of each DaemonSet. */
   private static List<JsonObject> pods(List<JsonObject> sets) {
     return sets.stream()
         .map(set -> Json.child(Json.child(Json.child(set, "spec"), "template"), "spec"))
@@ -130,7 +136,11 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
     return pods.stream().anyMatch(pod -> canRunOn(pod, node) && toleratesTaints(pod, node));
   }
 
-  /** Kubernetes' own taints do not count: DaemonSets tolerate them, or they pass by themselves. */
+  /**
+   * Returns whether the pod spec tolerates all taints that would keep it off the node. Taints with
+   * the prefix {@code node.kubernetes.io/} are ignored, because DaemonSet pods tolerate them
+   * automatically or Kubernetes removes them by itself.
+   */
   private static boolean toleratesTaints(JsonObject pod, JsonObject node) {
     return Json.objects(Json.child(node, "spec"), "taints").stream()
         .filter(taint -> !Json.text(taint, "effect").equals("PreferNoSchedule"))
@@ -148,7 +158,10 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
             || Json.text(toleration, "value").equals(Json.text(taint, "value")));
   }
 
-  /** Returns the DaemonSets that are not being deleted, or empty if access is denied. */
+  /**
+   * Returns the speakers' DaemonSets, except those that are being deleted by themselves or with
+   * their namespace. Returns an empty {@code Optional} if the server denies access.
+   */
   private Optional<List<JsonObject>> daemonSets() throws IOException {
     if (isNamespaceTerminating()) {
       return Optional.of(List.of());
@@ -159,7 +172,10 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
         : Optional.of(items(sets).stream().filter(set -> !isTerminating(set)).toList());
   }
 
-  /** Kubernetes deletes the pods of a namespace first, and its DaemonSets only after them. */
+  /**
+   * Returns whether Herald's namespace is being deleted. The DaemonSet would not show that yet,
+   * because Kubernetes deletes a namespace's pods before its DaemonSets.
+   */
   private boolean isNamespaceTerminating() throws IOException {
     String name = URLEncoder.encode("metadata.name=" + namespace, StandardCharsets.UTF_8);
     ServiceAccount.Answer answer = account.get("/api/v1/namespaces?fieldSelector=" + name);
@@ -172,8 +188,9 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
   }
 
   /**
-   * Uninstalling Herald removes all its permissions. If only the permission for DaemonSets is
-   * missing, the manifests are from an earlier version that did not need it.
+   * Returns whether this speaker may not even list the speaker pods, which means that Herald is
+   * being uninstalled and its permissions are gone. A refusal to list DaemonSets alone does not
+   * mean that, because the manifests of earlier versions did not grant that permission.
    */
   private boolean hasNoPermissions() throws IOException {
     return REFUSED.contains(list("/api/v1/namespaces/" + namespace + "/pods").status());
@@ -195,7 +212,10 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
     }
   }
 
-  /** Whether a pod's node selector and affinity match the node. */
+  /**
+   * Returns whether the node's labels match the pod spec's node selector and required node
+   * affinity.
+   */
   private static boolean canRunOn(JsonObject pod, JsonObject node) {
     Map<String, String> labels = Json.map(Json.child(node, "metadata"), "labels");
     JsonObject affinity = Json.child(Json.child(pod, "affinity"), "nodeAffinity");
@@ -207,7 +227,10 @@ public record SpeakerSet(ServiceAccount account, String namespace, String labelS
         && (terms.isEmpty() || terms.stream().anyMatch(term -> selector(term).matches(labels)));
   }
 
-  /** Ignores the operators Gt and Lt, which are assumed to match. */
+  /**
+   * Converts one term of a node affinity into a label selector. Expressions with the operators Gt
+   * and Lt are left out, so they count as matching.
+   */
   private static LabelSelector selector(JsonObject term) {
     return new LabelSelector(
         Map.of(),

@@ -10,9 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 
-/** Why a speaker is told to stop. */
+/**
+ * The reason why Kubernetes is stopping a speaker, which decides whether its node's addresses must
+ * move.
+ */
 public enum StopReason {
-  /** The pod is replaced, evicted or deleted. The node stays up and keeps its addresses. */
+  /**
+   * Only the pod is being replaced, evicted or deleted. The node stays up and keeps its addresses.
+   */
   POD_DELETED,
   /** The node may be going down or gets no new speaker, so its addresses must move. */
   NODE_SHUTDOWN;
@@ -22,7 +27,8 @@ public enum StopReason {
       Set.of("node.kubernetes.io/out-of-service", "node.cloudprovider.kubernetes.io/shutdown");
 
   /**
-   * Asks the API server for the reason. Blocks.
+   * Reads this speaker's Node and pod from the API server, and infers from them why the speaker is
+   * being stopped. Blocks.
    *
    * @param namespace the namespace of the speaker pods
    * @param labelSelector selects the speaker pods
@@ -55,10 +61,12 @@ public enum StopReason {
   }
 
   /**
-   * Infers the reason. If no pod was deleted, the kubelet is shutting the node down or has found
-   * the speaker unhealthy, and both count as the node ending.
+   * Returns {@link #POD_DELETED} if a speaker pod is being deleted while its node stays in service,
+   * and {@link #NODE_SHUTDOWN} otherwise. A node that is deleted, cordoned or tainted as shut down
+   * does not stay in service. If no pod is being deleted, the kubelet is shutting the node down or
+   * has found the speaker unhealthy, and both count as a shutdown.
    *
-   * @param nodes this speaker's node, or none if it was deleted
+   * @param nodes this speaker's Node, or an empty list if it was deleted
    * @param pods the speaker pods on that node
    */
   static StopReason of(List<JsonObject> nodes, List<JsonObject> pods) {

@@ -1,6 +1,7 @@
 /**
- * The API requests that every speaker makes, such as finding the other speaker pods. They avoid the
- * client library, which takes about 25 MB and is loaded only by the allocator.
+ * The API requests that every speaker makes, such as finding the other speaker pods. They use a
+ * minimal HTTPS client, so that most speakers need not load the Kubernetes client library, which
+ * takes about 25 MB of memory.
  */
 @NullMarked
 package io.herald.kubernetes.pods;

@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Reads raw FRR configuration from MetalLB's ConfigMap {@code bgpextras}. Thread-safe. */
+/**
+ * Reads the raw FRR configuration that operators can put into the ConfigMap {@code bgpextras}, as
+ * with MetalLB. Thread-safe.
+ */
 public final class ExtrasReader {
 
   private final ApiConnection connection;

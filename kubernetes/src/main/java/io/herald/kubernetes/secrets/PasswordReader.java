@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Reads passwords from Secrets of type {@code kubernetes.io/basic-auth}. Thread-safe. */
+/** Reads BGP passwords from Secrets of type {@code kubernetes.io/basic-auth}. Thread-safe. */
 public final class PasswordReader {
 
   private static final String TYPE = "kubernetes.io/basic-auth";
@@ -41,7 +41,7 @@ public final class PasswordReader {
     } catch (ApiException e) {
       return problem(secret, ApiProblem.of(e));
     } catch (RuntimeException e) {
-      // Omit the exception's message, which might quote the Secret.
+      // Omit the exception's message, which might quote the Secret's content.
       return PasswordAnswer.refused("Secret \"" + secret + "\" cannot be read");
     }
   }

@@ -1,4 +1,7 @@
-/** Reads BGP passwords and raw FRR configuration on demand, one object at a time. */
+/**
+ * Reads BGP passwords from Secrets, and raw FRR configuration from a ConfigMap. Each object is read
+ * on demand instead of being watched.
+ */
 @NullMarked
 package io.herald.kubernetes.secrets;
 

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Caches all watched objects. The watch threads write and one reader takes the changes, all under
- * one lock that is only held briefly.
+ * Caches all watched objects. The watch threads write to it, and one thread takes copies to build
+ * snapshots for the allocator. A single lock guards everything and is held only briefly.
  */
 final class ClusterStore {
 
@@ -57,7 +57,12 @@ final class ClusterStore {
   private boolean complete;
   private boolean woken;
 
-  /** Creates an empty store; {@code resourcesExpected} means that custom resources were active. */
+  /**
+   * Creates an empty store.
+   *
+   * @param resourcesExpected whether the last known configuration came from custom resources, so
+   *     that their CRDs are expected to exist
+   */
   ClusterStore(boolean resourcesExpected) {
     this.resourcesExpected = resourcesExpected;
     for (ResourceKind kind : ResourceKind.values()) {
@@ -106,8 +111,10 @@ final class ClusterStore {
   }
 
   /**
-   * Returns whether a kind that should exist was missing at the first attempt, which happens while
-   * some servers start. Proceeding without it would withdraw every announcement.
+   * Returns whether IPAddressPool or L2Advertisement has been reported as an unknown kind (404)
+   * just once, although it should exist: the other kind does, or the last configuration came from
+   * custom resources. Some API servers answer so while they start. The first snapshot then waits
+   * for a second attempt, because a snapshot without that kind would withdraw every announcement.
    */
   private boolean isExpectedKindMissing() {
     List<KindCache<?, ?>> coreKinds =
@@ -148,7 +155,10 @@ final class ClusterStore {
     }
   }
 
-  /** Returns the current contents; the next {@link #await} waits for a newer change. */
+  /**
+   * Returns an immutable copy of the cached objects. The next {@link #await} waits for a newer
+   * change.
+   */
   Contents take() {
     synchronized (lock) {
       Contents contents =
@@ -165,7 +175,10 @@ final class ClusterStore {
     }
   }
 
-  /** Marks the contents as changed again, because their delivery failed. */
+  /**
+   * Marks the store as changed again after the delivery of {@code contents} has failed, so that the
+   * delivery is retried.
+   */
   void requeue(Contents contents) {
     synchronized (lock) {
       changed(contents.inputChanged());
@@ -185,7 +198,13 @@ final class ClusterStore {
             .collect(Collectors.toSet()));
   }
 
-  /** A copy of the store; {@code inputChanged} means that a configuration source has changed. */
+  /**
+   * An immutable copy of the cached objects.
+   *
+   * @param input the objects from which the configuration is parsed: the ConfigMap, the custom
+   *     resources and the nodes' labels
+   * @param inputChanged whether {@code input} may have changed since the previous copy was taken
+   */
   record Contents(
       Map<ServiceKey, Service> services,
       Map<ServiceKey, Endpoints> endpoints,

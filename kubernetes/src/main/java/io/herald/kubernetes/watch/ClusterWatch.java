@@ -17,14 +17,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs all watches of a cluster and delivers snapshots to a listener. The first change is delivered
- * at once. Later changes are batched, and slow deliveries make the batches larger.
+ * Runs the watches of all kinds that the allocator needs, and delivers snapshots of the cluster to
+ * a listener. The first change after a quiet period is delivered at once. Changes that follow are
+ * batched, and the batches grow if deliveries use much CPU time.
  */
 public final class ClusterWatch implements AutoCloseable {
 
   private static final long IDLE_MILLIS = 60_000;
 
-  /** This is longer than it takes to list ten thousand Services or to deliver a snapshot. */
+  /**
+   * How long the initial lists or the delivery of one snapshot may take before {@link #problem}
+   * reports a stall. The time is enough for ten thousand Services.
+   */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
   private final ApiConnection connection;
@@ -108,7 +112,11 @@ public final class ClusterWatch implements AutoCloseable {
     }
   }
 
-  /** Delivers a snapshot. A failed delivery is retried, or the listener would miss the change. */
+  /**
+   * Updates the configuration from the cached objects, and passes a snapshot to the listener. If
+   * that throws, the delivery is retried later, because the listener would otherwise miss the
+   * change.
+   */
   private void deliver() {
     ClusterStore.Contents contents = store.take();
     try {
@@ -123,7 +131,7 @@ public final class ClusterWatch implements AutoCloseable {
     }
   }
 
-  /** Returns why the watches cannot start or continue, or an empty string. */
+  /** Returns why the watches cannot start or continue, or an empty string if they work. */
   public String problem() {
     return Stream.concat(
             Stream.concat(
@@ -143,7 +151,9 @@ public final class ClusterWatch implements AutoCloseable {
     return !store.isComplete() && System.nanoTime() - started > STALL_TIMEOUT.toNanos();
   }
 
-  /** Stops the watches. The listener's last call may still be running afterwards. */
+  /**
+   * Stops the watches. A call of the listener may still be in progress when this method returns.
+   */
   @Override
   public void close() {
     closed = true;

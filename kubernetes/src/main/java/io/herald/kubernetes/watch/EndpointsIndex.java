@@ -12,8 +12,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the EndpointSlices of each Service. Only changed Services are recomputed, or all of them
- * when a Node is added or removed. Guarded by the store's lock.
+ * Merges the EndpointSlices of each Service into one {@link Endpoints} value. Only Services whose
+ * slices have changed are recomputed, or all Services when a Node is added or removed. Guarded by
+ * the lock of the {@link ClusterStore}.
  */
 final class EndpointsIndex {
 
@@ -70,8 +71,9 @@ final class EndpointsIndex {
   }
 
   /**
-   * Merges slices. If endpoints serve but none names a node, every node qualifies: a gateway's
-   * Service has such a placeholder, and a hand-written slice may point outside the cluster.
+   * Merges the EndpointSlices of one Service. If there are serving endpoints but none of them names
+   * a node, every node counts as having one. Such an endpoint can be a placeholder in the Service
+   * of a gateway, or a hand-written entry that points outside the cluster.
    */
   private Endpoints gather(Collection<Slice> parts) {
     boolean anyServing = parts.stream().anyMatch(Slice::anyServing);

@@ -11,7 +11,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks whether the store has the server's current pools and new namespaces. */
+/**
+ * Checks whether the watches have caught up with the API server, by listing the IPAddressPools and
+ * comparing them with the cache. {@link ServiceGate} uses this so that a new Service does not get
+ * its address from an outdated configuration.
+ */
 final class FreshnessCheck {
 
   private final ApiConnection connection;
@@ -26,14 +30,21 @@ final class FreshnessCheck {
     this.configMap = Kind.configMap(namespace, configMap);
   }
 
-  /** Compares names and versions; {@code namespaces} are those of the waiting Services. */
+  /**
+   * Returns whether the cache has the server's current versions of all IPAddressPools, or of the
+   * ConfigMap if there are no pools, and has each of the given namespaces that exists.
+   *
+   * @param namespaces the namespaces of the Services that are waiting for an address
+   */
   boolean isUpToDate(Collection<String> namespaces) throws ApiException {
-    // If the CRD is missing, the cached pools stay active.
+    // Compare the pools on the server with the cached ones. Skip that if their CRD is missing,
+    // because the cached pools then stay in use.
     Optional<Map<String, String>> listed = ApiProblem.ifFound(() -> versions(pools, pools.query()));
     if (listed.filter(all -> !store.resources.get(ResourceKind.POOLS).isAt(all)).isPresent()) {
       return false;
     }
-    // The ConfigMap is ignored as soon as there is a pool.
+    // Compare the ConfigMap only if there is no IPAddressPool, because the ConfigMap is ignored as
+    // soon as one exists.
     if (listed.filter(all -> !all.isEmpty()).isEmpty()
         && !store.configMaps.isAt(versions(configMap, configMap.query()))) {
       return false;

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * A kind of object that is watched.
+ * Describes how to list, watch and read one kind of Kubernetes object.
  *
- * @param name the plural name, for logs and threads
- * @param selection the fields that {@code read} uses
+ * @param name the kind's plural name, as used in logs and thread names
+ * @param selection the JSON fields that {@code read} uses; all others are skipped
  * @param read converts an object into the cached value; it must accept any content
- * @param optional whether the CRD may be missing, which is treated as an empty list
+ * @param optional whether the kind's CRD may be missing, which is then not an error
  */
 public record Kind<T>(
     String name,
@@ -87,7 +87,10 @@ public record Kind<T>(
         true);
   }
 
-  /** Returns a kind of the group {@code metallb.io} whose status is read instead of its spec. */
+  /**
+   * Describes a watch of custom resources in the group {@code metallb.io} that reads their labels
+   * and status instead of their spec.
+   */
   public static <V> Kind<Stored<String, V>> status(
       String namespace, String plural, Function<JsonObject, V> read) {
     return new Kind<>(

@@ -8,7 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Caches the objects of one kind and reports only real changes. Guarded by the store's lock. */
+/**
+ * Caches the objects of one kind. It notifies its listener only if the cached value changes, so an
+ * update of fields that Herald does not use has no effect. Guarded by the lock of the {@link
+ * ClusterStore}.
+ */
 final class KindCache<K, V> implements Sink<Stored<K, V>> {
 
   private final Object lock;
@@ -18,13 +22,20 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
   private final Map<K, V> values = new HashMap<>();
   private boolean synced;
 
-  /** The number of consecutive responses in which the server did not know the kind. */
+  /**
+   * The number of consecutive 404 responses for the whole kind, which mean that its CRD is missing.
+   */
   private int absences;
 
   private boolean blank;
   private @Nullable Map<K, V> view;
 
-  /** {@code onPresence} runs at the first sync and when the CRD is added or removed. */
+  /**
+   * Creates an empty cache.
+   *
+   * @param onPresence called when the kind has been listed for the first time or has reappeared,
+   *     and after each of the first two consecutive responses that the kind does not exist
+   */
   KindCache(Object lock, Listener<K, V> listener, Runnable onPresence) {
     this.lock = lock;
     this.listener = listener;
@@ -73,8 +84,9 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
   }
 
   /**
-   * Keeps the cached objects, because the server may be missing the kind only briefly. If the CRD
-   * is really deleted, the watch reports the deletion of each object; see {@link #isBlank}.
+   * Records that the server does not know the kind. The cached objects are kept, because the kind
+   * may be missing only briefly. If the CRD is really deleted, the watch reports the deletion of
+   * each object.
    */
   @Override
   public void absent() {
@@ -113,7 +125,6 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     }
   }
 
-  /** Returns the cached value, or null. */
   @Nullable V value(K name) {
     synchronized (lock) {
       return values.get(name);
@@ -124,7 +135,10 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     return value(name) != null;
   }
 
-  /** Returns whether the cache has exactly these objects in these versions. */
+  /**
+   * Returns whether the cache holds exactly the objects in {@code listed}, which maps each key to a
+   * resource version, and holds them in those versions.
+   */
   boolean isAt(Map<K, String> listed) {
     synchronized (lock) {
       return versions.equals(listed);
@@ -139,22 +153,32 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     return absences == 0;
   }
 
-  /** Returns whether the cache is empty because the CRD is or was missing, not by intent. */
+  /**
+   * Returns whether the cache is empty and no object has arrived since the server last reported the
+   * CRD as missing. Deleting a CRD also deletes its objects, so the empty cache then does not mean
+   * that the operator wanted to remove them.
+   */
   boolean isBlank() {
     return blank && values.isEmpty();
   }
 
-  /** Returns whether the server has reported the kind as missing only once so far. */
+  /**
+   * Returns whether the latest response said that the kind does not exist, and was the first in a
+   * row to say so.
+   */
   boolean isAbsentOnce() {
     return absences == 1;
   }
 
-  /** Returns whether the kind has just gone missing although objects are cached. */
+  /**
+   * Returns whether the server has just begun to report the kind as missing, although objects of
+   * that kind are still cached.
+   */
   boolean hasJustVanished() {
     return isAbsentOnce() && !values.isEmpty();
   }
 
-  /** Returns an immutable copy, which is reused until something changes. */
+  /** Returns an immutable copy of the cached values, which is reused until something changes. */
   Map<K, V> view() {
     Map<K, V> current = view;
     if (current == null) {
@@ -164,10 +188,13 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     return current;
   }
 
-  /** Is notified of changes while the store's lock is held. */
+  /** Receives the changes of cached values. It is called while the cache's lock is held. */
   @FunctionalInterface
   interface Listener<K, V> {
-    /** {@code from} is null for a new object, {@code to} for a deleted one. */
+    /**
+     * Reports that the value for {@code key} has changed. {@code from} is null for a new object,
+     * and {@code to} is null for a deleted one.
+     */
     void onChange(K key, @Nullable V from, @Nullable V to);
   }
 }

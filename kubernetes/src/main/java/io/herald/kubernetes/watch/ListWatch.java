@@ -29,24 +29,36 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Lists one kind and then watches it, on one thread.
+ * Lists the objects of one kind and then watches them, on a thread of its own.
  *
- * <p>A broken watch resumes from its last version. The kind is relisted when that version has
- * expired (410), and after an outage, because a server restored from a backup reuses versions.
- * Failures back off until any request reaches the server again. A half-open connection is detected
- * by HTTP/2 pings, by the idle timeout in {@link WatchSettings}, and by changes in reachability.
+ * <p>A broken watch resumes from the last resource version. The kind is listed again when that
+ * version has expired (410), and after the server was unreachable, because a server that was
+ * restored from a backup reuses versions. Failures are retried with backoff, and the wait ends
+ * early when any request reaches the server again.
+ *
+ * <p>A watch on a half-open connection ends when an HTTP/2 ping is missed, when the idle timeout in
+ * {@link WatchSettings} expires, or when other requests find the server unreachable.
  */
 public final class ListWatch<T> implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ListWatch.class);
 
-  /** A shorter watch without events counts as failed, because a proxy may have answered it. */
+  /**
+   * How long a watch without events must last to count as successful. One that ends sooner is
+   * retried with backoff, because a proxy may be answering in place of the API server.
+   */
   private static final Duration MIN_WATCH_DURATION = Duration.ofSeconds(1);
 
-  /** The kind is relisted after this many consecutive "busy" responses. */
+  /**
+   * The number of consecutive 429 or 500 responses without Retry-After after which the kind is
+   * listed again, instead of resuming the watch.
+   */
   private static final int MAX_BUSY_RESPONSES = 10;
 
-  /** This is longer than a transient failure or any single step, such as a page of a list. */
+  /**
+   * How long the watch's thread may be stuck or keep throwing exceptions before {@link #problem}
+   * reports that. The time is longer than any single request, such as a page of a list, may take.
+   */
   private static final Duration STALL_TIMEOUT = Timeouts.REQUEST.multipliedBy(2);
 
   private final ApiConnection connection;
@@ -63,7 +75,9 @@ public final class ListWatch<T> implements AutoCloseable {
   private volatile boolean answered;
   private volatile boolean outage;
 
-  /** The version to resume from, or null if the kind must be listed. */
+  /**
+   * The resource version from which the watch resumes, or null if the kind must be listed first.
+   */
   private @Nullable String version;
 
   private int busyResponses;
@@ -73,7 +87,7 @@ public final class ListWatch<T> implements AutoCloseable {
 
   private volatile boolean forbidden;
 
-  /** Prepares the watch, which calls {@code sink} on its own thread after {@link #start}. */
+  /** Prepares the watch. After {@link #start}, it calls {@code sink} on the watch's own thread. */
   public ListWatch(ApiConnection connection, Kind<T> kind, Sink<T> sink, WatchSettings settings) {
     this.connection = connection;
     this.kind = kind;
@@ -104,7 +118,8 @@ public final class ListWatch<T> implements AutoCloseable {
     } catch (IOException e) {
       recover(ApiProblem.unreachable(e));
     } catch (RuntimeException | Error e) {
-      // The sink may have missed an event, so relist.
+      // List the kind again in the next iteration, because the exception may have kept an event
+      // from reaching the cache.
       version = null;
       throw e;
     }
@@ -118,7 +133,8 @@ public final class ListWatch<T> implements AutoCloseable {
             kind.query(),
             kind.selection(),
             object -> {
-              // The pages of a slow server may together take longer than a step is allowed to.
+              // Report progress for each object. On a slow server, all pages together may take
+              // longer than STALL_TIMEOUT, which must not count as a stuck thread.
               progress.markBusy();
               objects.add(kind.read().apply(object));
             },
@@ -170,14 +186,20 @@ public final class ListWatch<T> implements AutoCloseable {
     }
   }
 
-  /** Adds jitter, so that the watches do not all reconnect at once. */
+  /**
+   * Returns the time after which the server is to end the watch. The configured time is shortened
+   * by a random amount of up to 20%, so that the watches do not all reconnect at once.
+   */
   private Duration serverTimeout() {
     long millis = settings.serverTimeout().toMillis();
     long spread = millis / 5;
     return Duration.ofMillis(millis - ThreadLocalRandom.current().nextLong(spread + 1));
   }
 
-  /** Applies an event, and returns the error if the server ended the watch with one. */
+  /**
+   * Passes a watch event to the sink and records its resource version. For an {@code ERROR} event,
+   * with which the server ends the watch, returns the error instead.
+   */
   private Optional<ApiProblem> handleEvent(EventStream.Event event) {
     JsonObject object = event.object();
     if (event.type().equals("ERROR")) {
@@ -186,7 +208,7 @@ public final class ListWatch<T> implements AutoCloseable {
     switch (event.type()) {
       case "ADDED", "MODIFIED" -> sink.put(kind.read().apply(object));
       case "DELETED" -> sink.remove(kind.read().apply(object));
-      default -> {} // A bookmark only has a new version.
+      default -> {} // A BOOKMARK event only advances the resource version.
     }
     String seen = Json.text(Json.child(object, "metadata"), "resourceVersion");
     if (!seen.isEmpty()) {
@@ -213,7 +235,8 @@ public final class ListWatch<T> implements AutoCloseable {
         version = null;
       }
       case UNREACHABLE ->
-          // Reachability logs the outage once for all watches.
+          // Log only at debug level, because the class Reachability warns of the outage once for
+          // all watches.
           log.atDebug()
               .addKeyValue("kind", kind.name())
               .addKeyValue("reason", problem.message())
@@ -260,7 +283,10 @@ public final class ListWatch<T> implements AutoCloseable {
     }
   }
 
-  /** Waits for the server's Retry-After time, even if reachability changes. */
+  /**
+   * Waits for the server's whole Retry-After time. Unlike the backoff, this wait does not end when
+   * an unreachable server responds again.
+   */
   private void awaitRetryAfter(Duration retryAfter) throws InterruptedException {
     long until = System.nanoTime() + retryAfter.toNanos();
     for (long left = retryAfter.toNanos(); left > 0 && !closed; left = until - System.nanoTime()) {
@@ -274,7 +300,11 @@ public final class ListWatch<T> implements AutoCloseable {
     }
   }
 
-  /** Cancels a call whose connection may be dead, and ends the backoff on recovery. Thread-safe. */
+  /**
+   * Reacts when the API server becomes reachable or unreachable. It cancels the running watch
+   * request if its connection may be dead, and ends the backoff when the server is back. Any thread
+   * may call it.
+   */
   private void onReachable(boolean reachable) {
     WatchCall call = running;
     boolean suspect = !(reachable && (answered || loop.isCurrent()));
@@ -288,7 +318,10 @@ public final class ListWatch<T> implements AutoCloseable {
     }
   }
 
-  /** Returns why this watch cannot continue, or an empty string. */
+  /**
+   * Returns why this watch's thread has ended, is stuck or keeps failing, or an empty string if it
+   * is healthy.
+   */
   String problem() {
     return loop.problem(STALL_TIMEOUT);
   }

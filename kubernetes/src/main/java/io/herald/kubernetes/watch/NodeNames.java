@@ -9,8 +9,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node names of an EndpointSlice, stored as 8-byte hashes. The field may contain any string, so
- * a hash resolves to a name only if such a Node exists.
+ * The node names of some endpoints in an EndpointSlice, stored as 8-byte hashes to bound their
+ * memory. An endpoint's {@code nodeName} may be any string, so a hash is turned back into a name
+ * only if a Node with that name exists.
  */
 final class NodeNames {
 
@@ -24,12 +25,16 @@ final class NodeNames {
     return new NodeNames(names.mapToLong(Hashes::name).sorted().toArray());
   }
 
-  /** Returns whether no endpoint has a node name. */
   boolean isEmpty() {
     return hashes.length == 0;
   }
 
-  /** Resolves the hashes with {@code nodes}, and returns one name per endpoint. */
+  /**
+   * Returns the node name of each endpoint, so a name can occur several times. Endpoints on unknown
+   * nodes are omitted.
+   *
+   * @param nodes the names of the existing Nodes by their hash
+   */
   List<String> resolve(Map<Long, String> nodes) {
     return Arrays.stream(hashes).mapToObj(nodes::get).filter(Objects::nonNull).toList();
   }

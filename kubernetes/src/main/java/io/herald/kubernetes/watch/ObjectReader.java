@@ -25,8 +25,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Converts API objects into the values that Herald caches. It accepts whatever the API server
- * accepts, because skipping a Service would release its address. Pure.
+ * Converts the JSON of Kubernetes objects into the values that Herald caches. It accepts whatever
+ * the API server accepts and never skips an object, because a skipped Service would seem deleted
+ * and lose its address.
  */
 public final class ObjectReader {
 
@@ -34,7 +35,10 @@ public final class ObjectReader {
   private static final String MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
   private static final String SLICE_CONTROLLER = "endpointslice-controller.k8s.io";
 
-  /** An operator or a cloud provider sets these taints on a node that is permanently down. */
+  /**
+   * The taints with which an operator or a cloud provider marks a node as shut down or out of
+   * service.
+   */
   private static final Set<String> LEAVING_TAINTS =
       Set.of("node.kubernetes.io/out-of-service", "node.cloudprovider.kubernetes.io/shutdown");
 
@@ -95,7 +99,10 @@ public final class ObjectReader {
     return new ServiceKey(Json.text(metadata, "namespace"), Json.text(metadata, "name"));
   }
 
-  /** Parses addresses, skipping other strings such as "None". */
+  /**
+   * Parses IP addresses, and skips other strings such as "None", the cluster IP of a headless
+   * Service.
+   */
   static List<IpAddress> addresses(List<String> texts) {
     return texts.stream().flatMap(text -> IpAddress.tryParse(text).stream()).toList();
   }
@@ -113,7 +120,8 @@ public final class ObjectReader {
             leaving,
             internalAddresses(status))
         .withUnschedulable(Json.text(Json.child(object, "spec"), "unschedulable").equals("true"))
-        // "False" does not count, because a restarting kubelet posts it briefly.
+        // Record only Ready=Unknown, which means that the kubelet has stopped reporting.
+        // Ready=False is ignored, because a restarting kubelet posts it briefly.
         .withReadyUnknown(hasCondition(status, "Ready", "Unknown"));
   }
 
@@ -125,7 +133,11 @@ public final class ObjectReader {
                     && value.equals(Json.text(condition, "status")));
   }
 
-  /** Applies a higher limit to nodes, because hardware discovery tools add hundreds of labels. */
+  /**
+   * Returns a node's labels, limited in number and size. The limit is higher than for other
+   * objects, because hardware discovery tools add hundreds of labels to nodes. The labels that
+   * exclude or drain a node are always kept.
+   */
   private static Map<String, String> nodeLabels(Map<String, String> all) {
     Map<String, String> kept = Labels.bounded(all, MAX_NODE_LABELS, MAX_NODE_LABEL_CHARACTERS);
     if (kept == all) {
@@ -140,7 +152,10 @@ public final class ObjectReader {
     return withOurs;
   }
 
-  /** Skips external addresses, which may belong to a NAT router. */
+  /**
+   * Returns a Node's addresses of type {@code InternalIP}. External addresses are skipped, because
+   * they may belong to a NAT router.
+   */
   private static Set<IpAddress> internalAddresses(JsonObject status) {
     return Set.copyOf(
         addresses(
@@ -163,7 +178,11 @@ public final class ObjectReader {
         readyPods(object, serving.stream().filter(ObjectReader::isReady).toList()));
   }
 
-  /** kube-proxy uses only the first address of an endpoint. */
+  /**
+   * Returns the addresses, nodes and ports of an EndpointSlice's ready endpoints. As in kube-proxy,
+   * only the first address of each endpoint is used. Returns empty if there is no address, if IP
+   * families are mixed, or if a slice that Kubernetes does not manage has no ports.
+   */
   private static Optional<ReadyPods> readyPods(JsonObject slice, List<JsonObject> ready) {
     List<ReadyPods.Pod> pods = new ArrayList<>();
     for (JsonObject endpoint : ready) {
@@ -180,7 +199,8 @@ public final class ObjectReader {
             port -> ports.put(Hashes.name(Json.text(port, "name")), Json.number(port, "port")));
     ports.values().removeIf(port -> port < 1 || port > 0xffff);
     boolean oneFamily = pods.stream().map(pod -> pod.address().family()).distinct().count() == 1;
-    // Kubernetes lists pods without any port if none of their ports has the name in targetPort.
+    // Accept a slice without ports only from Kubernetes' own EndpointSlice controller. It writes
+    // such a slice if the pods have no port with the name in the Service's targetPort.
     return oneFamily && (!ports.isEmpty() || SLICE_CONTROLLER.equals(labels(slice).get(MANAGED_BY)))
         ? Optional.of(
             new ReadyPods(pods, ports, ready.stream().anyMatch(endpoint -> endpoint.has("hints"))))
@@ -192,9 +212,13 @@ public final class ObjectReader {
         endpoints.map(endpoint -> Json.text(endpoint, "nodeName")).filter(name -> !name.isEmpty()));
   }
 
-  /** Terminating pods that still serve count, so that draining a node loses nothing. */
+  /**
+   * Returns whether an endpoint can receive traffic. A terminating pod that is still serving counts
+   * too, so that no traffic is lost while a node is drained.
+   */
   private static boolean serves(JsonObject endpoint) {
-    // A hand-written slice may omit the condition, which means true.
+    // For a terminating endpoint, treat a missing "serving" condition as true. A hand-written
+    // EndpointSlice may omit it.
     String serving = condition(endpoint, "serving");
     boolean terminating = "true".equals(condition(endpoint, "terminating"));
     return isReady(endpoint) || "true".equals(serving) || (serving.isEmpty() && terminating);
@@ -216,7 +240,7 @@ public final class ObjectReader {
     return Labels.bounded(labels(object));
   }
 
-  /** Reads the v0.9 configuration from a ConfigMap. */
+  /** Extracts the text of a configuration in the format of MetalLB v0.9 from a ConfigMap. */
   public static ConfigMapSource configMap(JsonObject object) {
     return ConfigMapSource.of(
         ref("v1", "ConfigMap", object),
@@ -231,10 +255,17 @@ public final class ObjectReader {
         : Optional.empty();
   }
 
-  /** Reads a custom resource; see {@link ResourceSource#asWritten()}. */
+  /**
+   * Extracts the parts of a custom resource, such as an IPAddressPool, from which the configuration
+   * is parsed.
+   *
+   * @param asWritten whether the object comes from a user's file instead of the API server, in
+   *     which case unknown fields are errors
+   */
   static ResourceSource resource(ResourceKind kind, JsonObject object, boolean asWritten) {
     String written = Json.text(object, "apiVersion");
-    // The server may omit apiVersion from the items of a list.
+    // Use the object's own apiVersion only if it comes from a file, because the server may omit
+    // that field from the items of a list.
     String known = asWritten && !written.isEmpty() ? written : "metallb.io/" + kind.version();
     return new ResourceSource(
             ref(known, kind.kind(), object), labels(object), Json.child(object, "spec"), asWritten)

@@ -11,20 +11,34 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The annotations of a Service that have an effect. A speaker drops all others as it reads. */
+/**
+ * Lists the Service annotations that Herald understands, and finds annotations that are misspelled
+ * or have no effect. The values of all other annotations are dropped when a Service is read.
+ */
 public final class ServiceAnnotations {
 
-  /** The allocator sets this annotation, which remains when the Service changes its type. */
+  /**
+   * The name, without its prefix, of the annotation in which the allocator records the pool of a
+   * Service's address. It is read for every type of Service, because it remains when a Service
+   * stops being a LoadBalancer.
+   */
   static final String ALLOCATED_FROM = "ip-allocated-from-pool";
 
   static final String ALLOW_SHARED_IP = "allow-shared-ip";
 
-  /** Requests announcements for addresses that Herald did not allocate, on any type of Service. */
+  /**
+   * The annotation with which a Service of any type asks Herald to announce addresses that Herald
+   * did not allocate, such as those in {@code spec.externalIPs}.
+   */
   static final String ANNOUNCE_FOREIGN = "herald.io/announce-foreign";
 
   static final String SPREAD = "herald.io/spread";
 
-  /** Their full names. MetalLB's have two prefixes. */
+  /**
+   * The full names of all Service annotations that Herald understands. Each of MetalLB's
+   * annotations occurs with both of its prefixes, {@code metallb.io} and {@code
+   * metallb.universe.tf}.
+   */
   public static final List<String> ALL =
       Stream.concat(
               Stream.of(
@@ -47,8 +61,9 @@ public final class ServiceAnnotations {
   private ServiceAnnotations() {}
 
   /**
-   * Returns a few of a Service's misspelt annotations, and of its labels that should be
-   * annotations.
+   * Returns warnings, by field path, for a Service's annotations that look like misspellings of
+   * those that Herald understands, and for its labels that should be annotations. There are at most
+   * three of each.
    */
   static Map<String, IneffectiveField> ineffective(JsonObject service) {
     JsonObject metadata = Json.child(service, "metadata");
@@ -84,8 +99,9 @@ public final class ServiceAnnotations {
   }
 
   /**
-   * Returns the annotation with which a Service asks for an address, if only its type keeps it from
-   * getting one. Headless Services are skipped, because charts copy annotations to them.
+   * Returns a warning, by field path, if a ClusterIP or NodePort Service requests an address or a
+   * pool in an annotation, which works only for type LoadBalancer. Headless Services get no
+   * warning, because Helm charts often copy annotations to them.
    */
   public static Map<String, IneffectiveField> ignored(JsonObject service) {
     JsonObject annotations = Json.child(Json.child(service, "metadata"), "annotations");

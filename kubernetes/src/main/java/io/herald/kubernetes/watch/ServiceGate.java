@@ -22,31 +22,51 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds back a Service that needs an address until all earlier changes to pools and namespaces are
- * in the store. Each kind has its own watch, so a Service may arrive before the pool of the same
- * {@code kubectl apply}. The check takes a few milliseconds. Other changes pass at once.
+ * Delays caching a Service that may need a new address until the cached pools and namespaces are up
+ * to date. Each kind has its own watch, so a Service may otherwise arrive before a pool that the
+ * same {@code kubectl apply} created, and get an address from the wrong pool. Checking this with
+ * the API server takes a few milliseconds. All other changes to Services are cached at once.
  */
 final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ServiceGate.class);
 
-  /** The watches of a healthy server lag less than this. */
+  /**
+   * The longest pause before checking again whether the cached pools have caught up with the
+   * server. The watches of a healthy server lag by less than this.
+   */
   private static final Duration MAX_RECHECK_DELAY = Duration.ofMillis(100);
 
-  /** After a successful check, the thread pauses this many times as long as the check took. */
+  /**
+   * Limits the load on the API server: after a successful check that the cached pools are current,
+   * the thread pauses this many times as long as the check took.
+   */
   private static final int PAUSE_FACTOR = 10;
 
-  /** Without this limit, a slow server would delay the next Service by ten times its latency. */
+  /**
+   * The longest pause after a successful check that the cached pools are current. Without this
+   * limit, a slow server would delay the next new Service by ten times its latency.
+   */
   private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
-  /** A check lists the pools, the ConfigMap and new namespaces. */
+  /**
+   * How long one check of the cached configuration may take before {@link #problem} reports a
+   * stall. A check consists of several requests: for the pools, the ConfigMap, and each new
+   * namespace.
+   */
   private static final Duration STALL_TIMEOUT = Timeouts.REQUEST.multipliedBy(4);
 
-  /** Annotations that Herald writes together with the address. */
+  /**
+   * The annotations that Herald itself writes together with a Service's address. A change to them
+   * does not delay the Service.
+   */
   private static final Set<String> WRITTEN =
       Set.of("metallb.io/ip-allocated-from-pool", "metallb.universe.tf/ip-allocated-from-pool");
 
-  /** Checks whether the store has the latest configuration and the given namespaces. */
+  /**
+   * Checks with the API server whether the cache has the latest pools and contains the given
+   * namespaces.
+   */
   @FunctionalInterface
   interface Check {
 
@@ -69,7 +89,12 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
     loop.start();
   }
 
-  /** Returns whether the change from the cached Service may need a new address. */
+  /**
+   * Returns whether a new or changed Service may need a new address, and must therefore wait until
+   * the cached pools are up to date.
+   *
+   * @param known the cached version of the Service, or null if there is none
+   */
   static boolean mustWait(@Nullable Service known, Service now) {
     if (!now.loadBalancer()) {
       return false;
@@ -108,7 +133,11 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
     store.remove(service);
   }
 
-  /** Keeps the cached version of each Service that has to wait. */
+  /**
+   * Replaces the cached Services with the result of a list. A Service that may need a new address
+   * waits until the cached pools are up to date. Meanwhile its previous version stays cached, so
+   * that it does not seem deleted.
+   */
   @Override
   public synchronized void replaceAll(List<Stored<ServiceKey, Service>> all) {
     waiting.clear();
@@ -172,7 +201,8 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
   }
 
   /**
-   * Releases the Services that have not changed since the check. They are stored in one batch, so
+   * Moves waiting Services into the cache, now that the cached pools are known to be current. A
+   * Service that changed during the check keeps waiting. The Services are stored in one batch, so
    * that the allocator sees all requests for specific addresses together.
    */
   private synchronized void release(Collection<Stored<ServiceKey, Service>> services) {
@@ -180,7 +210,10 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
         services.stream().filter(service -> waiting.remove(service.key(), service)).toList());
   }
 
-  /** Returns why the waiting Services are stuck, or an empty string. */
+  /**
+   * Returns why the thread that releases the waiting Services is stuck or keeps failing, or an
+   * empty string if it is healthy.
+   */
   String problem() {
     return loop.problem(STALL_TIMEOUT);
   }

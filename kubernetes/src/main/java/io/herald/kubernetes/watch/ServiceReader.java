@@ -30,18 +30,25 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Reads Services and keeps only the fields that affect decisions, because users may create
- * thousands of Services of the maximum size. It is pure and accepts any content.
+ * Converts the JSON of a Service into a {@link Service}, and accepts any content. It keeps only the
+ * fields that Herald uses and limits their size, because users may create thousands of Services of
+ * the maximum size.
  */
 final class ServiceReader {
 
   private static final String SOURCE_RANGES =
       "service.beta.kubernetes.io/load-balancer-source-ranges";
 
-  /** One extra address is kept, so that the excess can be reported. */
+  /**
+   * The number of {@code spec.externalIPs} that are kept. It is one more than Herald announces, so
+   * that the allocator can detect and report a Service that has too many.
+   */
   private static final int MAX_EXTERNAL_IPS = Service.MAX_EXTERNAL_IPS + 1;
 
-  /** This is longer than any of Herald's messages. */
+  /**
+   * The length above which the message of a Service's status condition is truncated. Herald's own
+   * messages are shorter, so they are read back unchanged.
+   */
   private static final int MAX_MESSAGE_LENGTH = 1024;
 
   static final Selection SELECTION =
@@ -143,7 +150,10 @@ final class ServiceReader {
     return field.isEmpty() && !annotation.isBlank() ? List.of(annotation.split(",", -1)) : field;
   }
 
-  /** A range that cannot be read admits nobody. */
+  /**
+   * Parses one of a Service's {@code loadBalancerSourceRanges}. An invalid range yields nothing, so
+   * it allows no client.
+   */
   private static Stream<Cidr> network(String range) {
     try {
       Cidr cidr = Cidr.parse(range.strip());
@@ -153,7 +163,11 @@ final class ServiceReader {
     }
   }
 
-  /** Source ranges may drop probes, and session affinity would pin them to one pod. */
+  /**
+   * Returns the port to which speakers may send TCP probes for this Service: its first TCP port, or
+   * 0 if it has none. Also returns 0 if the Service has source ranges, which may drop the probes,
+   * or session affinity, which would send them all to one pod.
+   */
   private static int probePort(JsonObject metadata, JsonObject spec) {
     if (!sourceRanges(metadata, spec).isEmpty() || hasAffinity(spec)) {
       return 0;
@@ -200,7 +214,10 @@ final class ServiceReader {
     return ours;
   }
 
-  /** Returns Herald's own conditions, without their transition times. */
+  /**
+   * Returns the conditions in a Service's status that Herald writes, by type and without their
+   * transition times.
+   */
   private static Map<String, ServiceCondition> conditions(JsonObject status) {
     Map<String, ServiceCondition> conditions = new HashMap<>();
     for (JsonObject each : Json.objects(status, "conditions")) {

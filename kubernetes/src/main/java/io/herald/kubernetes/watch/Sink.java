@@ -12,6 +12,9 @@ public interface Sink<T> {
 
   void remove(T object);
 
-  /** Reports that the server does not know the kind. */
+  /**
+   * Reports that the server answered 404 for the whole kind, which means that its CRD is not
+   * installed.
+   */
   void absent();
 }

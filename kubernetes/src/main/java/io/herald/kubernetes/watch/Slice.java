@@ -5,11 +5,12 @@ import io.herald.model.snapshot.ServiceKey;
 import java.util.Optional;
 
 /**
- * The relevant content of an EndpointSlice.
+ * The parts of an EndpointSlice that Herald uses.
  *
  * @param service empty if the slice belongs to no Service
  * @param serving the nodes of the serving endpoints
  * @param ready the nodes of the ready endpoints
+ * @param notServing the nodes of the endpoints that are not serving
  */
 record Slice(
     Optional<ServiceKey> service,
@@ -19,7 +20,10 @@ record Slice(
     NodeNames notServing,
     Optional<ReadyPods> readyPods) {
 
-  /** Shares equal values to save memory, because there are thousands of slices. */
+  /**
+   * Uses one object for {@code ready} and {@code serving} if they are equal. That saves memory,
+   * because there can be thousands of slices.
+   */
   Slice {
     ready = ready.equals(serving) ? serving : ready;
   }

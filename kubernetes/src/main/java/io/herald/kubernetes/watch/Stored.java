@@ -1,4 +1,7 @@
 package io.herald.kubernetes.watch;
 
-/** A cached value with the key, resource version (possibly empty) and UID of its object. */
+/**
+ * The value that Herald extracted from a Kubernetes object, with that object's key, resource
+ * version (possibly empty) and UID.
+ */
 public record Stored<K, V>(K key, String version, String uid, V value) {}

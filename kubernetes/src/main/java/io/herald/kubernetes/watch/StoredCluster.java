@@ -17,7 +17,10 @@ import io.kubernetes.client.openapi.models.V1ObjectMeta;
 import io.kubernetes.client.openapi.models.V1Service;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a snapshot from a set of objects, using the same readers as the watches. */
+/**
+ * Builds a snapshot of a cluster from a fixed set of objects, such as the manifests that a command
+ * validates. The objects are read in the same way as by the allocator's watches.
+ */
 public final class StoredCluster {
 
   private final ClusterStore store = new ClusterStore(false);
@@ -58,7 +61,7 @@ public final class StoredCluster {
     }
   }
 
-  /** Reads one Service as a watch does. */
+  /** Converts the JSON of one Service in the same way as the allocator's watch does. */
   public static Service service(JsonObject object) {
     return ServiceReader.read(object);
   }
@@ -68,7 +71,10 @@ public final class StoredCluster {
     sink.put(kind.read().apply(object));
   }
 
-  /** Validates an object, which an API server may never have seen. */
+  /**
+   * Throws if the object has no name, or has a field whose type does not match the model class
+   * {@code schema}. An object from a file has not been validated by any API server.
+   */
   private static void check(JsonObject object, Class<?> schema) {
     Object parsed = ApiConnection.gson().fromJson(object, schema);
     if (parsed == null || Json.text(ObjectReader.metadata(object), "name").isEmpty()) {
@@ -76,7 +82,10 @@ public final class StoredCluster {
     }
   }
 
-  /** The schema of any custom resource. Gson sets the fields. */
+  /**
+   * The top-level structure against which every custom resource is validated. Only Gson uses the
+   * fields.
+   */
   @SuppressWarnings("unused")
   private static final class Resource {
     @Nullable V1ObjectMeta metadata;
@@ -87,8 +96,8 @@ public final class StoredCluster {
   /**
    * Returns a snapshot of all added objects.
    *
-   * @param advanceClock advances the clock of {@code configuration}, so that debounced changes
-   *     apply
+   * @param advanceClock advances the clock of {@code configuration}, so that the changes and
+   *     warnings that it would delay take effect at once
    */
   public ClusterSnapshot snapshot(ActiveConfiguration configuration, Runnable advanceClock) {
     ClusterStore.Contents contents = store.take();

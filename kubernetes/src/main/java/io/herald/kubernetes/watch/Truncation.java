@@ -8,12 +8,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Truncates strings that users may write at any length. No valid pool, address or sharing key
- * exceeds the limit. A hash is appended, so that different strings stay different.
+ * Truncates strings that users can make arbitrarily long, such as annotation values, to bound the
+ * memory of a cached Service. No valid pool name, address or key in {@code allow-shared-ip} exceeds
+ * the limit. A hash is appended, so that different strings stay different.
  */
 final class Truncation {
 
-  /** This is longer than any name or any pair of addresses. */
+  /**
+   * The length above which a string is truncated by default. It is longer than any Kubernetes name,
+   * and than an IPv4 and an IPv6 address together.
+   */
   static final int MAX_LENGTH = 256;
 
   private static final int PREFIX_LENGTH = 200;
@@ -29,7 +33,10 @@ final class Truncation {
     return text.length() <= limit ? text : text.substring(0, PREFIX_LENGTH) + "… " + hash(text);
   }
 
-  /** Replaces very long labels with a placeholder, which is enough to compare them. */
+  /**
+   * Returns a Service's selector unchanged, or a single entry with a hash of it if it exceeds 1,024
+   * characters. The hash suffices, because selectors are only compared for equality.
+   */
   static Map<String, String> shorten(Map<String, String> labels) {
     String text = new TreeMap<>(labels).toString();
     return text.length() <= MAX_SELECTOR_LENGTH

@@ -1,20 +1,23 @@
 /**
- * Watches the cluster. One {@code ListWatch} thread per kind converts objects into values, and one
- * more thread delivers snapshots.
+ * Watches the cluster for the allocator. One {@code ListWatch} thread per kind converts objects
+ * into plain values, and one more thread delivers snapshots of all of them.
  *
  * <ul>
- *   <li><b>Memory</b>: only relevant fields are parsed ({@code Selection}) and cached, so an object
- *       of any size costs a few KB at most.
- *   <li><b>Unexpected content</b>: a field of an unexpected type is treated as absent.
- *   <li><b>Missing CRDs</b> (404, but never 403) count as empty lists and are polled every 10 s.
- *       Cached objects stay active when their kind vanishes. If only one of IPAddressPool and
- *       L2Advertisement exists, the other is requested again, because the server may be starting.
- *   <li><b>A busy server</b> (429, 500) is retried after its Retry-After time, from the same
- *       version. The kind is relisted only after ten such responses without Retry-After.
- *   <li><b>Half-open connections</b> are detected by pings: the Lease is renewed over a new one
- *       within a second, and watches resume within six. A watch is idle for 65 s at most.
- *   <li><b>Kinds are not ordered</b>: {@code ServiceGate} holds a new Service back until the pools
- *       of the same {@code kubectl apply} are known.
+ *   <li>Only the fields that Herald uses are parsed and cached, so an object of any size takes a
+ *       few KB of memory at most.
+ *   <li>A field of an unexpected type is treated as absent.
+ *   <li>A kind whose CRD is missing (404, but never 403) counts as empty, and is requested again
+ *       every 10 s. Objects that are already cached stay in use. If only one of IPAddressPool and
+ *       L2Advertisement exists, the first snapshot waits for a second request for the other,
+ *       because the server may still be starting.
+ *   <li>If the server is busy (429 or 500), a watch resumes from the same resource version after
+ *       the Retry-After time. The kind is listed again only after ten such responses without
+ *       Retry-After.
+ *   <li>HTTP/2 pings detect half-open connections. The Lease is then renewed over a new connection
+ *       within 1 s, and watches resume within 6 s. A watch that receives nothing for 65 s is
+ *       reopened in any case.
+ *   <li>Events of different kinds arrive in no particular order. {@code ServiceGate} therefore
+ *       delays a new Service until the pools from the same {@code kubectl apply} are cached.
  * </ul>
  */
 @NullMarked

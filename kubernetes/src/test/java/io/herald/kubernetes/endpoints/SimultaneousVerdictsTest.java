@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Speakers that know nothing of each other's verdicts, while the EndpointSlices lag behind. */
+/**
+ * Tests speakers that withdraw the pods of different dead nodes at the same time, without contact
+ * with each other and while the EndpointSlices lag behind.
+ */
 @Tag("io")
 class SimultaneousVerdictsTest {
 

@@ -76,7 +76,8 @@ class KubernetesLeaseTest {
   }
 
   /**
-   * It renews only when it is woken, so it notices no loss, and no renewal races with its release.
+   * Returns a candidate that renews the Lease only when it is woken. It therefore notices no loss,
+   * and no renewal races with the release of the Lease.
    */
   private KubernetesLease idleLease(String identity) throws Exception {
     return lease(identity, LONG_ENOUGH.dividedBy(2));

@@ -15,7 +15,7 @@ class LeaseTimesTest {
       delimiter = '|',
       textBlock =
           """
-          # duration | margin | tenure | grace | timeout | long timeout | silence
+          # duration | margin | renew  | grace | timeout | long timeout | silence
           15000      | 5000   | 10000  | 4000  | 6000    | 15000        | 35000
           60000      | 10000  | 50000  | 9000  | 30000   | 60000        | 125000
           5000       | 1500   | 3500   | 500   | 2100    | 5000         | 15000
