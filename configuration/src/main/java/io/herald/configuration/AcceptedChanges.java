@@ -46,9 +46,9 @@ final class AcceptedChanges {
     current = byKey(input);
     accepted = byKey(input);
     causes = causesOfErrors(reading);
-    Configuration old = CustomResourceReader.read(inForce).read();
+    Configuration old = CustomResourceReader.read(inForce).parsed();
     for (int round = 0; round < MAX_ROUNDS; round++) {
-      Configuration next = undoErrors().read();
+      Configuration next = undoErrors().parsed();
       Set<Key> found = new PrematureRemovals(old, next, reading, causes, withheld()).find();
       found.removeIf(key -> !isChanged(key));
       if (found.isEmpty()) {

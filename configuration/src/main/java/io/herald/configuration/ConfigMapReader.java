@@ -39,10 +39,9 @@ public final class ConfigMapReader {
 
   public static ParseResult read(ConfigMapSource source) {
     ParseResult inOrder = readInOrder(source);
-    return inOrder
-        .configuration()
-        .map(read -> ParseResult.of(byName(read), inOrder.problems()))
-        .orElse(inOrder);
+    return inOrder.isValid()
+        ? ParseResult.of(byName(inOrder.parsed()), inOrder.problems())
+        : inOrder;
   }
 
   private static Configuration byName(Configuration read) {
@@ -62,16 +61,16 @@ public final class ConfigMapReader {
           "binaryData." + ConfigMapSource.KEY,
           source.decodingError().get(),
           "save the file as UTF-8 and create the ConfigMap again");
-      return ParseResult.invalid(reader.problems.found());
+      return ParseResult.empty(reader.problems.found());
     }
     if (source.text().isEmpty()) {
       reader.problems.add(
           "data", "has no key \"config\"", "put the configuration under data.config");
-      return ParseResult.invalid(reader.problems.found());
+      return ParseResult.empty(reader.problems.found());
     }
     List<ParseResult> read = new ArrayList<>();
     reader.problems.within(() -> read.add(reader.read(source.text().get())));
-    return read.isEmpty() ? ParseResult.invalid(reader.problems.found()) : read.get(0);
+    return read.isEmpty() ? ParseResult.empty(reader.problems.found()) : read.get(0);
   }
 
   private ParseResult read(String text) {

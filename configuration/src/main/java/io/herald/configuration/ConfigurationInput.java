@@ -33,7 +33,7 @@ public record ConfigurationInput(
   }
 
   /** Returns whether the kind has no objects because its CRD is or was missing. */
-  boolean isBlank(String kind) {
+  boolean lacksCrd(String kind) {
     return kindsWithoutCrd.contains(kind);
   }
 

@@ -33,13 +33,6 @@ public final class ConfigurationReader {
   /**
    * Reads the source that takes precedence, and warns about the other.
    *
-   * @param namespace where Herald looks for its configuration
-   */
-  public static ParseResult read(ConfigurationInput input, String namespace) {
-    return read(input, new ObjectRef("v1", "ConfigMap", namespace, CONFIG_MAP, ""));
-  }
-
-  /**
    * @param expected the ConfigMap to name in the error if there is no configuration
    */
   static ParseResult read(ConfigurationInput input, ObjectRef expected) {
@@ -52,14 +45,14 @@ public final class ConfigurationReader {
                 .orElseGet(() -> withoutPools(input, expected));
     List<ConfigurationProblem> problems = new ArrayList<>(reading.problems());
     problems.addAll(ignored(input));
-    return reading.withProblems(problems);
+    return new ParseResult(reading.parsed(), problems, reading.overlapping(), reading.incomplete());
   }
 
   /** Still validates the other objects: the pools may be in another file, or not created yet. */
   private static ParseResult withoutPools(ConfigurationInput input, ObjectRef expected) {
     List<ConfigurationProblem> problems = new ArrayList<>(List.of(noConfiguration(expected)));
     problems.addAll(CustomResourceReader.read(input).errors());
-    return ParseResult.invalid(problems);
+    return ParseResult.empty(problems);
   }
 
   private static ConfigurationProblem noConfiguration(ObjectRef expected) {

@@ -105,25 +105,21 @@ public final class CustomResourceReader {
 
   /** Returns the configuration without the BGP objects that have an error. */
   private Configuration withoutInvalid(Configuration read) {
-    Set<String> invalid = new HashSet<>();
-    problems.stream()
-        .filter(ConfigurationProblem::isInvalidating)
-        .forEach(problem -> invalid.add(problem.object().kind() + "/" + problem.object().name()));
     BgpConfiguration bgp = read.bgp();
     return new Configuration(
         read.pools(),
         read.l2Advertisements(),
         new BgpConfiguration(
-            without(invalid, "BGPPeer", bgp.peers(), BgpPeer::name),
-            without(invalid, "BGPAdvertisement", bgp.advertisements(), BgpAdvertisement::name),
-            without(invalid, "BFDProfile", bgp.bfdProfiles(), BfdProfile::name),
+            validOnly("BGPPeer", bgp.peers(), BgpPeer::name),
+            validOnly("BGPAdvertisement", bgp.advertisements(), BgpAdvertisement::name),
+            validOnly("BFDProfile", bgp.bfdProfiles(), BfdProfile::name),
             bgp.communities(),
             bgp.peerObjects()));
   }
 
-  private static <T> List<T> without(
-      Set<String> invalid, String kind, List<T> all, Function<T, String> name) {
-    return all.stream().filter(one -> !invalid.contains(kind + "/" + name.apply(one))).toList();
+  private <T> List<T> validOnly(String kind, List<T> all, Function<T, String> name) {
+    Set<String> invalid = ParseResult.empty(problems).invalidNames(kind);
+    return all.stream().filter(object -> !invalid.contains(name.apply(object))).toList();
   }
 
   private BgpConfiguration bgp() {

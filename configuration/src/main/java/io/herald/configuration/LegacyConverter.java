@@ -58,10 +58,9 @@ public final class LegacyConverter {
    */
   public static Conversion convert(ConfigMapSource source, String namespace) {
     ParseResult reading = ConfigMapReader.readInOrder(source);
-    Optional<Configuration> read = reading.configuration();
-    return read.isEmpty()
-        ? new Conversion(List.of(), reading.problems())
-        : new LegacyConverter(source.ref(), namespace).convert(read.get(), reading.problems());
+    return reading.isValid()
+        ? new LegacyConverter(source.ref(), namespace).convert(reading.parsed(), reading.problems())
+        : new Conversion(List.of(), reading.problems());
   }
 
   /**

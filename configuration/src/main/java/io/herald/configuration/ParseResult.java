@@ -1,5 +1,6 @@
 package io.herald.configuration;
 
+import io.herald.model.config.AddressPool;
 import io.herald.model.config.BgpConfiguration;
 import io.herald.model.config.Configuration;
 import io.herald.model.config.ConfigurationProblem;
@@ -11,15 +12,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A configuration as it was read, with its problems.
+ * The result of parsing and validating the ConfigMap or the custom resources.
  *
- * @param read all objects as far as they could be read, including the invalid ones
- * @param problems errors and warnings
- * @param overlapping the pools that share addresses
- * @param incomplete the BGPAdvertisements that lack a community because a Community is invalid
+ * @param parsed all objects, including the invalid ones, in which a wrong field counts as absent
+ * @param problems the errors and warnings
+ * @param overlapping the objects whose address ranges overlap; all of them count as invalid
+ * @param incomplete the names of the BGPAdvertisements that use a community alias with an invalid
+ *     or ambiguous value
  */
 public record ParseResult(
-    Configuration read,
+    Configuration parsed,
     List<ConfigurationProblem> problems,
     Set<ObjectRef> overlapping,
     Set<String> incomplete) {
@@ -28,28 +30,32 @@ public record ParseResult(
     problems = List.copyOf(problems);
   }
 
-  static ParseResult of(Configuration read, List<ConfigurationProblem> problems) {
-    return new ParseResult(read, problems, Set.of(), Set.of());
+  static ParseResult of(Configuration parsed, List<ConfigurationProblem> problems) {
+    return new ParseResult(parsed, problems, Set.of(), Set.of());
   }
 
-  static ParseResult invalid(List<ConfigurationProblem> problems) {
+  static ParseResult empty(List<ConfigurationProblem> problems) {
     return of(new Configuration(List.of(), List.of(), BgpConfiguration.NONE), problems);
   }
 
-  ParseResult withProblems(List<ConfigurationProblem> others) {
-    return new ParseResult(read, others, overlapping, incomplete);
+  boolean isValid() {
+    return invalidating().isEmpty();
   }
 
-  /** Returns the configuration if every object is valid. */
+  /** Returns the parsed configuration if every object is valid, and otherwise empty. */
   public Optional<Configuration> configuration() {
-    return Optional.of(read).filter(unused -> invalidating().isEmpty());
+    return isValid() ? Optional.of(parsed) : Optional.empty();
   }
 
+  /**
+   * Returns the errors that make their object invalid. These are all errors except those for which
+   * Herald only skips a value, such as the address 127.0.0.1 in a pool.
+   */
   List<ConfigurationProblem> invalidating() {
     return problems.stream().filter(ConfigurationProblem::isInvalidating).toList();
   }
 
-  /** Returns the names of the invalid objects of a kind. Of two pools that overlap, both count. */
+  /** Returns the names of the invalid objects of a kind. If two pools overlap, both are invalid. */
   Set<String> invalidNames(String kind) {
     return Stream.concat(
             overlapping.stream(), invalidating().stream().map(ConfigurationProblem::object))
@@ -58,11 +64,15 @@ public record ParseResult(
         .collect(Collectors.toSet());
   }
 
-  public List<ConfigurationProblem> errors() {
-    return problems.stream().filter(ConfigurationProblem::isError).toList();
+  /** Returns the invalid IPAddressPools, or all pools of a ConfigMap that is invalid. */
+  List<AddressPool> invalidPools() {
+    Set<String> names = invalidNames("IPAddressPool");
+    return invalidNames("ConfigMap").isEmpty()
+        ? parsed.pools().stream().filter(pool -> names.contains(pool.name())).toList()
+        : parsed.pools();
   }
 
-  public List<ConfigurationProblem> warnings() {
-    return problems.stream().filter(problem -> !problem.isError()).toList();
+  public List<ConfigurationProblem> errors() {
+    return problems.stream().filter(ConfigurationProblem::isError).toList();
   }
 }

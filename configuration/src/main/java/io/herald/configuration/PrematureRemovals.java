@@ -54,7 +54,7 @@ final class PrematureRemovals {
       Set<Key> withheld) {
     this.old = old;
     this.next = next;
-    this.intended = intended.read();
+    this.intended = intended.parsed();
     this.rejected = rejected;
     this.withheld = withheld;
     nextPools = byName(next.pools(), AddressPool::name);

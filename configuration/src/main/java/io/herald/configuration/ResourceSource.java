@@ -27,11 +27,7 @@ public record ResourceSource(
 
   public ResourceSource(
       ObjectRef ref, Map<String, String> labels, JsonObject spec, boolean asWritten) {
-    this(ref, labels, JsonTree.convert(spec), asWritten);
-  }
-
-  public ResourceSource(ObjectRef ref, Map<String, String> labels, Value spec, boolean asWritten) {
-    this(ref, labels, "", NetworkState.NONE, spec, asWritten);
+    this(ref, labels, "", NetworkState.NONE, JsonTree.convert(spec), asWritten);
   }
 
   public ResourceSource withGateway(String text) {

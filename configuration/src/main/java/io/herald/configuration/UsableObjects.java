@@ -30,21 +30,18 @@ final class UsableObjects {
   private UsableObjects() {}
 
   static Configuration of(ParseResult reading) {
-    Configuration read = reading.read();
+    Configuration read = reading.parsed();
+    if (reading.isValid()) {
+      return read;
+    }
     Set<String> unreadablePools = unreadablePools(reading);
     Set<String> invalidLayer2 = reading.invalidNames("L2Advertisement");
-    return reading
-        .configuration()
-        .orElseGet(
-            () ->
-                new Configuration(
-                    read.pools().stream()
-                        .map(pool -> unreadablePools.contains(pool.name()) ? emptied(pool) : pool)
-                        .toList(),
-                    read.l2Advertisements().stream()
-                        .filter(ad -> !invalidLayer2.contains(ad.name()))
-                        .toList(),
-                    bgp(reading)));
+    return new Configuration(
+        read.pools().stream()
+            .map(pool -> unreadablePools.contains(pool.name()) ? emptied(pool) : pool)
+            .toList(),
+        read.l2Advertisements().stream().filter(ad -> !invalidLayer2.contains(ad.name())).toList(),
+        bgp(reading));
   }
 
   /** Returns the pools that have an error other than a conflict with another object. */
@@ -59,7 +56,7 @@ final class UsableObjects {
   static List<AddressPool> allocatablePools(ParseResult reading) {
     Set<String> unreadable = unreadablePools(reading);
     Set<String> invalid = reading.invalidNames("IPAddressPool");
-    List<AddressPool> pools = reading.read().pools();
+    List<AddressPool> pools = reading.parsed().pools();
     List<AddressPool> invalidPools =
         pools.stream().filter(pool -> invalid.contains(pool.name())).toList();
     return pools.stream()
@@ -95,7 +92,7 @@ final class UsableObjects {
   }
 
   private static BgpConfiguration bgp(ParseResult reading) {
-    BgpConfiguration read = reading.read().bgp();
+    BgpConfiguration read = reading.parsed().bgp();
     Set<String> invalid = names(reading, "BGPPeer", error -> !error.field().equals(PROFILE));
     List<BgpPeer> peers =
         read.peers().stream().filter(peer -> !invalid.contains(peer.name())).toList();
@@ -116,7 +113,7 @@ final class UsableObjects {
         .forEach(peer -> peer.bfdProfile().ifPresent(unusable::add));
     Optional<Integer> unset = Optional.empty();
     return Stream.concat(
-            reading.read().bgp().bfdProfiles().stream()
+            reading.parsed().bgp().bfdProfiles().stream()
                 .filter(profile -> !unusable.contains(profile.name())),
             unusable.stream()
                 .map(name -> new BfdProfile(name, unset, unset, unset, unset, false, false, unset)))
@@ -136,9 +133,9 @@ final class UsableObjects {
     }
     Set<String> invalid =
         names(reading, "BGPAdvertisement", error -> error.conflicting().isEmpty());
-    return reading.read().bgp().advertisements().stream()
+    return reading.parsed().bgp().advertisements().stream()
         .filter(ad -> !invalid.contains(ad.name()) && !reading.incomplete().contains(ad.name()))
-        .flatMap(ad -> withoutConflicts(ad, conflicts, reading.read().pools()).stream())
+        .flatMap(ad -> withoutConflicts(ad, conflicts, reading.parsed().pools()).stream())
         .toList();
   }
 

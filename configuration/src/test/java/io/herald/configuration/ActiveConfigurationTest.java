@@ -1,5 +1,6 @@
 package io.herald.configuration;
 
+import static io.herald.configuration.Configurations.active;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.api.ConfigurationMemory;
@@ -53,13 +54,13 @@ class ActiveConfigurationTest {
   }
 
   private List<String> pools() {
-    return state.active().orElseThrow().pools().stream().map(pool -> pool.name()).toList();
+    return active(state).orElseThrow().pools().stream().map(pool -> pool.name()).toList();
   }
 
   @Test
   void noConfiguration_isAProblemAndNothingIsActive() {
     state.onInput(input(null, List.of(), List.of()));
-    assertThat(state.active()).isEmpty();
+    assertThat(active(state)).isEmpty();
     assertThat(state.problems().toString())
         .contains("there is no configuration")
         .contains("create an IPAddressPool");
@@ -74,10 +75,10 @@ class ActiveConfigurationTest {
     next.onInput(input(null, List.of(), List.of(announcesAll())));
     now += Duration.ofMillis(4900).toNanos();
     next.settle();
-    assertThat(next.active()).as("not at once").isEmpty();
+    assertThat(active(next)).as("not at once").isEmpty();
     now += Duration.ofMillis(100).toNanos();
     next.settle();
-    assertThat(next.active().orElseThrow().pools()).isEmpty();
+    assertThat(active(next).orElseThrow().pools()).isEmpty();
     assertThat(next.problems()).noneMatch(problem -> problem.severity() == Severity.ERROR);
     assertThat(sources).containsExactly(true);
   }
@@ -91,7 +92,7 @@ class ActiveConfigurationTest {
     next.onInput(input(null, List.of(), List.of()));
     now += Duration.ofMinutes(1).toNanos();
     next.settle();
-    assertThat(next.active()).isEmpty();
+    assertThat(active(next)).isEmpty();
     assertThat(sources).containsExactly(false);
   }
 
@@ -103,10 +104,10 @@ class ActiveConfigurationTest {
     next.onInput(input(null, List.of(), List.of()));
     now += Duration.ofSeconds(3).toNanos();
     next.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of(announcesAll())));
-    assertThat(next.active().orElseThrow().pools()).hasSize(1);
+    assertThat(active(next).orElseThrow().pools()).hasSize(1);
     now += Duration.ofMinutes(1).toNanos();
     next.settle();
-    assertThat(next.active().orElseThrow().pools()).hasSize(1);
+    assertThat(active(next).orElseThrow().pools()).hasSize(1);
   }
 
   @Test
@@ -118,7 +119,7 @@ class ActiveConfigurationTest {
         new ConfigurationInput(Optional.empty(), List.of(), Map.of(), Set.of("IPAddressPool")));
     now += Duration.ofMinutes(1).toNanos();
     next.settle();
-    assertThat(next.active()).isEmpty();
+    assertThat(active(next)).isEmpty();
     assertThat(next.problems().toString()).contains("there is no configuration");
   }
 
@@ -175,7 +176,7 @@ class ActiveConfigurationTest {
   @Test
   void poolBeforeItsAdvertisement_appliesWithIt_orWhenTheSourcesAreQuiet() {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of()));
-    assertThat(state.active()).isEmpty();
+    assertThat(active(state)).isEmpty();
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of(announcesAll())));
     assertThat(pools()).containsExactly("a");
 
@@ -267,12 +268,12 @@ class ActiveConfigurationTest {
     assertThat(state.pending()).isEqualTo(PendingConfiguration.NONE);
     state.onInput(input(null, List.of(pool("a", "10.0.1.0/31")), List.of(announcesAll())));
 
-    assertThat(ranges(state.active())).containsExactly("10.0.0.0-10.0.0.1");
+    assertThat(ranges(active(state))).containsExactly("10.0.0.0-10.0.0.1");
     assertThat(state.pending().activatesSoon()).isTrue();
     assertThat(ranges(state.pending().successor())).containsExactly("10.0.1.0-10.0.1.1");
 
     pass(ActiveConfiguration.DEBOUNCE);
-    assertThat(ranges(state.active())).containsExactly("10.0.1.0-10.0.1.1");
+    assertThat(ranges(active(state))).containsExactly("10.0.1.0-10.0.1.1");
     assertThat(state.pending()).isEqualTo(PendingConfiguration.NONE);
   }
 
@@ -338,8 +339,8 @@ class ActiveConfigurationTest {
     given(a);
     given(a, badPeer(), pool("b", "10.0.1.0/24"), announcesAll());
     assertThat(pools()).containsExactly("a", "b");
-    assertThat(state.active().orElseThrow().l2Advertisements()).hasSize(1);
-    assertThat(state.active().orElseThrow().bgp().peers()).isEmpty();
+    assertThat(active(state).orElseThrow().l2Advertisements()).hasSize(1);
+    assertThat(active(state).orElseThrow().bgp().peers()).isEmpty();
     assertThat(state.problems()).singleElement().asString().contains("BGPPeer herald-system/bad");
   }
 
@@ -357,7 +358,7 @@ class ActiveConfigurationTest {
             "BGPPeer", "good", "{'myASN':1,'peerASN':2,'peerAddress':'10.9.0.2'}");
     given(a, peer);
     given(a, badPeer());
-    assertThat(state.active().orElseThrow().bgp().peers())
+    assertThat(active(state).orElseThrow().bgp().peers())
         .extracting("name")
         .containsExactly("good");
   }
@@ -368,7 +369,7 @@ class ActiveConfigurationTest {
     given(a, announcesAll());
     given(a, pool("b", "10.0.1.0/24"), advertisement("all", "{'interfaces':'eth0'}"));
     assertThat(pools()).containsExactly("a", "b");
-    assertThat(state.active().orElseThrow().l2Advertisements())
+    assertThat(active(state).orElseThrow().l2Advertisements())
         .extracting("name")
         .containsExactly("all");
   }
@@ -378,7 +379,7 @@ class ActiveConfigurationTest {
     given(pool("a", "10.0.0.0/24"));
     given(pool("a", "10.0.0.0/24"), pool("b", "10.0.0.0/25"), announcesAll());
     assertThat(pools()).containsExactly("a");
-    assertThat(state.active().orElseThrow().l2Advertisements()).hasSize(1);
+    assertThat(active(state).orElseThrow().l2Advertisements()).hasSize(1);
   }
 
   @Test
@@ -396,7 +397,7 @@ class ActiveConfigurationTest {
   void badAdvertisement_fromTheStart_isLeftOut() {
     given(pool("a", "10.0.0.0/24"), advertisement("all", "{'interfaces':'eth0'}"));
     assertThat(pools()).containsExactly("a");
-    assertThat(state.active().orElseThrow().l2Advertisements()).isEmpty();
+    assertThat(active(state).orElseThrow().l2Advertisements()).isEmpty();
   }
 
   @Test
@@ -425,7 +426,7 @@ class ActiveConfigurationTest {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/24")), List.of(announcesAll())));
     state.onInput(input(null, List.of(), List.of()));
     pass(ActiveConfiguration.MAX_DEBOUNCE);
-    assertThat(state.active().orElseThrow().pools()).isEmpty();
+    assertThat(active(state).orElseThrow().pools()).isEmpty();
     assertThat(state.problems()).isEmpty();
   }
 
@@ -439,8 +440,9 @@ class ActiveConfigurationTest {
     assertThat(state.problems()).hasSize(1);
   }
 
-  private void givenAfterDefinitionsWereGone(Set<String> blank, ResourceSource... resources) {
-    state.onInput(new ConfigurationInput(Optional.empty(), List.of(resources), Map.of(), blank));
+  private void givenAfterDefinitionsWereGone(Set<String> withoutCrd, ResourceSource... resources) {
+    state.onInput(
+        new ConfigurationInput(Optional.empty(), List.of(resources), Map.of(), withoutCrd));
     pass(Duration.ofMinutes(1));
   }
 
@@ -457,11 +459,11 @@ class ActiveConfigurationTest {
     state.onInput(input(null, List.of(), List.of()));
     now += Duration.ofSeconds(4).toNanos();
     state.settle();
-    Set<String> blank = Set.of("IPAddressPool", "L2Advertisement");
-    state.onInput(new ConfigurationInput(Optional.empty(), List.of(), Map.of(), blank));
+    Set<String> withoutCrd = Set.of("IPAddressPool", "L2Advertisement");
+    state.onInput(new ConfigurationInput(Optional.empty(), List.of(), Map.of(), withoutCrd));
     now += Duration.ofMinutes(1).toNanos();
     state.settle();
-    assertThat(state.active().orElseThrow().pools()).hasSize(1);
+    assertThat(active(state).orElseThrow().pools()).hasSize(1);
     assertThat(state.problems()).singleElement().asString().contains("create an IPAddressPool");
     assertThat(sources).as("the next allocator takes nothing away either").endsWith(false);
 
@@ -469,7 +471,7 @@ class ActiveConfigurationTest {
         new ConfigurationInput(Optional.empty(), List.of(a), Map.of(), Set.of("L2Advertisement")));
     now += Duration.ofMinutes(1).toNanos();
     state.settle();
-    assertThat(state.active().orElseThrow().l2Advertisements()).as("announced").hasSize(1);
+    assertThat(active(state).orElseThrow().l2Advertisements()).as("announced").hasSize(1);
     assertThat(state.problems().toString()).contains("create each L2Advertisement again");
     assertThat(sources).endsWith(true);
 
@@ -487,12 +489,12 @@ class ActiveConfigurationTest {
     given(a, peer, routes);
 
     givenAfterDefinitionsWereGone(Set.of("BGPPeer"), a, routes);
-    assertThat(state.active().orElseThrow().bgp().peers()).hasSize(1);
+    assertThat(active(state).orElseThrow().bgp().peers()).hasSize(1);
     givenAfterDefinitionsWereGone(Set.of("BGPAdvertisement"), a, peer);
-    assertThat(state.active().orElseThrow().bgp().advertisements()).hasSize(1);
+    assertThat(active(state).orElseThrow().bgp().advertisements()).hasSize(1);
 
     given(a, peer);
-    assertThat(state.active().orElseThrow().bgp().advertisements()).as("deleted").isEmpty();
+    assertThat(active(state).orElseThrow().bgp().advertisements()).as("deleted").isEmpty();
   }
 
   /** An older release lacks some of the definitions. */
@@ -501,7 +503,7 @@ class ActiveConfigurationTest {
     ResourceSource a = pool("a", "10.0.0.0/24");
     givenAfterDefinitionsWereGone(Set.of("BGPPeer", "Community"), a);
     givenAfterDefinitionsWereGone(Set.of("BGPPeer", "Community"), a, announcesAll());
-    assertThat(state.active().orElseThrow().l2Advertisements()).hasSize(1);
+    assertThat(active(state).orElseThrow().l2Advertisements()).hasSize(1);
     assertThat(state.problems()).isEmpty();
   }
 
@@ -548,9 +550,9 @@ class ActiveConfigurationTest {
         peer("p", 1),
         announcesAll());
 
-    assertThat(ranges(state.active()))
+    assertThat(ranges(active(state)))
         .containsExactly("10.0.0.128-10.0.0.255", "10.0.1.0-10.0.1.255", "10.0.2.0-10.0.2.127");
-    assertThat(state.active().orElseThrow().bgp().peers()).extracting("name").containsExactly("p");
+    assertThat(active(state).orElseThrow().bgp().peers()).extracting("name").containsExactly("p");
     assertThat(state.problems())
         .singleElement()
         .asString()
@@ -565,7 +567,7 @@ class ActiveConfigurationTest {
     given(a, pool("new", "10.0.0.0/23"), announcesAll());
 
     assertThat(pools()).containsExactly("a", "old");
-    assertThat(state.active().orElseThrow().bgp().peers()).isEmpty();
+    assertThat(active(state).orElseThrow().bgp().peers()).isEmpty();
     assertThat(waiting())
         .singleElement()
         .asString()

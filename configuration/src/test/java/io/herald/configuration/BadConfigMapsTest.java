@@ -1,5 +1,6 @@
 package io.herald.configuration;
 
+import static io.herald.configuration.Configurations.active;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.config.Configuration;
@@ -78,18 +79,18 @@ class BadConfigMapsTest {
   void badConfigMap_keepsTheActiveConfigurationAndRecoversWhenItIsFixed(Case bad) {
     ActiveConfiguration state = new ActiveConfiguration(ConfigMapReaderTest.REF, () -> now);
     state.onInput(input(GOOD));
-    Configuration before = state.active().orElseThrow();
+    Configuration before = active(state).orElseThrow();
 
     state.onInput(input(bad.text()));
     now += ActiveConfiguration.MAX_DEBOUNCE.toNanos();
     state.settle();
-    assertThat(state.active()).contains(before);
+    assertThat(active(state)).contains(before);
     assertThat(state.problems()).anyMatch(ConfigurationProblem::isError);
 
     state.onInput(input(GOOD));
     now += ActiveConfiguration.MAX_DEBOUNCE.toNanos();
     state.settle();
-    assertThat(state.active()).contains(before);
+    assertThat(active(state)).contains(before);
     assertThat(state.problems()).isEmpty();
   }
 }

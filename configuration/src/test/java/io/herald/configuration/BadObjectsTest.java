@@ -1,5 +1,7 @@
 package io.herald.configuration;
 
+import static io.herald.configuration.Configurations.active;
+import static io.herald.configuration.Configurations.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.configuration.BadObjects.Case;
@@ -32,7 +34,7 @@ class BadObjectsTest {
 
   @Test
   void goodConfiguration_hasNoProblem() {
-    ParseResult reading = ConfigurationReader.read(input(BadObjects.GOOD), BadObjects.NAMESPACE);
+    ParseResult reading = parse(input(BadObjects.GOOD));
     assertThat(reading.problems()).isEmpty();
     assertThat(reading.configuration()).isPresent();
   }
@@ -40,7 +42,7 @@ class BadObjectsTest {
   @ParameterizedTest
   @MethodSource("cases")
   void badObject_errorNamesObjectFieldAndFix(Case bad) {
-    ParseResult reading = ConfigurationReader.read(input(bad.resources()), BadObjects.NAMESPACE);
+    ParseResult reading = parse(input(bad.resources()));
     assertThat(reading.configuration()).isEmpty();
     assertThat(reading.errors())
         .as("%s", reading.errors())
@@ -61,20 +63,20 @@ class BadObjectsTest {
   void badObject_hasNoEffect_andRecoversWhenItIsRemoved(Case bad) {
     ActiveConfiguration state = new ActiveConfiguration(CONFIG_MAP, () -> now);
     state.onInput(input(BadObjects.GOOD));
-    Configuration before = state.active().orElseThrow();
+    Configuration before = active(state).orElseThrow();
 
     state.onInput(input(bad.resources()));
     now += ActiveConfiguration.MAX_DEBOUNCE.toNanos();
     state.settle();
     List<ResourceSource> others =
         bad.resources().stream().filter(source -> !source.equals(bad.bad())).toList();
-    assertThat(state.active()).isEqualTo(CustomResourceReader.read(input(others)).configuration());
+    assertThat(active(state)).isEqualTo(CustomResourceReader.read(input(others)).configuration());
     assertThat(state.problems()).anyMatch(ConfigurationProblem::isError);
 
     state.onInput(input(BadObjects.GOOD));
     now += ActiveConfiguration.MAX_DEBOUNCE.toNanos();
     state.settle();
-    assertThat(state.active()).contains(before);
+    assertThat(active(state)).contains(before);
     assertThat(state.problems()).isEmpty();
   }
 }

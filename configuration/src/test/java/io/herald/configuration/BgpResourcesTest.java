@@ -1,6 +1,8 @@
 package io.herald.configuration;
 
 import static io.herald.configuration.BadObjects.source;
+import static io.herald.configuration.Configurations.parse;
+import static io.herald.configuration.Configurations.warnings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -14,6 +16,7 @@ import io.herald.model.config.BgpPeer.Authentication;
 import io.herald.model.config.BgpPeer.Neighbor;
 import io.herald.model.config.BgpPeer.RemoteAs;
 import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.config.NetworkState;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
 import java.time.Duration;
@@ -45,8 +48,7 @@ class BgpResourcesTest {
   }
 
   private ParseResult read() {
-    return ConfigurationReader.read(
-        new ConfigurationInput(Optional.empty(), resources, nodes), BadObjects.NAMESPACE);
+    return parse(new ConfigurationInput(Optional.empty(), resources, nodes));
   }
 
   private BgpConfiguration valid() {
@@ -135,9 +137,8 @@ class BgpResourcesTest {
     ObjectRef ref = new ObjectRef(apiVersion, "BGPPeer", BadObjects.NAMESPACE, "p", "");
     Value tree = JsonTree.convert(JsonParser.parseString(spec.replace('\'', '"')));
     List<ResourceSource> resources = new ArrayList<>(BadObjects.GOOD);
-    resources.add(new ResourceSource(ref, Map.of(), tree, true));
-    return ConfigurationReader.read(
-        new ConfigurationInput(Optional.empty(), resources, Map.of()), BadObjects.NAMESPACE);
+    resources.add(new ResourceSource(ref, Map.of(), "", NetworkState.NONE, tree, true));
+    return parse(new ConfigurationInput(Optional.empty(), resources, Map.of()));
   }
 
   @Test
@@ -154,7 +155,7 @@ class BgpResourcesTest {
   void peer_disableMp_isAWarning() {
     with("BGPPeer/p", "{'myASN':1,'peerASN':2,'peerAddress':'10.9.0.1','disableMP':true}");
     assertThat(read().configuration()).isPresent();
-    assertThat(read().warnings()).singleElement().asString().contains("spec.disableMP");
+    assertThat(warnings(read())).singleElement().asString().contains("spec.disableMP");
   }
 
   @Test
@@ -163,7 +164,7 @@ class BgpResourcesTest {
         "BGPPeer/p",
         "{'myASN':1,'dynamicASN':'internal','peerAddress':'10.9.0.1','ebgpMultiHop':true}");
     assertThat(read().configuration()).isPresent();
-    assertThat(read().warnings()).singleElement().asString().contains("spec.ebgpMultiHop");
+    assertThat(warnings(read())).singleElement().asString().contains("spec.ebgpMultiHop");
   }
 
   @Test
@@ -215,7 +216,7 @@ class BgpResourcesTest {
   void community_withoutAName_isAWarning() {
     with("Community/names", "{'communities':[{'value':'1:1'},{'name':'a','value':'2:2'}]}");
     assertThat(read().configuration()).isPresent();
-    assertThat(read().warnings())
+    assertThat(warnings(read()))
         .singleElement()
         .asString()
         .contains("spec.communities[0].name: is missing");
@@ -259,7 +260,7 @@ class BgpResourcesTest {
     with("BGPAdvertisement/a", "{'ipAddressPools':['good','gone'],'peers':['nobody']}");
     with("L2Advertisement/l", "{'ipAddressPools':['gone']}");
     assertThat(valid().advertisements()).hasSize(1);
-    assertThat(read().warnings())
+    assertThat(warnings(read()))
         .extracting(ConfigurationProblem::toString)
         .anyMatch(text -> text.startsWith("BGPAdvertisement herald-system/a: spec.ipAddressPools"))
         .anyMatch(text -> text.contains("spec.peers: there is no BGPPeer \"nobody\""))
@@ -284,7 +285,7 @@ class BgpResourcesTest {
   @Test
   void unadvertisedPool_isAWarning() {
     resources.remove(1);
-    assertThat(read().warnings())
+    assertThat(warnings(read()))
         .singleElement()
         .asString()
         .contains("IPAddressPool herald-system/good")
@@ -295,7 +296,7 @@ class BgpResourcesTest {
   void poolThatOnlyBgpAdvertises_isAWarningWhileThereIsNoPeer() {
     resources.remove(1);
     with("BGPAdvertisement/a", "{}");
-    assertThat(read().warnings())
+    assertThat(warnings(read()))
         .singleElement()
         .asString()
         .contains("IPAddressPool herald-system/good")
@@ -367,7 +368,7 @@ class BgpResourcesTest {
     with("BGPAdvertisement/first", "{'localPref':1}");
     with("BGPAdvertisement/second", "{'localPref':1}");
     assertThat(valid().advertisements()).hasSize(2);
-    assertThat(read().warnings())
+    assertThat(warnings(read()))
         .singleElement()
         .asString()
         .contains("BGPAdvertisement herald-system/second")

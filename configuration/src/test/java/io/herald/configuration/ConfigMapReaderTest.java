@@ -1,5 +1,6 @@
 package io.herald.configuration;
 
+import static io.herald.configuration.Configurations.warnings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.config.Configuration;
@@ -200,7 +201,7 @@ class ConfigMapReaderTest {
       text.append("- {name: p%d, protocol: bgp, addresses: [10.0.%d.0/24]}\n".formatted(i, i));
     }
     assertThat(read(text.toString()).configuration()).isPresent();
-    assertThat(read(text.toString()).warnings())
+    assertThat(warnings(read(text.toString())))
         .hasSize(Problems.MAX_PROBLEMS)
         .first()
         .asString()
@@ -235,7 +236,7 @@ class ConfigMapReaderTest {
 
     assertThat(reading.errors()).isEmpty();
     assertThat(reading.configuration().orElseThrow().pools()).hasSize(1);
-    assertThat(reading.warnings()).singleElement().asString().contains(" is ignored; put");
+    assertThat(warnings(reading)).singleElement().asString().contains(" is ignored; put");
   }
 
   @ParameterizedTest

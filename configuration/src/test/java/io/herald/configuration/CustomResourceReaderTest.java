@@ -1,5 +1,6 @@
 package io.herald.configuration;
 
+import static io.herald.configuration.Configurations.warnings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -106,7 +107,7 @@ class CustomResourceReaderTest {
         read(List.of(pool("p", "{'addresses':['" + entry + "']}"), advertisement("a", null)));
 
     assertThat(reading.errors()).isEmpty();
-    assertThat(reading.warnings())
+    assertThat(warnings(reading))
         .singleElement()
         .asString()
         .contains("spec.addresses[0]: \"" + entry + "\" is ");
@@ -124,7 +125,7 @@ class CustomResourceReaderTest {
                 advertisement("a", null)));
 
     assertThat(reading.errors()).isEmpty();
-    assertThat(reading.warnings()).hasSize(2).allMatch(w -> w.message().endsWith("left out"));
+    assertThat(warnings(reading)).hasSize(2).allMatch(w -> w.message().endsWith("left out"));
     AddressPool pool = reading.configuration().orElseThrow().pools().get(0);
     assertThat(List.of("0.0.0.1", "126.255.255.255", "128.0.0.0", "255.255.255.254", "fec0::"))
         .allMatch(address -> pool.contains(IpAddress.parse(address)));

@@ -1,6 +1,8 @@
 package io.herald.configuration;
 
 import static io.herald.configuration.BadObjects.source;
+import static io.herald.configuration.Configurations.active;
+import static io.herald.configuration.Configurations.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.config.Configuration;
@@ -78,8 +80,8 @@ class KnownConfigurationBugsTest {
     now += Duration.ofSeconds(5).toNanos();
     applying.settle();
     assertThat(applying.problems()).isEmpty();
-    ParseResult whole = ConfigurationReader.read(input(everything()), BadObjects.NAMESPACE);
-    assertThat(applying.active()).isEqualTo(whole.configuration());
+    ParseResult whole = parse(input(everything()));
+    assertThat(active(applying)).isEqualTo(whole.configuration());
   }
 
   @Provide
@@ -93,13 +95,13 @@ class KnownConfigurationBugsTest {
   void bug1715_1990_changeUnrelatedToBgp_leavesTheBgpPartUnchanged() {
     List<ResourceSource> resources = everything();
     state.onInput(input(resources));
-    Configuration before = state.active().orElseThrow();
+    Configuration before = active(state).orElseThrow();
     resources.add(source("IPAddressPool/more", Map.of("addresses", List.of("10.1.0.0/24"))));
     Collections.reverse(resources);
     state.onInput(input(resources));
     quiet();
-    assertThat(state.active().orElseThrow().pools()).hasSize(before.pools().size() + 1);
-    assertThat(state.active().orElseThrow().bgp()).isEqualTo(before.bgp());
+    assertThat(active(state).orElseThrow().pools()).hasSize(before.pools().size() + 1);
+    assertThat(active(state).orElseThrow().bgp()).isEqualTo(before.bgp());
   }
 
   // Services stayed on an old configuration without any indication (#462, #2245, #2449, #2887).
@@ -107,13 +109,13 @@ class KnownConfigurationBugsTest {
   @Test
   void bug2449_staleConfiguration_isReportedUntilItIsFixed() {
     state.onInput(input(everything()));
-    Configuration before = state.active().orElseThrow();
+    Configuration before = active(state).orElseThrow();
     List<ResourceSource> broken = new ArrayList<>(everything());
     broken.add(source("IPAddressPool/bad", Map.of("addresses", List.of("10.0.0.0/8"))));
     for (int i = 0; i < 3; i++) {
       state.onInput(input(broken));
       quiet();
-      assertThat(state.active()).contains(before);
+      assertThat(active(state)).contains(before);
       assertThat(state.problems())
           .singleElement()
           .asString()
@@ -132,7 +134,7 @@ class KnownConfigurationBugsTest {
     broken.add(source("IPAddressPool/x", Map.of("addresses", List.of("nonsense"))));
     broken.add(source("L2Advertisement/y", Map.of("interfaces", "eth0")));
     broken.add(source("BGPPeer/z", Map.of()));
-    assertThat(ConfigurationReader.read(input(broken), BadObjects.NAMESPACE).errors())
+    assertThat(parse(input(broken)).errors())
         .extracting(problem -> problem.object().name())
         .contains("x", "y", "z");
   }
@@ -143,11 +145,11 @@ class KnownConfigurationBugsTest {
   void bug2889_sameObjectsAgainInAnotherOrder_areTheSameConfiguration() {
     List<ResourceSource> resources = everything();
     state.onInput(input(resources));
-    Configuration first = state.active().orElseThrow();
+    Configuration first = active(state).orElseThrow();
     List<ResourceSource> copy = List.copyOf(resources);
     Collections.reverse(resources);
     state.onInput(input(resources));
-    assertThat(state.active().orElseThrow()).isSameAs(first);
+    assertThat(active(state).orElseThrow()).isSameAs(first);
     assertThat(state.millisUntilDue()).as("nothing waits").isEmpty();
     Collections.reverse(resources);
     assertThat(resources).as("reading leaves its input alone").isEqualTo(copy);
@@ -162,11 +164,11 @@ class KnownConfigurationBugsTest {
         source(
             "BGPPeer/q",
             peer(Map.of("password", "hunter2", "passwordSecret", Map.of("name", "s")))));
-    ParseResult reading = ConfigurationReader.read(input(resources), BadObjects.NAMESPACE);
+    ParseResult reading = parse(input(resources));
     assertThat(reading.errors()).isNotEmpty();
     assertThat(reading.toString()).doesNotContain("hunter2");
     state.onInput(input(everything()));
-    assertThat(state.active().orElseThrow().toString()).doesNotContain("hunter2");
+    assertThat(active(state).orElseThrow().toString()).doesNotContain("hunter2");
   }
 
   // A deprecated switch turned validation off: disableMP (webhook of 0.13 to 0.16).
@@ -175,7 +177,7 @@ class KnownConfigurationBugsTest {
   void disableMp_doesNotTurnOffTheOtherRules() {
     List<ResourceSource> resources = new ArrayList<>(BadObjects.GOOD);
     resources.add(source("BGPPeer/q", Map.of("disableMP", true, "myASN", 0)));
-    assertThat(ConfigurationReader.read(input(resources), BadObjects.NAMESPACE).errors())
+    assertThat(parse(input(resources)).errors())
         .extracting(ConfigurationProblem::field)
         .contains("spec.myASN", "spec.peerASN", "spec.peerAddress");
   }
@@ -190,8 +192,8 @@ class KnownConfigurationBugsTest {
     rest.remove(PROFILE);
     state.onInput(input(rest));
     quiet();
-    assertThat(state.active().orElseThrow().bgp().peers()).hasSize(1);
-    assertThat(state.active().orElseThrow().bgp().bfdProfiles()).hasSize(1);
+    assertThat(active(state).orElseThrow().bgp().peers()).hasSize(1);
+    assertThat(active(state).orElseThrow().bgp().bfdProfiles()).hasSize(1);
     assertThat(state.problems()).hasSize(2);
     assertThat(state.problems().get(0))
         .asString()
@@ -212,7 +214,7 @@ class KnownConfigurationBugsTest {
     rest.add(source("BGPPeer/p", peer(Map.of())));
     state.onInput(input(rest));
     quiet();
-    assertThat(state.active().orElseThrow().bgp().bfdProfiles()).isEmpty();
+    assertThat(active(state).orElseThrow().bgp().bfdProfiles()).isEmpty();
   }
 
   // When all pools were deleted, every Service was cleared, or the deletion was ignored (#462).
@@ -223,11 +225,11 @@ class KnownConfigurationBugsTest {
     state.onInput(
         new ConfigurationInput(Optional.empty(), List.of(), Map.of(), Set.of("IPAddressPool")));
     quiet();
-    assertThat(state.active().orElseThrow().pools()).hasSize(1);
+    assertThat(active(state).orElseThrow().pools()).hasSize(1);
     state.onInput(input(BadObjects.GOOD));
     state.onInput(input(List.of()));
     quiet();
-    assertThat(state.active().orElseThrow().pools()).isEmpty();
+    assertThat(active(state).orElseThrow().pools()).isEmpty();
   }
 
   // A node that joins changes which objects can overlap, but a node's heartbeat does not.
@@ -235,10 +237,10 @@ class KnownConfigurationBugsTest {
   @Test
   void nodesChange_sameLabels_keepTheActiveConfiguration() {
     state.onInput(input(everything()));
-    Configuration first = state.active().orElseThrow();
+    Configuration first = active(state).orElseThrow();
     state.onInput(
         new ConfigurationInput(Optional.empty(), everything(), Map.of("n1", Map.of("rack", "1"))));
-    assertThat(state.active().orElseThrow()).isSameAs(first);
+    assertThat(active(state).orElseThrow()).isSameAs(first);
     assertThat(state.problems()).isEmpty();
   }
 }
