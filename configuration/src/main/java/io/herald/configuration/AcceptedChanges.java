@@ -15,13 +15,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which changes of the custom resources take effect while some are invalid. A change that
- * causes an error does not. Nor do {@link PrematureRemovals}, which take away something that a
- * rejected object may be meant to replace. Pure.
+ * Decides which edits and deletions of custom resources are applied while some of the resources are
+ * invalid. It does no I/O.
+ *
+ * <p>An object whose change causes an error keeps its active version, or is left out if it is new.
+ * All other changes are applied, except {@link PrematureRemovals}: changes that remove addresses or
+ * announcements which the invalid object may be meant to take over. Each change that has to wait
+ * gets a warning.
  */
 final class AcceptedChanges {
 
-  /** Undoing one change can invalidate another. A longer chain is undone as a whole. */
+  /**
+   * How often the objects are validated again after changes were undone, since undoing one change
+   * can make another object invalid. If that is not enough, all active objects are restored.
+   */
   private static final int MAX_ROUNDS = 8;
 
   private static final int MAX_NAMED_OBJECTS = 3;
@@ -39,7 +46,10 @@ final class AcceptedChanges {
   private final Set<Key> causes;
   private final Set<Key> removals = new HashSet<>();
 
-  /** Compares the input, which was read as {@code reading}, with the objects that are in force. */
+  /**
+   * Decides which differences between the latest custom resources ({@code input}, with the result
+   * of parsing them) and their active versions (the last argument) can be applied.
+   */
   AcceptedChanges(ConfigurationInput input, ParseResult reading, ConfigurationInput inForce) {
     this.input = input;
     before = byKey(inForce);
@@ -61,12 +71,19 @@ final class AcceptedChanges {
     undoErrors();
   }
 
-  /** Returns the objects that take effect. They have errors only if the earlier ones had. */
+  /**
+   * Returns the custom resources to activate: the latest version of each object whose change is
+   * accepted, and the active version of all others. The result has errors only if the active
+   * versions already had errors.
+   */
   ConfigurationInput objects() {
     return input.withResources(List.copyOf(accepted.values()));
   }
 
-  /** Returns the input's errors, and a warning for each other object whose change has to wait. */
+  /**
+   * Returns the errors of the latest custom resources, and a warning for each valid object whose
+   * edit or deletion is withheld because of these errors.
+   */
   List<ConfigurationProblem> problems() {
     List<ConfigurationProblem> errors =
         CustomResourceReader.read(input, this::isEdited).invalidating().stream()
@@ -83,7 +100,10 @@ final class AcceptedChanges {
     return Stream.concat(errors.stream(), warnings).toList();
   }
 
-  /** Moves the error of an unchanged object to the changed object that it conflicts with. */
+  /**
+   * Reports a conflict between an unchanged object and an edited one as an error of the edited
+   * object, because that edit caused it. Any other error is returned as it is.
+   */
   private ConfigurationProblem blameChange(ConfigurationProblem error) {
     return error.conflicting().stream()
         .filter(other -> isEdited(other) && !isEdited(error.object()))
@@ -101,7 +121,8 @@ final class AcceptedChanges {
 
   private ConfigurationProblem waiting(Key key, List<ConfigurationProblem> errors) {
     ObjectRef object = Objects.requireNonNull(current.getOrDefault(key, before.get(key))).ref();
-    // The errors of changed objects are the ones that hold other changes up.
+    // Name up to three invalid objects in the warning. Edited ones come first, because it is their
+    // errors that make other changes wait.
     String invalid =
         errors.stream()
             .map(ConfigurationProblem::object)
@@ -121,14 +142,17 @@ final class AcceptedChanges {
         "correct the errors of %s, and the change takes effect".formatted(invalid));
   }
 
-  /** Returns the objects whose change does not take effect. */
+  /** Returns the objects whose creation, edit or deletion is not applied for the time being. */
   private Set<Key> withheld() {
     return Stream.concat(before.keySet().stream(), current.keySet().stream())
         .filter(key -> !isSame(current.get(key), accepted.get(key)))
         .collect(Collectors.toSet());
   }
 
-  /** Whether the object in the API differs from the version that is in force. */
+  /**
+   * Returns whether the object was created, edited or deleted in the API, compared with the active
+   * configuration.
+   */
   private boolean isEdited(ObjectRef object) {
     Key key = new Key(object);
     return !isSame(current.get(key), before.get(key));
@@ -148,7 +172,11 @@ final class AcceptedChanges {
     return CustomResourceReader.read(objects());
   }
 
-  /** An error of an unchanged object is due to a change of the objects that it refers to. */
+  /**
+   * Returns the changed objects that cause the result's errors. If an unchanged object has an
+   * error, the cause is a changed object that it conflicts with or refers to. For example, deleting
+   * a BFDProfile causes an error in the unchanged BGPPeer that uses it.
+   */
   private Set<Key> causesOfErrors(ParseResult reading) {
     Set<Key> found = new HashSet<>();
     Set<String> missingKinds = new HashSet<>();
@@ -170,7 +198,10 @@ final class AcceptedChanges {
     return found;
   }
 
-  /** A pool's status, which has its leases, is not part of a change. */
+  /**
+   * Goes back to the active version of an object, or leaves the object out if it is new. A pool
+   * keeps its current status, because the DHCP leases there are not part of the user's change.
+   */
   private void undo(Key key) {
     ResourceSource old = before.get(key);
     if (old == null) {

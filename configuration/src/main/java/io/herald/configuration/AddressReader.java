@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the addresses of pools and peers. */
+/** Parses and validates the address ranges of pools and the IP addresses in BGP peers. */
 final class AddressReader {
 
   private AddressReader() {}
@@ -22,9 +22,11 @@ final class AddressReader {
       "give a CIDR such as 192.168.10.0/24 or a range such as 192.168.10.5-192.168.10.9";
 
   /**
-   * Reads the ranges of a pool, without the addresses that no Service can use.
+   * Parses the {@code addresses} field of a pool. Addresses that no host can have, such as
+   * 127.0.0.1, are reported and left out, but do not make the pool invalid.
    *
-   * @param entries receives the ranges, for the check of overlaps between pools
+   * @param entries receives each range with its origin, so that the caller can find overlapping
+   *     pools
    */
   static List<IpRange> ranges(ObjectRef object, String pool, Fields fields, List<Entry> entries) {
     List<String> texts =
@@ -59,7 +61,12 @@ final class AddressReader {
     return quoted(text) + (hint.isEmpty() ? ": " + e.getMessage() : " is not a range" + hint);
   }
 
-  /** Reports special addresses in an entry, and returns the part that can be allocated. */
+  /**
+   * Returns one entry of a pool's {@code addresses} without the addresses that no host can have,
+   * such as loopback and multicast addresses. Reports an error if nothing is left. Reports a
+   * warning if a part is left out, as for {@code 0.0.0.0/0}, or if the whole entry is reserved for
+   * a special purpose.
+   */
   private static List<IpRange> usable(Fields pool, int index, String text, IpRange range) {
     List<IpRange> usable = SpecialAddresses.withoutUnusable(range);
     Optional<SpecialAddresses> special = SpecialAddresses.ofAll(range);
@@ -77,7 +84,7 @@ final class AddressReader {
           FIELD,
           index,
           quoted(text) + " " + special.get().meaning(),
-          "give addresses of the nodes' network, unless this is one");
+          "give addresses of the nodes' network, unless that network really uses these");
     } else if (!usable.equals(List.of(range))) {
       pool.itemProblem(
           Severity.WARNING,

@@ -26,8 +26,8 @@ final class BgpAdvertisementReader {
     if (!serviceSelectors.isEmpty() && (length != 32 || lengthV6 != 128)) {
       spec.problem(
           "serviceSelectors",
-          "cannot be used with an aggregation length, because a prefix covers all of its addresses",
-          "remove it, or aggregationLength and aggregationLengthV6");
+          "cannot be used with an aggregation length, because the aggregate route would also cover Services that are not selected",
+          "remove it, or remove aggregationLength and aggregationLengthV6");
     }
     return new BgpAdvertisement(
         source.ref().name(),

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The names of MetalLB's ConfigMap for raw FRR configuration, and the check of its lines. Pure. */
+/**
+ * Names and checks {@code bgpextras}, the ConfigMap in which MetalLB's users put raw lines of FRR
+ * configuration.
+ */
 public final class BgpExtras {
   public static final String NAME = "bgpextras";
   public static final String KEY = "extras";
@@ -16,8 +19,9 @@ public final class BgpExtras {
   private BgpExtras() {}
 
   /**
-   * Warns about route maps that are named like MetalLB's outbound ones, unless another line uses
-   * them. FRR accepts them, but Herald attaches its own.
+   * Returns a warning if the raw FRR configuration in {@code text} defines route maps whose names
+   * end in {@code -out} and never refers to them. Such lines are meant to extend MetalLB's outbound
+   * route maps. They have no effect here, because Herald attaches route maps with other names.
    */
   public static Optional<ConfigurationProblem> warning(ObjectRef object, String text) {
     Set<String> outbound = new TreeSet<>();

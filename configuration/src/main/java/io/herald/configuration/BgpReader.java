@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Reads and validates the BGP sections of the v0.9 ConfigMap. */
+/**
+ * Parses and validates the BGP sections of MetalLB's v0.9 ConfigMap: peers, BFD profiles,
+ * communities and each pool's advertisements.
+ */
 final class BgpReader {
 
   private static final Duration DEFAULT_HOLD_TIME = Duration.ofSeconds(90);
@@ -60,7 +63,10 @@ final class BgpReader {
     return profiles;
   }
 
-  /** Reads the peers, and names them {@code peer1}, {@code peer2} and so on. */
+  /**
+   * Parses the ConfigMap's BGP peers. They have no names there, so they are named {@code peer1},
+   * {@code peer2} and so on.
+   */
   static List<BgpPeer> peers(Fields root, List<BfdProfile> profiles) {
     Set<String> known = new HashSet<>();
     profiles.forEach(profile -> known.add(profile.name()));
@@ -111,7 +117,10 @@ final class BgpReader {
     return peer;
   }
 
-  /** Generated configurations use 0 for the default port. */
+  /**
+   * Returns the peer's TCP port, or 179 if {@code peer-port} is missing or 0. Programs that
+   * generate the ConfigMap write 0 for a port that is not set.
+   */
   private static int port(Fields fields) {
     int port = fields.number("peer-port", 0, 65_535).orElse(0L).intValue();
     return port == 0 ? BgpPeer.DEFAULT_PORT : port;
@@ -134,9 +143,12 @@ final class BgpReader {
   }
 
   /**
-   * Reads the advertisements of one pool. A {@code bgp} pool without any gets a default one.
+   * Parses the {@code bgp-advertisements} of one pool in the ConfigMap. A pool of protocol {@code
+   * bgp} that lists none gets a default advertisement, which announces each address as a host
+   * route.
    *
-   * @param count the number of advertisements read so far, used to name the new ones
+   * @param count how many advertisements the earlier pools have; the new ones are numbered from
+   *     there, as in {@code bgpadvertisement3}
    */
   static List<BgpAdvertisement> advertisements(
       Fields pool,
@@ -219,7 +231,13 @@ final class BgpReader {
     return forPool(name, pool, length, lengthV6, localPref, resolved);
   }
 
-  /** Unlike in the custom resource, an aggregate may not be wider than any prefix of the pool. */
+  /**
+   * Returns an advertisement's aggregation length. Reports an error if the aggregate route would be
+   * wider than the smallest CIDR block of the pool. This is stricter than the rule for a
+   * BGPAdvertisement, which considers only the largest block of each range.
+   *
+   * @param narrowest for each IP family, the pool's range that has the smallest CIDR block
+   */
   private static int aggregation(Fields fields, String field, int bits, List<IpRange> narrowest) {
     int length = fields.number(field, 1, bits).orElse((long) bits).intValue();
     for (IpRange range : narrowest) {

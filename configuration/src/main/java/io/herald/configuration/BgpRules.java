@@ -22,8 +22,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Checks the BGP rules that span several objects. For example, two peers on one node must differ in
- * neighbor, port, VRF, AS number or router ID.
+ * Finds conflicts between BGP objects, such as duplicate peers, an aggregation length that is too
+ * short for a pool, or two local preferences for one route.
+ *
+ * <p>Two peers on one node are duplicates if they have the same neighbor, port, VRF, local AS
+ * number and router ID. MetalLB's FRR mode also requires a single AS number and router ID per node.
+ * Herald does not, because MetalLB's native mode does not, and its configurations must work
+ * unchanged.
  */
 final class BgpRules {
 
@@ -32,15 +37,21 @@ final class BgpRules {
   private final List<ConfigurationProblem> problems = new ArrayList<>();
 
   /**
-   * @param nodes the labels of each node. If no nodes are known, as when checking a file, only
-   *     equal selectors are assumed to select the same node.
+   * Prepares the checks for a cluster's nodes.
+   *
+   * @param nodes the labels of each node, which show whether two objects' node selectors match the
+   *     same node. If the collection is empty, as when a file is checked, only equal or absent
+   *     selectors are assumed to do so.
    */
   BgpRules(References references, Collection<Map<String, String>> nodes) {
     this.references = references;
     this.nodes = nodes;
   }
 
-  /** Returns at most {@link Problems#MAX_PROBLEMS} problems. */
+  /**
+   * Returns the conflicts among the configuration's BGP peers, advertisements and pools. The check
+   * stops after {@link Problems#MAX_PROBLEMS} problems.
+   */
   List<ConfigurationProblem> check(Configuration read) {
     checkSessions(read.bgp().peers());
     checkDuplicates(read.bgp().advertisements());
@@ -219,7 +230,10 @@ final class BgpRules {
     return one.isEmpty() || other.isEmpty() || !Collections.disjoint(one, other);
   }
 
-  /** Rejects BFD echo mode (RFC 5880, section 6.4) for IPv6, where it is not supported. */
+  /**
+   * Reports an error for each peer that uses BFD echo mode (RFC 5880, section 6.4) and is sent the
+   * routes of a pool with IPv6 addresses. Echo mode is supported only for IPv4.
+   */
   private void checkEcho(List<BgpAdvertisement> ads, AddressPool pool, Configuration read) {
     if (!pool.has(IpFamily.IPV6)) {
       return;

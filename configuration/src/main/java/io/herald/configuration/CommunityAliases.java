@@ -12,9 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The aliases for BGP communities, from the custom resource Community. An alias with an invalid
- * value still counts as defined, so that its uses cause no further errors. An alias takes
- * precedence over a literal community with the same text.
+ * Collects the aliases (names for BGP community values) that the Community resources define, and
+ * tracks their use in BGPAdvertisements.
+ *
+ * <p>An alias with an invalid value still counts as defined, so that the advertisements that use it
+ * report no further errors. An alias takes precedence over a literal community with the same text.
  */
 final class CommunityAliases {
 
@@ -70,7 +72,7 @@ final class CommunityAliases {
     }
   }
 
-  /** Whether the name is defined, even with an invalid value. */
+  /** Returns whether a Community resource defines the alias, even if it gives an invalid value. */
   boolean isDefined(String alias) {
     return owners.containsKey(alias);
   }
@@ -88,13 +90,19 @@ final class CommunityAliases {
   }
 
   /**
-   * Returns the names of the advertisements that use an alias with an invalid or ambiguous value.
+   * Returns the names of the BGPAdvertisements that use an alias whose value is invalid, or that is
+   * defined twice with different values.
    */
   Set<String> incompleteAdvertisements() {
     return Set.copyOf(incomplete);
   }
 
-  /** Adds what the problem has to do with other Community objects. */
+  /**
+   * Returns the problem with references to the Community resources that may have caused it. A
+   * problem of a Community is marked as a conflict with any other Community that defines the same
+   * alias, and the use of an undefined alias is marked as a missing Community. {@link
+   * AcceptedChanges} needs this to find the change to undo.
+   */
   ConfigurationProblem relate(ConfigurationProblem problem) {
     if (problem.object().kind().equals("Community")) {
       return problem.conflictingWith(

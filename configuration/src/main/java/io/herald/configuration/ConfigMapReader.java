@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Reads the v0.9 ConfigMap as strict YAML. Each {@code layer2} pool gets its own L2Advertisement;
- * {@code bgp} pools list their advertisements themselves.
+ * Parses and validates the YAML text in MetalLB's v0.9 ConfigMap. Unknown and repeated keys are
+ * errors. The ConfigMap has no layer 2 advertisements, so one is generated for each pool of
+ * protocol {@code layer2}.
  */
 public final class ConfigMapReader {
 
@@ -53,7 +54,10 @@ public final class ConfigMapReader {
         read.bgp());
   }
 
-  /** Works like {@link #read}, but keeps the order of the text. */
+  /**
+   * Parses the ConfigMap and keeps the pools in the order of its text, whereas {@link #read} sorts
+   * them by name.
+   */
   static ParseResult readInOrder(ConfigMapSource source) {
     ConfigMapReader reader = new ConfigMapReader(source);
     if (source.decodingError().isPresent()) {
@@ -99,7 +103,10 @@ public final class ConfigMapReader {
     return ParseResult.of(new Configuration(pools, l2Advertisements, bgp), problems.found());
   }
 
-  /** Reads one pool with its advertisements, and returns its name. */
+  /**
+   * Parses one entry of {@code address-pools}, adds the pool and its advertisements to this
+   * reader's lists, and returns the pool's name.
+   */
   private String pool(Fields fields, Map<String, BgpCommunity> communities) {
     String name = fields.requiredText("name", "give the pool a name").orElse("");
     Optional<String> protocol = protocol(fields);

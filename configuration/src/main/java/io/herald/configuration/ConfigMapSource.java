@@ -6,10 +6,11 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * The v0.9 ConfigMap.
+ * The unparsed content of MetalLB's v0.9 ConfigMap, which holds a whole configuration as one YAML
+ * text.
  *
- * @param text the value of its data key {@link #KEY}
- * @param decodingError why that value cannot be decoded as text, if that is the case
+ * @param text the value of the data key {@code config}; empty if it is missing or cannot be decoded
+ * @param decodingError why the value is not Unicode text; empty if there is no such error
  */
 public record ConfigMapSource(
     ObjectRef ref, Optional<String> text, Optional<String> decodingError) {
@@ -21,8 +22,9 @@ public record ConfigMapSource(
   }
 
   /**
-   * Reads a ConfigMap from the API server. {@code kubectl create configmap --from-file} stores a
-   * file that is not UTF-8 under {@code binaryData}, in base64.
+   * Returns the ConfigMap's text from {@code data}, or else decodes it from the base64 in {@code
+   * binaryData}. {@code kubectl create configmap --from-file} stores a file there if it is not
+   * UTF-8.
    */
   public static ConfigMapSource of(
       ObjectRef ref, Optional<String> data, Optional<String> binaryData) {
@@ -37,7 +39,9 @@ public record ConfigMapSource(
     }
   }
 
-  /** Returns whether the key has a value, even one that cannot be decoded. */
+  /**
+   * Returns whether the ConfigMap has the key {@code config}, even if its value cannot be decoded.
+   */
   public boolean hasValue() {
     return text.isPresent() || decodingError.isPresent();
   }

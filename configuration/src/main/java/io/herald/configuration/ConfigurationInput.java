@@ -6,11 +6,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Everything that configures Herald at one point in time.
+ * The Kubernetes objects that configure Herald at one point in time, before they are validated.
  *
- * @param resources every custom resource of group {@code metallb.io}
+ * @param configMap MetalLB's v0.9 ConfigMap, if it exists
+ * @param resources the custom resources of group {@code metallb.io}
  * @param nodeLabels the labels of each Node, by name; empty if the nodes are unknown
- * @param kindsWithoutCrd the kinds whose CRD is or was missing, and that have had no object since
+ * @param kindsWithoutCrd the kinds whose CRD is missing, or was missing and has had no object since
  */
 public record ConfigurationInput(
     Optional<ConfigMapSource> configMap,
@@ -32,7 +33,10 @@ public record ConfigurationInput(
     this(configMap, resources, nodeLabels, Set.of());
   }
 
-  /** Returns whether the kind has no objects because its CRD is or was missing. */
+  /**
+   * Returns whether the kind's CRD is missing, or was missing and has had no object since. The
+   * absence of objects then does not mean that the user wanted to delete them.
+   */
   boolean lacksCrd(String kind) {
     return kindsWithoutCrd.contains(kind);
   }

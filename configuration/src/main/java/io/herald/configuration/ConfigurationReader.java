@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads and validates a whole configuration from the source that takes precedence. It is pure, so
- * the allocator and the command line find the same problems in the same objects.
+ * Parses and validates a whole configuration: the custom resources if there is an IPAddressPool,
+ * and otherwise MetalLB's v0.9 ConfigMap. It does no I/O and keeps no state, so the allocator and
+ * the command line find the same problems in the same objects.
  */
 public final class ConfigurationReader {
 
@@ -15,23 +16,32 @@ public final class ConfigurationReader {
 
   private ConfigurationReader() {}
 
-  /** Whether the problem is that there are no pools at all. */
+  /**
+   * Returns whether the problem is the error that there is no configuration at all: neither an
+   * IPAddressPool nor the ConfigMap.
+   */
   public static boolean isLackOfPools(ConfigurationProblem problem) {
     return problem.missingKind().equals("IPAddressPool");
   }
 
-  /** Whether the problem is a reference to a BFDProfile or Community that does not exist. */
+  /**
+   * Returns whether the problem is a reference to a BFDProfile or Community that does not exist.
+   */
   public static boolean isMissingReference(ConfigurationProblem problem) {
     return !problem.missingKind().isEmpty() && !isLackOfPools(problem);
   }
 
-  /** Returns whether the custom resources are used, which needs at least one IPAddressPool. */
+  /**
+   * Returns whether the input has an IPAddressPool, in which case Herald uses the custom resources
+   * and ignores the ConfigMap.
+   */
   public static boolean usesResources(ConfigurationInput input) {
     return !input.ofKind("IPAddressPool").isEmpty();
   }
 
   /**
-   * Reads the source that takes precedence, and warns about the other.
+   * Parses the custom resources if there is an IPAddressPool, and otherwise the ConfigMap. If both
+   * exist, a warning says which of them is ignored.
    *
    * @param expected the ConfigMap to name in the error if there is no configuration
    */
@@ -48,7 +58,11 @@ public final class ConfigurationReader {
     return new ParseResult(reading.parsed(), problems, reading.overlapping(), reading.incomplete());
   }
 
-  /** Still validates the other objects: the pools may be in another file, or not created yet. */
+  /**
+   * Returns the result for an input with neither an IPAddressPool nor the ConfigMap: an error that
+   * says so, followed by the errors of the other custom resources. Those are still worth reporting,
+   * because the pools may be in another file, or not created yet.
+   */
   private static ParseResult withoutPools(ConfigurationInput input, ObjectRef expected) {
     List<ConfigurationProblem> problems = new ArrayList<>(List.of(noConfiguration(expected)));
     problems.addAll(CustomResourceReader.read(input).errors());
@@ -66,7 +80,10 @@ public final class ConfigurationReader {
         .lacking("IPAddressPool");
   }
 
-  /** Reports which source is ignored if both exist. */
+  /**
+   * Returns a warning that says whether the ConfigMap or the custom resources are ignored, if both
+   * exist.
+   */
   private static List<ConfigurationProblem> ignored(ConfigurationInput input) {
     if (input.configMap().isEmpty() || input.resources().isEmpty()) {
       return List.of();
@@ -77,7 +94,7 @@ public final class ConfigurationReader {
             ? ConfigurationProblem.ignored(
                 configMap,
                 "is ignored: there are IPAddressPools, and custom resources come first",
-                "delete it when all of it has become custom resources")
+                "delete the ConfigMap once all of it is converted to custom resources")
             : ConfigurationProblem.ignored(
                 configMap,
                 "is used alone: the custom resources are ignored while there is no IPAddressPool",

@@ -21,22 +21,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that pools do not overlap, and detects what a configuration change removes. */
+/**
+ * Finds overlaps between the address ranges of pools, and compares two configurations to detect
+ * changes that should be delayed, such as the removal of addresses.
+ */
 public final class ConfigurationRules {
 
   private ConfigurationRules() {}
 
   /**
-   * Finds entries that share an address, within one pool or across pools.
+   * Finds address ranges that overlap, within one pool or across pools.
    *
-   * @return one problem for each entry that overlaps an earlier one; at most {@link
+   * @return an error for each range that overlaps a lower one; at most {@link
    *     Problems#MAX_PROBLEMS}
    */
   static List<ConfigurationProblem> overlaps(List<Entry> entries) {
     return overlaps(entries, object -> false);
   }
 
-  /** Finds overlaps, and blames the object that has changed if only one of the two has. */
+  /**
+   * Returns an error for each overlap between address ranges. If only one of the two pools has
+   * {@code changed}, the error is reported for that pool.
+   */
   static List<ConfigurationProblem> overlaps(List<Entry> entries, Predicate<ObjectRef> changed) {
     return pairs(entries).stream()
         .limit(Problems.MAX_PROBLEMS)
@@ -48,7 +54,10 @@ public final class ConfigurationRules {
         .toList();
   }
 
-  /** Returns all objects that have an overlap, however many there are. */
+  /**
+   * Returns every object that has an address range which overlaps another range. Unlike the list of
+   * errors, this set is not limited in size.
+   */
   static Set<ObjectRef> overlapping(List<Entry> entries) {
     return pairs(entries).stream()
         .flatMap(pair -> Stream.of(pair.later().object(), pair.earlier().object()))
@@ -89,17 +98,30 @@ public final class ConfigurationRules {
         .conflictingWith(other.object());
   }
 
-  /** One entry of a pool's addresses. {@code field} is its path in {@code object}. */
+  /**
+   * One range from a pool's {@code addresses}, with its origin.
+   *
+   * @param object the IPAddressPool or ConfigMap that contains the range
+   * @param field the range's path in that object, such as {@code spec.addresses[1]}
+   */
   record Entry(ObjectRef object, String pool, String field, IpRange range) {}
 
-  /** Returns whether the change removes an address or stops announcing a pool. */
+  /**
+   * Returns whether {@code after} lacks an address that {@code before} has, or no longer announces
+   * one of its pools on layer 2. BGP advertisements are not compared.
+   */
   public static boolean losesSomething(Configuration before, Configuration after) {
     return losesAddresses(before, after)
         || before.pools().stream().anyMatch(pool -> losesNetworkAddresses(pool, after))
         || losesAnnouncing(before, after);
   }
 
-  /** The addresses from the network are not known here, so any change of their settings counts. */
+  /**
+   * Returns whether a pool that gets its addresses from DHCP or from the network's IPv6 prefix may
+   * lose some in the new configuration. Those addresses are not listed in the pool's spec, so
+   * deleting the pool or changing any of its {@code dhcp} or {@code ipv6Prefix} settings counts as
+   * a loss.
+   */
   static boolean losesNetworkAddresses(AddressPool old, Configuration after) {
     return old.network().isUsed()
         && after
@@ -161,7 +183,10 @@ public final class ConfigurationRules {
             && lower.last().next().equals(upper.first()));
   }
 
-  /** Detects a new pool without an advertisement, which is usually created a moment later. */
+  /**
+   * Returns whether {@code after} has a new pool that no advertisement covers. Callers delay such a
+   * change, because the advertisement is usually created a moment later.
+   */
   static boolean gainsUnannouncedPool(Optional<Configuration> before, Configuration after) {
     Set<String> known = new HashSet<>(announced(after));
     before.ifPresent(old -> old.pools().forEach(pool -> known.add(pool.name())));
@@ -174,7 +199,10 @@ public final class ConfigurationRules {
     return !announced(after).containsAll(announced(before));
   }
 
-  /** Returns the names of the announced pools. It must scale to thousands of advertisements. */
+  /**
+   * Returns the names of the pools that an L2Advertisement covers. Pools that are listed by name
+   * are looked up in a set, because there may be thousands of advertisements.
+   */
   private static Set<String> announced(Configuration configuration) {
     Set<String> named = new HashSet<>();
     List<L2Advertisement> others = new ArrayList<>();

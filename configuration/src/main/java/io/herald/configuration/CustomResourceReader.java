@@ -23,13 +23,18 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Reads all custom resources of group {@code metallb.io} as one configuration. The checks of the
- * CRD schemas are repeated, because other CRDs may be installed. Unknown fields of objects from an
- * API server are ignored, because a newer CRD may add some.
+ * Parses and validates all custom resources of group {@code metallb.io} as one configuration.
+ *
+ * <p>The reader repeats the checks of the CRD schemas, because the cluster may have other versions
+ * of the CRDs, such as MetalLB's. Unknown fields are errors in a file. In an object from an API
+ * server they are ignored, because a newer CRD may have added them.
  */
 public final class CustomResourceReader {
 
-  /** Herald writes these itself. */
+  /**
+   * The kinds of group {@code metallb.io} that Herald writes to report its status. They are not
+   * configuration.
+   */
   private static final Set<String> STATUS_ONLY =
       Set.of("ServiceL2Status", "ServiceBGPStatus", "ConfigurationState");
 
@@ -64,12 +69,18 @@ public final class CustomResourceReader {
     return read(input, object -> false);
   }
 
-  /** Reads the custom resources, and blames an overlap on the pool that has {@code changed}. */
+  /**
+   * Parses the custom resources. If two pools overlap and only one of them has {@code changed}, the
+   * error is reported for that pool.
+   */
   static ParseResult read(ConfigurationInput input, Predicate<ObjectRef> changed) {
     return new CustomResourceReader(input, changed).read();
   }
 
-  /** Reads one BGPPeer without regard to other objects; empty if it has an error. */
+  /**
+   * Parses one BGPPeer without checking it against other objects. Returns empty if the peer has an
+   * error.
+   */
   public static Optional<BgpPeer> peer(ResourceSource source) {
     Problems found = new Problems(source.ref());
     List<BgpPeer> read = new ArrayList<>();
@@ -93,7 +104,8 @@ public final class CustomResourceReader {
     References references = new References(input);
     problems.addAll(references.check(read));
     PoolNetworkReader.checkTotal(pools, references).ifPresent(problems::add);
-    // Check the valid objects now, so that users see all errors in one pass.
+    // Check the valid BGP objects for conflicts even if other objects have errors, so that users
+    // see all errors at once.
     problems.addAll(
         new BgpRules(references, input.nodeLabels().values()).check(withoutInvalid(read)));
     return new ParseResult(
@@ -142,7 +154,10 @@ public final class CustomResourceReader {
         peers, advertisements, profiles, aliases.values(), objects("BGPPeer"));
   }
 
-  /** Reads the objects of a kind sorted by name, so that their order of arrival is irrelevant. */
+  /**
+   * Parses every object of a kind with {@code reader}, and collects their problems. The objects are
+   * sorted by name, so that the result does not depend on the order in which they arrived.
+   */
   private <T> List<T> each(String kind, BiFunction<ResourceSource, Fields, T> reader) {
     List<T> read = new ArrayList<>();
     for (ResourceSource source : byName(kind)) {

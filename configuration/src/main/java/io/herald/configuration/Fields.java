@@ -14,8 +14,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the fields of a map by name and reports their problems. An invalid field reads as absent,
- * so that one pass finds every problem.
+ * Reads typed fields from a YAML or JSON map, and reports missing and wrong values with their
+ * paths. A wrong value is returned as absent instead of causing an exception, so that parsing
+ * continues and finds every problem.
  */
 final class Fields {
 
@@ -39,7 +40,10 @@ final class Fields {
     return of(value, path, problems, false);
   }
 
-  /** Works like {@link #of} for an API object, where a string field accepts only a string. */
+  /**
+   * Returns the fields of a map in a custom resource. Unlike in the ConfigMap, the keys are in
+   * camel case, and a string field does not accept an unquoted number or boolean.
+   */
   static Fields ofResource(Value value, String path, Problems problems) {
     return of(value, path, problems, true);
   }
@@ -54,12 +58,15 @@ final class Fields {
           path,
           value.line(),
           Value.describe(value) + " is not a map",
-          "give keys, or {} for none");
+          "give keys with values, or {} for none");
     }
     return new Fields(path, value.line(), Map.of(), problems, typed);
   }
 
-  /** Returns the field's key here: the ConfigMap has {@code hold-time} for {@code holdTime}. */
+  /**
+   * Returns the key under which this map has a field. For example, {@code holdTime} stays the same
+   * in a custom resource, and becomes {@code hold-time} in the ConfigMap.
+   */
   String key(String field) {
     return typed ? field : field.replaceAll("([a-z])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
   }
@@ -101,7 +108,7 @@ final class Fields {
     return get(field) != null;
   }
 
-  /** Whether the key is written without a value. */
+  /** Returns whether the key is present but has no value, as in a line with only {@code dhcp:}. */
   boolean isNull(String field) {
     return entries.get(field) instanceof Value.Null;
   }
@@ -111,7 +118,10 @@ final class Fields {
     return value == null || (value instanceof Value.Scalar scalar && scalar.text().isBlank());
   }
 
-  /** Reads a string. In a ConfigMap, numbers and booleans are accepted as they were written. */
+  /**
+   * Returns a string field, or empty if it is missing or has the wrong type. In the ConfigMap, an
+   * unquoted number or boolean is accepted as the text that was written.
+   */
   Optional<String> text(String field) {
     Value value = get(field);
     if (value == null || isText(value)) {
@@ -121,7 +131,10 @@ final class Fields {
     return Optional.empty();
   }
 
-  /** Returns the value as written if it is a number, quoted or not. */
+  /**
+   * Returns the field's text if it is an unsigned decimal number, with or without quotes, and
+   * otherwise empty. No problem is reported.
+   */
   Optional<String> numeral(String field) {
     return get(field) instanceof Value.Scalar scalar
             && scalar.text().matches("\\d{1,18}(\\.\\d{1,9})?")
@@ -129,7 +142,7 @@ final class Fields {
         : Optional.empty();
   }
 
-  /** Whether {@link #text} accepts the field's value. */
+  /** Returns whether the field has a value that {@link #text} accepts as a string. */
   boolean isText(String field) {
     Value value = get(field);
     return value != null && isText(value);
@@ -143,7 +156,12 @@ final class Fields {
     return value instanceof Value.Scalar ? "put it in quotes" : "give a single value";
   }
 
-  /** Adds a hint if the value is wrong only because it is quoted. */
+  /**
+   * Returns the hint ", without quotes" for an error message if the value is a string that would be
+   * correct without its quotes. Otherwise returns an empty string.
+   *
+   * @param right a regular expression that matches the correct values
+   */
   private static String withoutQuotes(Value value, String right) {
     boolean isQuoted =
         value instanceof Value.Scalar scalar
@@ -174,7 +192,10 @@ final class Fields {
     return Optional.empty();
   }
 
-  /** Reads an integer within inclusive bounds. */
+  /**
+   * Returns an integer field, or empty if it is missing or wrong. A value below {@code min} or
+   * above {@code max} is reported as an error.
+   */
   Optional<Long> number(String field, long min, long max) {
     Value value = get(field);
     if (value == null) {
@@ -210,7 +231,10 @@ final class Fields {
     return List.of();
   }
 
-  /** An item that is not a string reads as empty, so that the others keep their index. */
+  /**
+   * Returns a list of strings. An item of another type is reported and replaced by an empty string,
+   * so that later messages give the right index for the other items.
+   */
   List<String> texts(String field) {
     List<String> texts = new ArrayList<>();
     for (Value item : items(field)) {
@@ -268,7 +292,10 @@ final class Fields {
     return texts;
   }
 
-  /** Reports every field that has not been read, so it must be called last. */
+  /**
+   * Reports an error for each key of the map that no caller has asked for. Call this method after
+   * reading all known fields.
+   */
   void rejectUnknown() {
     for (Map.Entry<String, Value> entry : entries.entrySet()) {
       if (!known.contains(entry.getKey())) {

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reads a pool's annotation {@code herald.io/gateway}. A wrong gateway is ignored, and the pool
- * still applies.
+ * Parses a pool's annotation {@code herald.io/gateway}, which names the router of the pool's
+ * network. A wrong gateway is reported and ignored, but does not make the pool invalid.
  */
 final class GatewayReader {
 
@@ -23,7 +23,10 @@ final class GatewayReader {
 
   private GatewayReader() {}
 
-  /** Returns the usable gateways, and passes on a problem for each other one. */
+  /**
+   * Returns the valid router addresses in the pool's gateway annotation, at most one for each IP
+   * family. Each invalid address is reported to {@code problems}.
+   */
   static List<IpAddress> read(
       ResourceSource pool,
       List<IpRange> ranges,
@@ -79,13 +82,17 @@ final class GatewayReader {
     if (ranges.stream().anyMatch(range -> range.contains(gateway))) {
       return Optional.of("is one of the pool's own addresses");
     }
-    // IPv6 routers are often known only by their link-local addresses.
+    // Reject special addresses such as loopback and multicast. Allow IPv6 link-local addresses,
+    // because IPv6 routers are often known only by those.
     return SpecialAddresses.of(gateway)
         .filter(special -> !special.isUsable() && (gateway.isIpv4() || !gateway.isLinkLocal()))
         .map(special -> "cannot be the address of a router");
   }
 
-  /** Returns the problem of a pool with a gateway whose requests can also arrive by other ways. */
+  /**
+   * Returns the error for a pool that has a gateway annotation and is also advertised by BGP. The
+   * annotation is then ignored, because requests can arrive through other routers than the gateway.
+   */
   static ConfigurationProblem routed(ObjectRef pool) {
     return ConfigurationProblem.refused(
         pool,

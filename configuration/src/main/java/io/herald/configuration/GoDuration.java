@@ -27,7 +27,10 @@ final class GoDuration {
 
   private GoDuration() {}
 
-  /** Returns empty unless the text is a duration from 0 to about 292 years. */
+  /**
+   * Parses a duration such as {@code 1m30s}. Returns empty if the text is malformed, negative, or
+   * above Go's limit of about 292 years.
+   */
   static Optional<Duration> parse(String signed) {
     String text = signed.startsWith("+") ? signed.substring(1) : signed;
     if (text.equals("0")) {

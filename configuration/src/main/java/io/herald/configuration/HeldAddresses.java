@@ -20,8 +20,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps each Service's addresses in their pool while that pool is invalid, and makes the pools
- * disjoint. It needs only the Services' statuses, so it also works after a power cut. Pure.
+ * Adjusts the ranges of invalid pools so that no Service loses an address because of the error.
+ * Each address in a Service's status is added to that Service's invalid pool, and an address that
+ * several pools list is left in only one of them.
+ *
+ * <p>The class does no I/O and needs no earlier configuration, so it also works after all speakers
+ * have restarted at once.
  */
 final class HeldAddresses {
 
@@ -30,7 +34,7 @@ final class HeldAddresses {
   private final NavigableMap<IpAddress, Part> parts = new TreeMap<>();
   private final Set<String> changed = new HashSet<>();
 
-  /** The invalid pools that no advertisement covers. */
+  /** The names of the invalid pools that no advertisement covers. */
   private final Set<String> silent = new HashSet<>();
 
   private HeldAddresses() {}
@@ -48,7 +52,8 @@ final class HeldAddresses {
     configuration.pools().stream()
         .filter(pool -> invalid.contains(pool.name()) && !configuration.isAdvertised(pool))
         .forEach(pool -> held.silent.add(pool.name()));
-    // The last pool gets the shared addresses, so those without an advertisement come first.
+    // Give each pool its ranges, starting with the invalid pools that have no advertisement. A
+    // later pool takes shared addresses from an earlier one, so those addresses stay announced.
     pools.values().stream()
         .sorted(Comparator.comparing(pool -> !held.silent.contains(pool.name())))
         .forEach(pool -> pool.ranges().forEach(range -> held.assign(range, pool.name())));
@@ -82,7 +87,11 @@ final class HeldAddresses {
         configuration.bgp());
   }
 
-  /** Gives a free address that two pools share to the pool from which a Service requests it. */
+  /**
+   * Moves an unused address to the pool that a Service names in its annotation, if the Service
+   * requests that address and the pool lists it. Without this, an overlapping pool might have the
+   * address, and the request would fail.
+   */
   private void offer(Service service, Map<String, AddressPool> pools, Set<IpAddress> used) {
     AddressPool pool = annotation(service, "address-pool").map(pools::get).orElse(null);
     if (pool == null) {
@@ -102,7 +111,11 @@ final class HeldAddresses {
     }
   }
 
-  /** If a Service names no pool that exists, an invalid pool may be its own under a new name. */
+  /**
+   * Adds the addresses in a Service's status to the Service's pool, if that pool is invalid and no
+   * valid pool has them. If neither the Service's annotation nor its addresses identify a pool, the
+   * first invalid pool is used, because that may be the Service's pool under a new name.
+   */
   private void keep(Service service, Map<String, AddressPool> pools, TreeSet<String> invalid) {
     Optional<String> named = annotation(service, "ip-allocated-from-pool");
     List<String> covering =
@@ -129,7 +142,10 @@ final class HeldAddresses {
     }
   }
 
-  /** Whether the Service is sure to keep its address if that passes to this pool. */
+  /**
+   * Returns whether the Service is sure to keep its addresses if they move to this pool: the pool
+   * contains them and is open to all Services, and the Service requests no other pool.
+   */
   private static boolean accepts(AddressPool pool, Service service) {
     return pool.serviceAllocation().isEmpty()
         && service.ingress().stream().allMatch(pool::contains)
@@ -150,7 +166,7 @@ final class HeldAddresses {
         .map(Part::pool);
   }
 
-  /** Gives a range to a pool, and takes it from those that had a part of it. */
+  /** Gives an address range to a pool, and removes those addresses from every other pool. */
   private void assign(IpRange range, String pool) {
     IpAddress from = Objects.requireNonNullElse(parts.floorKey(range.first()), range.first());
     for (Part other : List.copyOf(parts.subMap(from, true, range.last(), true).values())) {

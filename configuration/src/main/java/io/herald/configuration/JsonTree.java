@@ -12,7 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Converts JSON into {@link Value}s. The API server has already limited its size and depth. */
+/**
+ * Converts between Gson's JSON trees and {@link Value} trees. Size and depth are not checked here,
+ * because the API server has already limited them.
+ */
 final class JsonTree {
 
   private JsonTree() {}
@@ -43,7 +46,7 @@ final class JsonTree {
     return new Value.Scalar(text, whole ? Value.Form.INTEGER : Value.Form.OTHER, 0);
   }
 
-  /** Reverses {@link #convert}. */
+  /** Converts a {@link Value} tree back to JSON. */
   static JsonElement write(Value value) {
     if (value instanceof Value.Mapping mapping) {
       JsonObject object = new JsonObject();

@@ -2,7 +2,7 @@ package io.herald.configuration;
 
 import java.util.regex.Pattern;
 
-/** The syntax of label keys and values in Kubernetes. */
+/** Checks whether strings are valid as keys or values of Kubernetes labels. */
 public final class LabelSyntax {
 
   private static final Pattern NAME =

@@ -31,9 +31,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Converts the v0.9 ConfigMap to equivalent custom resources. Pools and BFD profiles keep their
- * names where Kubernetes allows it; other objects are numbered in the order of the text. The result
- * is validated like any other configuration.
+ * Converts MetalLB's v0.9 ConfigMap to equivalent custom resources, and validates the result. Pools
+ * and BFD profiles keep their names where Kubernetes allows it. Peers and advertisements have no
+ * names in the ConfigMap, so they are numbered in the order of its text.
  */
 public final class LegacyConverter {
 
@@ -54,7 +54,8 @@ public final class LegacyConverter {
   }
 
   /**
-   * @param namespace the namespace of the new custom resources
+   * Converts the ConfigMap to custom resources in {@code namespace}. If the ConfigMap is invalid,
+   * the result has only its problems.
    */
   public static Conversion convert(ConfigMapSource source, String namespace) {
     ParseResult reading = ConfigMapReader.readInOrder(source);
@@ -64,12 +65,12 @@ public final class LegacyConverter {
   }
 
   /**
-   * The result of a conversion.
+   * The custom resources that replace a ConfigMap, and the problems found while converting it.
    *
-   * @param resources trees of maps, lists, strings, numbers and booleans, in the order in which to
-   *     apply them; empty if the ConfigMap is invalid
-   * @param problems the errors that prevent the conversion, and what was left out, was renamed or
-   *     is not announced
+   * @param resources each resource as a tree of maps, lists, strings, numbers and booleans, in the
+   *     order in which to apply them; empty if the ConfigMap is invalid
+   * @param problems the errors that prevent the conversion, and reports of skipped addresses,
+   *     renamed pools and pools that are not announced
    */
   public record Conversion(
       List<Map<String, Object>> resources, List<ConfigurationProblem> problems) {
@@ -81,8 +82,9 @@ public final class LegacyConverter {
   }
 
   private Conversion convert(Configuration read, List<ConfigurationProblem> found) {
-    // Avoid duplicates. A missing BGP peer is reported for the converted pool, and an unusual
-    // address for the original text, which has line numbers.
+    // Copy the ConfigMap's warnings, but report each problem only once, although both the ConfigMap
+    // and the converted resources are validated. A missing BGP peer is reported for the converted
+    // pool. An unusual address is reported for the ConfigMap, which has line numbers.
     found.stream().filter(warning -> !warning.field().endsWith(".protocol")).forEach(problems::add);
     poolNames = names(read.pools().stream().map(AddressPool::name).toList(), "pool");
     profileNames =
@@ -108,7 +110,9 @@ public final class LegacyConverter {
     return new Conversion(refused ? List.of() : resources, problems);
   }
 
-  /** Validates the result as if it had been applied. */
+  /**
+   * Parses and validates the generated custom resources, as if they had been applied to a cluster.
+   */
   private ParseResult readBack() {
     List<ResourceSource> sources = new ArrayList<>();
     for (Map<String, Object> resource : resources) {
@@ -126,7 +130,10 @@ public final class LegacyConverter {
     return CustomResourceReader.read(new ConfigurationInput(Optional.empty(), sources, Map.of()));
   }
 
-  /** Drops the aliases that cannot be referred to by name. Their values are used instead. */
+  /**
+   * Returns the community aliases without those whose name is blank or contains a colon, like a
+   * literal community. The converted advertisements list the values of such aliases instead.
+   */
   private static Map<String, BgpCommunity> usable(Map<String, BgpCommunity> aliases) {
     Map<String, BgpCommunity> usable = new TreeMap<>(aliases);
     usable.keySet().removeIf(name -> name.isBlank() || name.contains(":"));
@@ -140,7 +147,7 @@ public final class LegacyConverter {
               source,
               "address-pools",
               "pool \"" + Value.shorten(name) + "\" is called " + now + " as a custom resource",
-              "change the annotations address-pool that name it"));
+              "use the new name in the address-pool annotations of its Services"));
     }
   }
 
@@ -160,7 +167,10 @@ public final class LegacyConverter {
     return prefix + (resources.stream().filter(r -> kind.equals(r.get("kind"))).count() + 1);
   }
 
-  /** Maps each name to a unique one that Kubernetes accepts. */
+  /**
+   * Maps each given name to a valid Kubernetes object name. If two results would be equal, the
+   * later one gets a suffix such as {@code -2}.
+   */
   private static Map<String, String> names(List<String> given, String fallback) {
     Map<String, String> names = new LinkedHashMap<>();
     Set<String> taken = new HashSet<>();
@@ -175,7 +185,10 @@ public final class LegacyConverter {
     return names;
   }
 
-  /** Converts a name into a valid Kubernetes object name. */
+  /**
+   * Converts a name to a valid Kubernetes object name, such as {@code My_Pool} to {@code my-pool}.
+   * Returns {@code fallback} if no valid character is left.
+   */
   public static String resourceName(String name, String fallback) {
     String text = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9.-]", "-");
     text = text.replaceFirst("^[^a-z0-9]+", "");
@@ -213,7 +226,10 @@ public final class LegacyConverter {
     add("v1beta2", "BGPPeer", peer.name(), spec);
   }
 
-  /** Omits the keepalive time if it is the default, a third of the hold time. */
+  /**
+   * Adds the peer's hold time and keepalive time to {@code spec}. The keepalive time is omitted if
+   * it has its default value, a third of the hold time.
+   */
   private static void times(BgpPeer peer, Map<String, Object> spec) {
     Duration hold = peer.holdTime().orElse(Duration.ZERO);
     spec.put("holdTime", goDuration(hold));
@@ -252,7 +268,10 @@ public final class LegacyConverter {
     return tree;
   }
 
-  /** Skips a pool without valid addresses, because an IPAddressPool needs at least one. */
+  /**
+   * Adds an IPAddressPool for a pool of the ConfigMap. A pool without valid addresses is skipped,
+   * because an IPAddressPool needs at least one.
+   */
   private void pool(AddressPool pool) {
     if (pool.ranges().isEmpty()) {
       return;
@@ -312,7 +331,7 @@ public final class LegacyConverter {
     add("v1beta1", "BFDProfile", profileNames.getOrDefault(profile.name(), ""), spec);
   }
 
-  /** Omits a value that equals the field's default. */
+  /** Adds a field to {@code spec}, unless its value is the default. */
   private static void put(
       Map<String, Object> spec, String field, Object value, Object defaultValue) {
     if (!value.equals(defaultValue)) {

@@ -10,26 +10,29 @@ import io.herald.model.net.SpecialAddresses;
 import java.util.List;
 
 /**
- * Warns about addresses of a pool that are probably not what was meant, such as 10.0.0.240/24 or
- * fd::/64. They are valid, so only {@code herald check} reports them and a running speaker does
- * not.
+ * Warns about address ranges that are valid but probably mistyped. For example, 10.0.0.240/24 means
+ * the whole network, and fd::/64 is not fd00::/64. Only {@code herald check} reports these
+ * warnings; a running speaker does not.
  */
 public final class MistypedRanges {
 
-  /** Global and unique local addresses. The rest of IPv6 is special or unassigned. */
+  /**
+   * The IPv6 ranges that a pool normally uses: global and unique local addresses. The rest of IPv6
+   * is special or unassigned.
+   */
   private static final List<IpRange> IPV6_UNICAST =
       List.of(IpRange.parse("2000::/3"), IpRange.parse("fc00::/7"));
 
   private MistypedRanges() {}
 
-  /** Returns the warnings about an IPAddressPool. */
+  /** Returns a warning for each range of an IPAddressPool that is probably mistyped. */
   public static List<ConfigurationProblem> of(ResourceSource pool) {
     Problems problems = new Problems(pool.ref());
     check(Fields.ofResource(pool.spec(), "spec", problems));
     return warnings(problems);
   }
 
-  /** Returns the warnings about the pools of a ConfigMap. */
+  /** Returns a warning for each range in the ConfigMap's pools that is probably mistyped. */
   public static List<ConfigurationProblem> of(ConfigMapSource configMap) {
     Problems problems = new Problems(configMap.ref());
     Value root = YamlTree.parse(configMap.text().orElse(""), new Problems(configMap.ref()));
@@ -37,7 +40,10 @@ public final class MistypedRanges {
     return warnings(problems);
   }
 
-  /** Drops the errors, which the readers already report. */
+  /**
+   * Returns only the warnings. The errors are dropped, because the normal validation of the pool
+   * reports them too.
+   */
   private static List<ConfigurationProblem> warnings(Problems problems) {
     return problems.found().stream().filter(problem -> !problem.isError()).toList();
   }
@@ -50,7 +56,8 @@ public final class MistypedRanges {
         checkIpv6Prefix(pool, i, IpRange.parse(text));
         checkHostBits(pool, i, Cidr.parse(text));
       } catch (IllegalArgumentException e) {
-        // This is a range, which has no host bits, or an error that the readers report.
+        // Skip an entry that is not a CIDR. Either it is a range of the form start-end, which has
+        // no host bits to check, or it is malformed, which the normal validation reports.
       }
     }
   }

@@ -11,8 +11,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Reads the custom resource BGPPeer. Both versions have the same schema and meaning. An API server
- * can return {@code peerPort: 0}, the default in v1beta1, in either version.
+ * Parses and validates the custom resource BGPPeer, whose versions v1beta1 and v1beta2 have the
+ * same fields. In an object from an API server, {@code peerPort: 0} means port 179 in both
+ * versions, because the server keeps this default of v1beta1 when it converts an object.
  */
 final class PeerReader {
 

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads a pool's fields {@code dhcp} and {@code ipv6Prefix}. */
+/**
+ * Parses and validates an IPAddressPool's fields {@code dhcp} and {@code ipv6Prefix}, with which
+ * the pool gets its addresses from a DHCP server or from the network's IPv6 prefix.
+ */
 final class PoolNetworkReader {
   private static final int MAX_RELEASE_SECONDS = 7 * 24 * 3600;
   private static final Cidr UNIQUE_LOCAL = Cidr.parse("fc00::/7");
@@ -43,7 +46,10 @@ final class PoolNetworkReader {
     return network.isUsed() ? network : PoolNetwork.NONE;
   }
 
-  /** Reports fixed ranges of a family that the pool gets from the network. */
+  /**
+   * Reports an error if a pool has both fixed and dynamic addresses of one IP family: IPv4 ranges
+   * together with {@code dhcp}, or IPv6 ranges together with {@code ipv6Prefix}.
+   */
   static void checkRanges(PoolNetwork network, List<IpRange> ranges, Fields spec) {
     ranges.stream()
         .map(IpRange::family)
@@ -59,7 +65,10 @@ final class PoolNetworkReader {
                     "move them to another pool"));
   }
 
-  /** Returns a problem for the pool with which the leases of all pools exceed the limit. */
+  /**
+   * Returns an error if the {@code dhcp.maxLeases} of all pools add up to more than Herald's limit
+   * on DHCP leases. The error names the first pool at which the sum exceeds the limit.
+   */
   static Optional<ConfigurationProblem> checkTotal(List<AddressPool> pools, References references) {
     int total = 0;
     for (AddressPool pool : pools) {
@@ -77,7 +86,11 @@ final class PoolNetworkReader {
     return Optional.empty();
   }
 
-  /** Warns about BGPAdvertisements that do not suit a pool that follows the network. */
+  /**
+   * Returns warnings for a pool that uses {@code dhcp} or {@code ipv6Prefix} and is advertised by
+   * BGP. Its addresses are on the nodes' own network, so it also needs an L2Advertisement, and an
+   * aggregate route must not cover other hosts on that network.
+   */
   static List<ConfigurationProblem> checkRouting(
       AddressPool pool, Configuration all, References references) {
     if (!pool.network().isUsed() || !all.isRouted(pool)) {
@@ -173,7 +186,8 @@ final class PoolNetworkReader {
     if (range.family() != IpFamily.IPV6 || range.last().high() != 0) {
       throw new IllegalArgumentException("more than the last 64 bits of IPv6 addresses");
     }
-    // The suffix 0 is the routers' anycast address (RFC 4291, 2.6.1).
+    // Leave out the all-zero suffix, because it forms the subnet-router anycast address (RFC 4291,
+    // section 2.6.1).
     return range.first().low() == 0 ? new IpRange(range.first().next(), range.last()) : range;
   }
 

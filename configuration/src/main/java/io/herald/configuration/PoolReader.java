@@ -17,8 +17,11 @@ final class PoolReader {
   private PoolReader() {}
 
   /**
-   * @param entries receives the pool's addresses, for the check of overlaps between pools
-   * @param problems receives the problems of its annotations
+   * Parses and validates one IPAddressPool.
+   *
+   * @param entries receives the pool's address ranges, so that the caller can find overlapping
+   *     pools
+   * @param problems receives the problems of the pool's gateway annotation
    */
   static AddressPool pool(
       ResourceSource source,
@@ -57,7 +60,8 @@ final class PoolReader {
         priority,
         namespaces,
         namespaceSelectors,
-        // Without any selector the pool matches every Service, and its priority still applies.
+        // Match every Service if serviceAllocation has no namespaces and no selectors, so that its
+        // priority still applies.
         forEveryService ? List.of(LabelSelector.EVERYTHING) : serviceSelectors);
   }
 }

@@ -18,8 +18,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the edits and deletions that remove something whose replacement is not in force. A change
- * that has nothing to do with a rejected object is not among them. Pure.
+ * Finds valid edits and deletions that must wait, because they remove addresses, announcements or
+ * BGP peers that an invalid object may be meant to replace. It does no I/O.
+ *
+ * <p>For example, a user deletes the pool {@code old} and creates the pool {@code new} with the
+ * same addresses and a typo. Applying only the deletion would take the addresses from their
+ * Services. Changes that are unrelated to the invalid objects do not have to wait.
  */
 final class PrematureRemovals {
 
@@ -34,17 +38,22 @@ final class PrematureRemovals {
   private final Set<Key> withheld;
   private final Map<String, AddressPool> nextPools;
 
-  /** The rejected pools that may have any addresses, because they cannot be read completely. */
+  /**
+   * The names of the changed pools that have an error in their own fields. Their address ranges
+   * cannot be trusted, so each of them may be meant to replace any other pool.
+   */
   private final Set<String> unreadable;
 
   private final Set<Key> found = new HashSet<>();
 
   /**
-   * Compares the configuration in force with the one that would follow it.
+   * Prepares to compare the active configuration with its proposed successor.
    *
+   * @param old the active configuration
+   * @param next the configuration that would result from the changes that are accepted so far
    * @param intended the objects as they are in the API, including the invalid ones
    * @param rejected the objects whose change causes an error
-   * @param withheld the objects whose change is missing from {@code next}, for whatever reason
+   * @param withheld all objects whose change is left out of {@code next}, with or without an error
    */
   PrematureRemovals(
       Configuration old,
@@ -64,7 +73,11 @@ final class PrematureRemovals {
             .collect(Collectors.toSet());
   }
 
-  /** Returns the objects that take part in such a removal. Some of them may be unchanged. */
+  /**
+   * Returns the pools, advertisements and peers that must keep their active version, so that
+   * nothing is removed before its replacement is valid. The set can include objects that have not
+   * changed.
+   */
   Set<Key> find() {
     findPools();
     List<AddressPool> awaiting = poolsAwaitingAnnouncement();
@@ -98,7 +111,11 @@ final class PrematureRemovals {
     }
   }
 
-  /** Returns the intended pools that are to be announced by way of a change that is withheld. */
+  /**
+   * Returns the pools whose announcement, as the user has written it in the API, depends on a
+   * change that is not applied yet. That change is either to the pool itself or to a valid
+   * advertisement that covers the pool.
+   */
   private List<AddressPool> poolsAwaitingAnnouncement() {
     List<Predicate<AddressPool>> withheldAds = new ArrayList<>();
     intended.l2Advertisements().stream()
@@ -123,7 +140,14 @@ final class PrematureRemovals {
         || overlap(successor.ranges(), pool.ranges());
   }
 
-  /** A rejected advertisement may be meant for any pool, but only for its own protocol. */
+  /**
+   * Finds the changes that take a pool out of an active L2Advertisement too early. If the change of
+   * any L2Advertisement has an error, all pools are checked, because that advertisement may be
+   * meant for any of them.
+   *
+   * @param affected the names of the pools to check in any case, because their replacement is not
+   *     announced yet
+   */
   private void findLayer2(Set<String> affected) {
     boolean anyRejected = rejected.stream().anyMatch(key -> key.kind().equals(LAYER2));
     Map<String, L2Advertisement> nextAds = byName(next.l2Advertisements(), L2Advertisement::name);
@@ -157,7 +181,8 @@ final class PrematureRemovals {
           && !peers(next, nextAd.peers()).containsAll(peers(old, ad.peers()))) {
         found.add(key);
       }
-      // An advertisement that stays at its old version still needs the peers that it names.
+      // Postpone the deletion of the peers that this advertisement names, if the advertisement has
+      // to stay at its active version.
       if (withheld.contains(key)) {
         ad.peers().stream()
             .filter(deletedPeers::contains)
@@ -169,7 +194,13 @@ final class PrematureRemovals {
     }
   }
 
-  /** Adds an advertisement and each of its pools that it would no longer cover. */
+  /**
+   * Marks an advertisement and a pool as having to wait, for each pool that the advertisement
+   * covers now and would not cover after the changes.
+   *
+   * @param covered the pools that the active version of the advertisement covers
+   * @param covers tests whether the next version of the advertisement covers a pool
+   */
   private void findUncovered(Key ad, Stream<AddressPool> covered, Predicate<AddressPool> covers) {
     covered.forEach(
         pool -> {

@@ -6,10 +6,16 @@ import io.herald.model.meta.ObjectRef;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects an object's first {@link #MAX_PROBLEMS} errors, and as many warnings. */
+/**
+ * Collects the problems of one Kubernetes object while it is parsed: the first {@link
+ * #MAX_PROBLEMS} errors, and as many warnings.
+ */
 final class Problems {
 
-  /** The number is limited because each problem may become an event. */
+  /**
+   * The most problems of one sort that are reported, such as the errors of one object. There is a
+   * limit because each problem may become a Kubernetes event.
+   */
   static final int MAX_PROBLEMS = 20;
 
   private final ObjectRef object;
@@ -27,7 +33,10 @@ final class Problems {
     add(severity, field, 0, message, fix);
   }
 
-  /** Errors and warnings are counted separately, so that warnings never hide an error. */
+  /**
+   * Adds a problem, unless the object already has {@link #MAX_PROBLEMS} of them. Errors and
+   * warnings are counted separately, so that warnings never hide an error.
+   */
   void add(Severity severity, String field, int line, String message, String fix) {
     ConfigurationProblem problem =
         new ConfigurationProblem(object, field, message, fix, severity).atLine(line);
@@ -37,12 +46,18 @@ final class Problems {
     }
   }
 
-  /** Runs a reader, and turns its failure into an error of this object only. */
+  /**
+   * Runs code that parses this object, and records an unexpected exception as an error of the
+   * object. A bug in the parser therefore invalidates one object, not the whole configuration.
+   */
   void within(Runnable reading) {
     try {
       reading.run();
     } catch (RuntimeException | StackOverflowError e) {
-      add("", "cannot be read: " + e, "write it in another way, and report this");
+      add(
+          "",
+          "cannot be read: " + e,
+          "write the object differently, and report this as a bug in Herald");
     }
   }
 

@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks the references between objects. A peer's BFD profile must exist. A missing pool or peer in
- * an advertisement is only a warning, because the rest still applies.
+ * Checks the references between custom resources, and warns about pools that are not announced. A
+ * peer's missing BFD profile is an error. A missing pool or peer in an advertisement is only a
+ * warning, because the advertisement still works for the other pools and peers.
  */
 final class References {
 

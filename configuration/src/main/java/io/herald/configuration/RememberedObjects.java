@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Converts the objects that are in force for the {@link ConfigurationMemory}. Their specs keep the
- * format of the API.
+ * Converts the active versions of the configuration objects to and from the JSON that {@link
+ * ConfigurationMemory} passes to the next allocator. Each spec is stored as it is in the Kubernetes
+ * API, so the normal readers can parse it.
  */
 final class RememberedObjects {
 
@@ -61,7 +62,10 @@ final class RememberedObjects {
         field("uid", object.uid()));
   }
 
-  /** Takes the nodes' labels and the pools' statuses from the current input. */
+  /**
+   * Restores the configuration objects that a previous allocator stored as JSON. Node labels and
+   * the pools' statuses are not stored, so they are taken from the {@code current} input.
+   */
   static ConfigurationInput read(JsonObject json, ConfigurationInput current) {
     Map<ObjectRef, NetworkState> statuses = new HashMap<>();
     current.resources().forEach(source -> statuses.put(source.ref(), source.network()));

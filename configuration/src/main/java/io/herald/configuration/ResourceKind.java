@@ -6,10 +6,16 @@ import java.util.stream.Stream;
 
 /** The custom resources of group {@code metallb.io} that configure Herald. */
 public enum ResourceKind {
-  /** Pools come first, because they decide whether the custom resources are used at all. */
+  /**
+   * IPAddressPools. This kind is listed first, because Herald uses the other custom resources only
+   * if a pool exists.
+   */
   POOLS("IPAddressPool", "ipaddresspools", "v1beta1"),
   L2_ADVERTISEMENTS("L2Advertisement", "l2advertisements", "v1beta1"),
-  /** The server converts objects written as v1beta1. */
+  /**
+   * BGPPeers. Herald requests only v1beta2, because the API server converts peers that were written
+   * as v1beta1.
+   */
   BGP_PEERS("BGPPeer", "bgppeers", "v1beta2"),
   BGP_ADVERTISEMENTS("BGPAdvertisement", "bgpadvertisements", "v1beta1"),
   BFD_PROFILES("BFDProfile", "bfdprofiles", "v1beta1"),
@@ -37,7 +43,7 @@ public enum ResourceKind {
     return version;
   }
 
-  /** Returns the accepted values of {@code apiVersion}. */
+  /** Returns the values of {@code apiVersion} that Herald accepts for this kind, oldest first. */
   List<String> versions() {
     return Stream.of("v1beta1", version).distinct().map("metallb.io/"::concat).toList();
   }

@@ -6,12 +6,12 @@ import io.herald.model.meta.ObjectRef;
 import java.util.Map;
 
 /**
- * A custom resource of group {@code metallb.io}.
+ * A custom resource of group {@code metallb.io}, before its spec is validated.
  *
  * @param gateway the text of the annotation {@code herald.io/gateway}, or an empty string
- * @param network the leases and the prefix in the status of a pool
- * @param asWritten whether it comes from a file rather than an API server, in which case an unknown
- *     field is an error, as with {@code kubectl}
+ * @param network the DHCP leases and the IPv6 prefix that Herald has recorded in a pool's status
+ * @param asWritten whether the resource comes from a file rather than an API server. If so, an
+ *     unknown field is an error, as with {@code kubectl}.
  */
 public record ResourceSource(
     ObjectRef ref,

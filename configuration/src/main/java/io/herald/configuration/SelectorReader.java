@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads label selectors. The ConfigMap and the custom resources differ only in the spelling of
- * keys. A repeated expression or value counts once.
+ * Parses and validates label selectors, in custom resources ({@code matchLabels}) and in the
+ * ConfigMap ({@code match-labels}). An expression or value that is repeated within a selector
+ * counts once.
  */
 final class SelectorReader {
 
@@ -25,7 +26,7 @@ final class SelectorReader {
 
   private SelectorReader() {}
 
-  /** Reads a list of selectors, in which a duplicate is an error. */
+  /** Parses the list of label selectors in a field. A selector that appears twice is an error. */
   static List<LabelSelector> distinct(Fields owner, String field) {
     List<LabelSelector> selectors = new ArrayList<>();
     Set<LabelSelector> seen = new HashSet<>();

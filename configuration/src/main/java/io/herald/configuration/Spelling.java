@@ -22,7 +22,10 @@ public final class Spelling {
         .orElseThrow();
   }
 
-  /** Returns the nearest known word if at most a third of its letters differ. */
+  /**
+   * Returns the known word that is most similar to {@code word}, or empty if more than a third of
+   * its letters would have to change.
+   */
   public static Optional<String> similar(String word, Collection<String> known) {
     return Optional.of(known)
         .filter(words -> !words.isEmpty())
@@ -36,7 +39,10 @@ public final class Spelling {
         && distance(lower(word), lower(known)) <= 2;
   }
 
-  /** Also normalizes full-width letters, which Japanese keyboards produce. */
+  /**
+   * Converts a word to lower case, and replaces full-width letters, which Japanese keyboards
+   * produce, with their ASCII forms.
+   */
   private static String lower(String word) {
     return Normalizer.normalize(word, Normalizer.Form.NFKC).toLowerCase(Locale.ROOT);
   }

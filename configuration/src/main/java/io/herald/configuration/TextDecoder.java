@@ -10,15 +10,19 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * Decodes files as editors and shells save them: UTF-8, or UTF-16 and UTF-32 if a byte order mark
- * or the zero bytes of the first character (YAML 1.2, section 5.2) show it. PowerShell's {@code >}
- * writes UTF-16. Legacy code pages cannot be told apart, so they are refused.
+ * Decodes the bytes of a text file as UTF-8, UTF-16 or UTF-32. The encoding is detected from the
+ * byte order mark, or from the zero bytes of the first character (YAML 1.2, section 5.2). UTF-16
+ * matters because PowerShell's {@code >} writes it. Legacy code pages such as Latin-1 cannot be
+ * told apart, so they are rejected.
  */
 public final class TextDecoder {
 
   private static final char BOM = '\uFEFF';
 
-  /** Concatenated files can have a byte order mark at the start of any line. */
+  /**
+   * Matches byte order marks at the start of any line, where they end up when files are
+   * concatenated.
+   */
   private static final Pattern LEADING_BOMS = Pattern.compile("(?m)^" + BOM + "+");
 
   private TextDecoder() {}
@@ -62,7 +66,7 @@ public final class TextDecoder {
     return index < bytes.length ? bytes[index] & 0xFF : 0xFF;
   }
 
-  /** The file is not Unicode text. */
+  /** Thrown if a file's bytes are not valid in the Unicode encoding that was detected. */
   public static final class NoTextException extends CharacterCodingException {
 
     private final int line;

@@ -11,7 +11,10 @@ final class Timers {
 
   private Timers() {}
 
-  /** Reads a duration in Go's format. An empty string means unset. */
+  /**
+   * Parses a field with a duration in Go's format, such as {@code 1m30s}. Returns empty if the
+   * field is missing or blank, and also reports an error if it is malformed.
+   */
   static Optional<Duration> duration(Fields fields, String field) {
     Optional<String> number = fields.numeral(field);
     if (number.isPresent() && !(number.get().equals("0") && fields.isText(field))) {
@@ -33,10 +36,12 @@ final class Timers {
   }
 
   /**
-   * Reads the hold time and keepalive time in whole seconds (RFC 4271, section 4.2). If one is
-   * missing, it is derived from the other at a ratio of three to one.
+   * Parses a BGP peer's hold time and keepalive time, rounded down to whole seconds (RFC 4271,
+   * section 4.2). If only one is given, the other is derived so that the hold time is three times
+   * the keepalive time.
    *
-   * @param defaultHold the default hold time
+   * @param defaultHold the hold time to use if the peer has none; it takes precedence over a
+   *     derived one
    */
   static Times times(Fields fields, Optional<Duration> defaultHold) {
     String hold = fields.key("holdTime");
@@ -49,7 +54,7 @@ final class Timers {
     if (holdTime.isPresent()
         && keepaliveTime.filter(time -> time.compareTo(holdTime.get()) > 0).isPresent()) {
       fields.problem(
-          keepalive, "is longer than " + hold, "give at most " + hold + ", best a third of it");
+          keepalive, "is longer than " + hold, "give at most " + hold + ", ideally a third of it");
     }
     return new Times(
         effective,
@@ -69,6 +74,9 @@ final class Timers {
     return duration(fields, field).map(time -> Duration.ofSeconds(time.toSeconds()));
   }
 
-  /** The timers of a peer. Both are set or neither is; a hold time of zero never expires. */
+  /**
+   * A BGP peer's hold time and keepalive time. Either both are present or neither is. With a hold
+   * time of zero, the session never times out.
+   */
   record Times(Optional<Duration> hold, Optional<Duration> keepalive) {}
 }

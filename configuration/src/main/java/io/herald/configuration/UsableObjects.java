@@ -20,8 +20,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds what can be used of custom resources whose last valid version is unknown, as after a power
- * cut. Pure. {@link HeldAddresses} completes the invalid pools.
+ * Builds a working configuration from custom resources that have errors, by leaving out what is
+ * invalid. This is the fallback when no earlier valid version is known, as after all speakers have
+ * restarted at once. It does no I/O.
+ *
+ * <p>Invalid advertisements and peers are dropped. A malformed pool stays, but without addresses;
+ * {@link HeldAddresses} later adds those that its Services already have.
  */
 final class UsableObjects {
 
@@ -44,14 +48,18 @@ final class UsableObjects {
         bgp(reading));
   }
 
-  /** Returns the pools that have an error other than a conflict with another object. */
+  /**
+   * Returns the names of the pools that have an error in their own fields, as opposed to a conflict
+   * with another object, such as an overlap.
+   */
   static Set<String> unreadablePools(ParseResult reading) {
     return names(reading, "IPAddressPool", error -> error.conflicting().isEmpty());
   }
 
   /**
-   * Returns the pools from which Herald may choose new addresses. A pool that overlaps another one
-   * offers only the addresses that it has alone, and an unreadable pool offers none.
+   * Returns the pools from which Herald may assign new addresses. A pool that overlaps another one
+   * is reduced to the addresses that only it has, and a pool with an error in its own fields is
+   * left out.
    */
   static List<AddressPool> allocatablePools(ParseResult reading) {
     Set<String> unreadable = unreadablePools(reading);
@@ -77,7 +85,9 @@ final class UsableObjects {
   }
 
   /**
-   * No field that could take an address from a Service is trusted. DHCP leases are still renewed.
+   * Returns a malformed pool without the settings that could take an address from a Service if they
+   * are wrong: its ranges, {@code avoidBuggyIPs}, {@code serviceAllocation} and {@code ipv6Prefix}.
+   * A pool that uses only DHCP keeps that setting, so that its leases are still renewed.
    */
   private static AddressPool emptied(AddressPool pool) {
     return new AddressPool(
@@ -104,7 +114,10 @@ final class UsableObjects {
         read.peerObjects());
   }
 
-  /** A peer keeps its session, and gets BFD's defaults in place of a profile that it cannot use. */
+  /**
+   * Returns the BFD profiles, with BFD's default values in place of each profile that is invalid,
+   * missing or unsuitable for one of its peers. This lets those peers keep their BGP sessions.
+   */
   private static List<BfdProfile> profiles(ParseResult reading, List<BgpPeer> peers) {
     Set<String> unusable = new TreeSet<>(reading.invalidNames("BFDProfile"));
     Set<String> affected = reading.invalidNames("BGPPeer");
@@ -120,7 +133,11 @@ final class UsableObjects {
         .toList();
   }
 
-  /** An advertisement is never sent without one of its communities, which may be no-export. */
+  /**
+   * Returns the BGPAdvertisements that are safe to use although the configuration has errors. An
+   * advertisement with an invalid community alias is left out entirely, because the missing
+   * community could be one that limits the route, such as no-export.
+   */
   private static List<BgpAdvertisement> advertisements(ParseResult reading) {
     List<ConfigurationProblem> conflicts =
         reading.invalidating().stream()
@@ -128,7 +145,8 @@ final class UsableObjects {
                 error -> error.object().kind().startsWith("BGP") && !error.conflicting().isEmpty())
             .toList();
     if (conflicts.size() >= Problems.MAX_PROBLEMS) {
-      // The rules stopped at this number, so the other advertisements were not checked.
+      // Use no advertisement at all. BgpRules stops checking at this many conflicts, so the
+      // remaining advertisements may have conflicts that were not found.
       return List.of();
     }
     Set<String> invalid =
@@ -139,7 +157,11 @@ final class UsableObjects {
         .toList();
   }
 
-  /** An advertisement that is wrong for some of its pools still serves the others. */
+  /**
+   * Returns the advertisement without the pools for which it has a conflict, such as an aggregation
+   * length that is too short, so that its other pools are still announced. Returns empty if no pool
+   * is left.
+   */
   private static Optional<BgpAdvertisement> withoutConflicts(
       BgpAdvertisement ad, List<ConfigurationProblem> conflicts, List<AddressPool> pools) {
     Set<String> wrong =

@@ -11,16 +11,16 @@ public sealed interface Value {
   /** Returns the line number, counted from 1, or 0 if it is unknown. */
   int line();
 
-  /** The type of a scalar. */
+  /** The type that a scalar has in YAML or JSON. */
   enum Form {
     STRING,
     INTEGER,
     BOOLEAN,
-    /** Any other type, such as a fraction. */
+    /** A scalar that is not a string, an integer or a boolean, such as 1.5. */
     OTHER
   }
 
-  /** A single value as it was written. */
+  /** A string, number or boolean, with the text that the user wrote for it. */
   record Scalar(String text, Form form, int line) implements Value {
 
     boolean isTrue() {
@@ -28,20 +28,22 @@ public sealed interface Value {
     }
   }
 
-  /** No value, such as an empty one in YAML. */
+  /** A null, such as the value of a YAML key with nothing after its colon. */
   record Null(int line) implements Value {}
 
-  /** A list. */
   record Sequence(List<Value> items, int line) implements Value {
     public Sequence {
       items = List.copyOf(items);
     }
   }
 
-  /** A map in the order of the text. */
+  /** A map whose entries are in the order in which they were written. */
   record Mapping(Map<String, Value> entries, int line) implements Value {}
 
-  /** Describes the value for an error message. */
+  /**
+   * Describes the value for an error message: a scalar's text in quotes, or "a list", "a map" or
+   * "nothing".
+   */
   static String describe(Value value) {
     if (value instanceof Scalar scalar) {
       return "\"" + shorten(scalar.text()) + "\"";
@@ -49,7 +51,10 @@ public sealed interface Value {
     return value instanceof Sequence ? "a list" : value instanceof Mapping ? "a map" : "nothing";
   }
 
-  /** Works like {@link #describe}, but quotes only strings. */
+  /**
+   * Describes the value for an error message like {@link #describe}, but shows numbers and booleans
+   * without quotes.
+   */
   static String asWritten(Value value) {
     return value instanceof Scalar scalar && scalar.form() != Form.STRING
         ? shorten(scalar.text())
@@ -57,8 +62,9 @@ public sealed interface Value {
   }
 
   /**
-   * Returns a hint about the first non-ASCII character of {@code text}, if there is one. Word
-   * processors and web pages often turn a hyphen into a dash.
+   * Returns a clause for an error message that points out the first non-ASCII character in {@code
+   * text}, or an empty string if there is none. Word processors and web pages often turn a hyphen
+   * into a dash that looks the same.
    */
   static String nonAsciiHint(String text) {
     return text.codePoints()
@@ -76,7 +82,8 @@ public sealed interface Value {
   }
 
   static String shorten(String text) {
-    // Count code points, because half a surrogate pair would print as a question mark.
+    // Cut the text after 60 code points, not chars, because half a surrogate pair would print as a
+    // question mark.
     return text.codePointCount(0, text.length()) > 60
         ? text.substring(0, text.offsetByCodePoints(0, 60)) + "…"
         : text;

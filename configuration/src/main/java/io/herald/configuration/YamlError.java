@@ -15,10 +15,16 @@ import org.yaml.snakeyaml.reader.StreamReader;
 /** A YAML syntax error. Line and column are counted from 1, and are 0 if unknown. */
 public record YamlError(int line, int column, String problem) {
 
-  /** Unicode spaces from word processors and web pages, which YAML treats as letters. */
+  /**
+   * The Unicode spaces that come with text pasted from word processors and web pages. They look
+   * like indentation, but YAML treats them as letters.
+   */
   private static final String ODD_SPACES = "\u00A0\u2002\u2003\u2007\u2009\u200B\u202F\u3000";
 
-  /** Maps the parser's messages to advice for the user. The first match is used. */
+  /**
+   * Maps fragments of SnakeYAML's error messages to advice for the user. The first fragment that
+   * matches is used.
+   */
   private static final Map<String, String> ADVICE = new LinkedHashMap<>();
 
   static {
@@ -35,7 +41,7 @@ public record YamlError(int line, int column, String problem) {
     ADVICE.put("expected ',' or ']'", "a comma or a closing ] is missing");
     ADVICE.put("expected ',' or '}'", "a comma or a closing } is missing");
     ADVICE.put("found unexpected", "a closing quote is missing");
-    ADVICE.put("escape", "a \\ in double quotes has a meaning; use single quotes");
+    ADVICE.put("escape", "a \\ in double quotes starts an escape sequence; use single quotes");
     ADVICE.put("undefined alias", "a value that begins with * needs quotes");
     ADVICE.put("expected alphabetic", "a value that begins with * or & needs quotes");
     ADVICE.put("expected the node content", "a value is missing");
@@ -47,8 +53,9 @@ public record YamlError(int line, int column, String problem) {
   private static final Pattern ESCAPE = Pattern.compile("\\\\U([0-9A-Fa-f]{8})");
 
   /**
-   * Explains an exception of the parser. For some input, such as {@code "\UFFFFFFFF"}, the parser
-   * throws a JDK exception, which must be reported as a syntax error too.
+   * Converts an exception that SnakeYAML threw while parsing {@code text} to an error with a
+   * position and advice. Any runtime exception is accepted, because for some input, such as {@code
+   * "\UFFFFFFFF"}, SnakeYAML throws one of the JDK's exceptions.
    */
   public static YamlError of(RuntimeException thrown, String text) {
     if (thrown instanceof MarkedYAMLException marked && marked.getProblemMark() != null) {
@@ -90,10 +97,14 @@ public record YamlError(int line, int column, String problem) {
     return text.lines().skip(number).findFirst().orElse("").strip();
   }
 
-  /** The parser notices an unclosed construct at the end, but the mistake is at its start. */
+  /**
+   * Returns the position to report for a syntax error. For an unclosed quote or a missing colon,
+   * this is where the value or key begins, because the parser notices the mistake only further on.
+   */
   private static Mark mark(MarkedYAMLException thrown) {
     String problem = String.valueOf(thrown.getProblem());
-    // The parser has no error codes, so only the text identifies the mistake.
+    // Recognize an unclosed quote or a missing colon by the message's text, because SnakeYAML has
+    // no error codes.
     boolean isUnfinished =
         problem.contains("found unexpected") || problem.contains("could not find expected");
     return isUnfinished && thrown.getContextMark() != null
@@ -101,7 +112,10 @@ public record YamlError(int line, int column, String problem) {
         : thrown.getProblemMark();
   }
 
-  /** Looks for a Unicode space in the line where the parser stopped, or in the one before. */
+  /**
+   * Returns an error for a Unicode space, such as a no-break space, in the line where the YAML
+   * parser stopped or in the line before. Returns empty if there is none.
+   */
   private static Optional<YamlError> oddSpace(String text, int atLine) {
     List<String> lines = text.lines().limit(atLine + 1L).toList();
     for (int i = Math.max(0, atLine - 1); i < lines.size(); i++) {
@@ -116,7 +130,10 @@ public record YamlError(int line, int column, String problem) {
     return Optional.empty();
   }
 
-  /** Translates the parser's message, which is about tokens, blocks and streams. */
+  /**
+   * Translates SnakeYAML's error message, which speaks of tokens, blocks and streams, into advice
+   * such as "a colon is missing".
+   */
   private static String advice(@Nullable String problem) {
     return ADVICE.entrySet().stream()
         .filter(meaning -> problem != null && problem.contains(meaning.getKey()))

@@ -21,9 +21,9 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
 
 /**
- * Reads YAML 1.1 strictly: a duplicate key is an error. Aliases and merge keys ({@code <<}) work,
- * but depth and number of values are limited, since they can make a small text expand to billions
- * of values.
+ * Parses YAML 1.1 into a {@link Value} tree. A duplicate key is an error. Aliases and merge keys
+ * ({@code <<}) work, but the depth and the number of values are limited, because aliases can expand
+ * a small text to billions of values.
  */
 final class YamlTree {
 
@@ -41,7 +41,10 @@ final class YamlTree {
     this.problems = problems;
   }
 
-  /** Parses the first non-empty document, as MetalLB does. An empty text is a null value. */
+  /**
+   * Parses the first non-empty YAML document in the text, as MetalLB does, and warns if there are
+   * more. Returns a {@link Value.Null} if the text is empty or has a syntax error.
+   */
   static Value parse(String text, Problems problems) {
     String clean = TextDecoder.withoutMarks(text);
     try {
@@ -63,7 +66,10 @@ final class YamlTree {
     return new Value.Null(1);
   }
 
-  /** Warns about further documents, except empty ones such as after a trailing {@code ---}. */
+  /**
+   * Warns that the YAML documents after the first one are ignored. Empty documents, such as the one
+   * after a trailing {@code ---}, cause no warning.
+   */
   private static void warnOfRest(Iterator<Node> rest, Problems problems) {
     String fix = "put everything into the first one";
     try {
@@ -76,7 +82,8 @@ final class YamlTree {
         }
       }
     } catch (RuntimeException e) {
-      // Invalid YAML after the first document is ignored too.
+      // Report a syntax error after the first document only as a warning, because that part of the
+      // text is not used.
       problems.add(Severity.WARNING, "", "what follows the first document is ignored", fix);
     }
   }
@@ -120,7 +127,8 @@ final class YamlTree {
     if (tag.equals(Tag.NULL)) {
       return new Value.Null(line);
     }
-    // Keep the original text, because a pool may be called "no".
+    // Keep the scalar's original text along with its type. For example, YAML reads a pool's name
+    // "no" as a boolean if it has no quotes, and the name must not become "false".
     return new Value.Scalar(text, FORMS.getOrDefault(tag, Value.Form.OTHER), line);
   }
 
@@ -177,7 +185,10 @@ final class YamlTree {
     }
   }
 
-  /** Stops the conversion of a text that expands too far. */
+  /**
+   * Thrown to stop parsing when the YAML is nested too deeply or its aliases expand to too many
+   * values.
+   */
   private static final class TooLargeException extends RuntimeException {
     TooLargeException() {
       super("too large", null, false, false);

@@ -316,7 +316,7 @@ class ActiveConfigurationTest {
         .containsExactly("a", "b");
   }
 
-  // ---- parts
+  // ---- one invalid object among valid ones
 
   private void given(ResourceSource... resources) {
     state.onInput(input(null, List.of(resources), List.of()));
@@ -516,7 +516,7 @@ class ActiveConfigurationTest {
     assertThat(state.problems()).hasSize(1);
   }
 
-  // ---- what an invalid pool holds up
+  // ---- changes that are withheld because of an invalid pool
 
   private static ResourceSource peer(String name, int host) {
     return CustomResourceReaderTest.source(

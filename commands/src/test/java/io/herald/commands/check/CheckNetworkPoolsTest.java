@@ -63,7 +63,7 @@ class CheckNetworkPoolsTest {
       L2Advertisement | annotations | herald.io/gateway           | 10.0.0.1          | give the IPAddressPool the annotation
       Service         | annotations | herald.io/gateway           | 10.0.0.1          | give the IPAddressPool the annotation
       IPAddressPool   | annotations | herald.io/gateway           | 2001:db8::1       | link-local address
-      Service         | annotations | kube-vip.io/loadbalancerIPs | 0.0.0.0           | without any request
+      Service         | annotations | kube-vip.io/loadbalancerIPs | 0.0.0.0           | without any annotation
       Service         | annotations | kube-vip.io/hwaddr          | 02:11:22:33:44:01 | reservation
       """)
   void mistakenMetadata_getsItsFieldAndAFix(

@@ -14,8 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads documents as the allocator reads a running cluster. Each call is a later state of the same
- * cluster, so an invalid configuration leaves the previous one active. Not thread-safe.
+ * Builds from Kubernetes documents the snapshot that the allocator would get from a cluster with
+ * these objects. Successive calls of {@link #read} count as successive states of one cluster, so an
+ * object that becomes invalid keeps its previous version. Not thread-safe.
  */
 public final class ClusterReading {
 
@@ -28,10 +29,10 @@ public final class ClusterReading {
   private long now;
 
   /**
-   * Starts without any configuration.
+   * Starts with a cluster that has never had a configuration.
    *
-   * @param namespace where the configuration is
-   * @param configMap the name of the v0.9 ConfigMap
+   * @param namespace the namespace in which Herald reads its configuration
+   * @param configMap the name of MetalLB's v0.9 ConfigMap
    */
   public ClusterReading(String namespace, String configMap) {
     this.namespace = namespace;
@@ -43,13 +44,14 @@ public final class ClusterReading {
   /**
    * The state of the cluster at one point in time.
    *
-   * @param snapshot the input for the allocator's decisions
-   * @param announcers the node that announces each Service, where known
+   * @param snapshot the Services, nodes and configuration, as the allocator would get them
+   * @param announcers the node that announces each Service on layer 2, where the documents show it
    */
   public record State(ClusterSnapshot snapshot, Map<ServiceKey, String> announcers) {}
 
   /**
-   * Reads the next state.
+   * Returns the state of the cluster once its objects are exactly the given documents, and all
+   * delayed configuration changes have been applied.
    *
    * @throws DocumentException if a document is not a valid object of its kind
    */
@@ -71,12 +73,18 @@ public final class ClusterReading {
     return new State(NewServices.complete(snapshot, documents), announcers(documents));
   }
 
-  /** Advances the simulated clock, because removals are applied only after a delay. */
+  /**
+   * Advances the simulated clock by a minute, so that {@link ActiveConfiguration} applies the
+   * changes that it delays, such as the removal of a pool.
+   */
   private void advanceClock() {
     now += Duration.ofMinutes(1).toNanos();
   }
 
-  /** The speakers' status objects take precedence over their events. */
+  /**
+   * Returns the node that announces each Service on layer 2. The node is taken from the Service's
+   * ServiceL2Status, or else from its latest "announcing from node" event.
+   */
   private static Map<ServiceKey, String> announcers(Documents documents) {
     Map<ServiceKey, String> announcers = new HashMap<>();
     Map<ServiceKey, String> fromStatus = new HashMap<>();

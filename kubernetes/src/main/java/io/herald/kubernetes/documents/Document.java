@@ -11,17 +11,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A Kubernetes object and its origin.
+ * A Kubernetes object as JSON, together with the file or API server that it came from.
  *
  * @param source a file name or a server address
  * @param lines the line number of each field by path, such as {@code spec.addresses[1]}; the empty
  *     path is the whole document
- * @param asWritten whether no API server has validated it yet, so that unknown fields are errors
+ * @param asWritten whether the object is as the user wrote it. No API server has validated it then,
+ *     so unknown fields are errors.
  */
 public record Document(
     String source, JsonObject content, Map<String, Integer> lines, boolean asWritten) {
 
-  /** The key in {@code lines} for the line before the embedded text of the v0.9 configuration. */
+  /**
+   * The key under which {@code lines} records where a ConfigMap's embedded YAML text begins. The
+   * value is the number of the line {@code config: |}, so adding it to a line number within the
+   * text gives the line in the file.
+   */
   static final String TEXT = "data." + ConfigMapSource.KEY + "|";
 
   /** Returns a ConfigMap with this text under its key {@code config}. */
@@ -37,12 +42,18 @@ public record Document(
         true);
   }
 
-  /** Returns a copy without line numbers, for a text that differs from the file's. */
+  /**
+   * Returns a copy without line numbers. Use it if the content was extracted from a file and
+   * reformatted, so that its lines do not match the file's.
+   */
   public Document withoutLines() {
     return new Document(source, content, Map.of(), asWritten);
   }
 
-  /** Returns a copy that is treated as if an API server had accepted it. */
+  /**
+   * Returns a copy that counts as already stored by an API server, so that checks for files, such
+   * as the one for unknown fields, are skipped.
+   */
   Document held() {
     return new Document(source, content, lines, false);
   }
@@ -67,7 +78,10 @@ public record Document(
     return new ObjectRef(apiVersion(), kind(), namespace(), name(), Json.text(metadata(), "uid"));
   }
 
-  /** Returns the file and line of a field or its nearest parent, or else only the source. */
+  /**
+   * Returns where a field is written, such as {@code pools.yaml:12}. If the field's line is
+   * unknown, the line of its nearest parent is used, or else only the file name or server address.
+   */
   public String position(String field) {
     String path = field;
     while (!lines.containsKey(path) && !path.isEmpty()) {
@@ -78,7 +92,10 @@ public record Document(
     return line == null ? source : source + ":" + line;
   }
 
-  /** Returns the position in the file of a line of the embedded v0.9 configuration, if known. */
+  /**
+   * Converts a line number within a ConfigMap's embedded YAML text to a position in the file, such
+   * as {@code config.yaml:12}. Returns empty if it is unknown where the text begins.
+   */
   public Optional<String> positionInText(int line) {
     return Optional.ofNullable(lines.get(TEXT)).map(before -> source + ":" + (before + line));
   }

@@ -2,7 +2,10 @@ package io.herald.kubernetes.documents;
 
 import java.io.IOException;
 
-/** Reports that a text is not YAML or not Kubernetes objects, with its source and line. */
+/**
+ * Thrown if a text is not YAML or does not contain Kubernetes objects. The message begins with the
+ * file and line.
+ */
 public final class DocumentException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -18,15 +18,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds what prevents Herald or the API server from reading a document at all: a wrong namespace,
- * an unknown kind or version, or a misspelled key next to {@code spec}.
+ * Finds the mistakes for which the API server would reject a document or Herald would ignore it,
+ * such as a wrong namespace, an unknown kind or version, or a misspelled key or annotation. The
+ * readers in {@code io.herald.configuration} validate the configuration itself.
  */
 public final class DocumentProblems {
 
   private static final List<String> KEYS =
       List.of("apiVersion", "kind", "metadata", "spec", "status");
 
-  /** The kinds of the core group. */
+  /** The kinds of Kubernetes' core API group, whose {@code apiVersion} is {@code v1}. */
   private static final Set<String> CORE =
       Set.of(
           "ConfigMap",
@@ -61,10 +62,10 @@ public final class DocumentProblems {
   }
 
   /**
-   * Returns all problems, in the order of the documents.
+   * Returns the problems of all documents, in the order of the documents.
    *
-   * @param namespace where Herald reads its configuration
-   * @param configMap the name of the v0.9 ConfigMap
+   * @param namespace the namespace in which Herald reads its configuration
+   * @param configMap the name of MetalLB's v0.9 ConfigMap
    */
   public static List<ConfigurationProblem> of(
       Documents documents, String namespace, String configMap) {
@@ -72,7 +73,8 @@ public final class DocumentProblems {
     for (Document document : documents.all()) {
       found.check(document);
       for (ConfigurationProblem gateway : MisplacedGateways.of(document)) {
-        // This replaces the guess at one of a Service's own annotations.
+        // Replace any other warning about the same key with the one about a misplaced gateway.
+        // ServiceProblems may have mistaken the key for a misspelled Service annotation.
         found.problems.removeIf(
             guess ->
                 !guess.isError()
@@ -84,7 +86,10 @@ public final class DocumentProblems {
     return List.copyOf(found.problems);
   }
 
-  /** Returns whether an API server would reject the document because of its structure. */
+  /**
+   * Returns whether the document comes from a file and an API server would reject it, because it
+   * has no name, an unknown field or a value of the wrong type.
+   */
   static boolean isRefused(Document document) {
     return document.asWritten()
         && (document.name().isEmpty() || !SchemaCheck.violations(document).isEmpty());
@@ -144,7 +149,10 @@ public final class DocumentProblems {
     }
   }
 
-  /** Reports a misspelled group. Unrelated groups may have kinds with the same names. */
+  /**
+   * Reports an API group that is a misspelling of {@code metallb.io}. Both the group and the kind
+   * must resemble Herald's, because unrelated groups may have kinds with the same names.
+   */
   private void checkGroup(Document document, String kind) {
     String group = document.apiVersion().replaceAll("/.*", "");
     if (!group.equals(GROUP)
@@ -159,7 +167,11 @@ public final class DocumentProblems {
     }
   }
 
-  /** Other programs use the key {@code config} too, so the content must look like Herald's. */
+  /**
+   * Reports a ConfigMap that is meant for Herald but has the wrong name or namespace. A ConfigMap
+   * counts as Herald's if its key {@code config} contains {@code address-pools}, because other
+   * programs use that key too.
+   */
   private void checkConfigMap(Document document) {
     boolean isMeantForUs =
         document.asWritten()
@@ -169,7 +181,7 @@ public final class DocumentProblems {
           document,
           "metadata.name",
           "Herald reads the ConfigMap \"" + configMap + "\" only",
-          "give it this name, or name it with --config");
+          "rename this ConfigMap, or pass its name with --config");
     } else if (isMeantForUs) {
       checkNamespace(document);
     }
@@ -204,7 +216,10 @@ public final class DocumentProblems {
     checkLabels(document);
   }
 
-  /** Whether the API server accepts this as the name of a namespace, a Service or a port. */
+  /**
+   * Returns whether the name is a DNS label (RFC 1123), as the API server requires of the name of a
+   * namespace, a Service or a port.
+   */
   public static boolean isDnsLabel(String name) {
     return name.length() <= 63 && !name.contains(".") && NAME.matcher(name).matches();
   }
@@ -226,7 +241,8 @@ public final class DocumentProblems {
               }
             });
     for (String key : Json.child(document.metadata(), "annotations").keySet()) {
-      // Unlike a label key, an annotation key may have capitals in its prefix.
+      // Check the annotation key as a label key in lower case. Their syntax is the same, except
+      // that an annotation key may have capitals in its prefix.
       if (!LabelSyntax.isKey(key.toLowerCase(Locale.ROOT))) {
         add(document, "metadata.annotations." + key, "is not a valid annotation key", keyFix);
       }
@@ -270,7 +286,11 @@ public final class DocumentProblems {
     }
   }
 
-  /** In a running cluster this is only a warning: the object may be for another program. */
+  /**
+   * Reports a configuration object outside Herald's namespace. In a file this is an error. In a
+   * running cluster it is only a warning, because the object may belong to another program, such as
+   * MetalLB.
+   */
   private void checkNamespace(Document document) {
     if (!document.namespace().equals(namespace)) {
       String message = "Herald reads namespace " + namespace + " only";

@@ -31,14 +31,18 @@ import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
 
 /**
- * Reads the objects in a text of YAML documents, as {@code kubectl} does; JSON is YAML. The items
- * of lists ({@code kind: List}) become documents of their own. A duplicate key is an error.
+ * Parses a YAML or JSON text into Kubernetes objects, as {@code kubectl} does. The text can have
+ * several YAML documents, and each item of a list ({@code kind: List}) becomes a document of its
+ * own. A duplicate key is an error.
  */
 public final class DocumentReader {
 
   private static final int MAX_DEPTH = 100;
 
-  /** How many values aliases may add to those in the text. */
+  /**
+   * How many values the expansion of YAML aliases ({@code *name}) may add. Without a limit, a small
+   * file could expand until the memory runs out.
+   */
   private static final int MAX_ALIASED_VALUES = 100_000;
 
   private static final int MAX_CODE_POINTS = 512 << 20;
@@ -69,7 +73,8 @@ public final class DocumentReader {
    */
   public static List<Document> read(String source, String text) throws DocumentException {
     List<Document> documents = new ArrayList<>();
-    // Without aliases, a text cannot have more values than characters.
+    // Limit the number of values to the text's length plus an allowance for YAML aliases. A text
+    // without aliases has at most one value per character, so it never reaches the limit.
     DocumentReader reader = new DocumentReader(source, MAX_ALIASED_VALUES + (long) text.length());
     try {
       for (Node root : yaml().composeAll(new StringReader(text))) {
@@ -108,7 +113,8 @@ public final class DocumentReader {
     }
     JsonObject content = (JsonObject) convert(node, 0);
     Map<String, Integer> lines = new HashMap<>(Map.of("", line(node)));
-    // Skip Services: there may be thousands, and no message refers to their lines.
+    // Record the line of each field only for custom resources and ConfigMaps. There may be
+    // thousands of Services, and their problems are reported with the object's first line.
     if (Documents.isConfiguration(Json.text(content, "apiVersion"), kind)) {
       noteLines(node, "", lines);
     }
@@ -204,7 +210,8 @@ public final class DocumentReader {
     if (from instanceof JsonObject object) {
       object.asMap().forEach(into::add);
     } else if (from instanceof JsonArray array) {
-      // The first of several merged maps takes precedence.
+      // Merge a list of maps (<<: [*a, *b]) from last to first, because in YAML the first map takes
+      // precedence.
       for (int i = array.size() - 1; i >= 0; i--) {
         merge(array.get(i), into);
       }
@@ -227,8 +234,8 @@ public final class DocumentReader {
   }
 
   /**
-   * Returns the number that kubectl would send: 80 for {@code 80.0}, {@code 0x50} and {@code 0120}.
-   * kubectl treats {@code 1:20} as a string.
+   * Parses a YAML number as kubectl does, so that {@code 80.0}, {@code 0x50} and {@code 0120} are
+   * all 80. Returns empty for a text that kubectl sends as a string, such as {@code 1:20}.
    */
   private static Optional<Number> number(String text) {
     if (text.matches("[-+]?(0x\\p{XDigit}{1,15}|0[0-7]{0,20}|[1-9]\\d{0,17})")) {

@@ -19,7 +19,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The objects of a cluster, or of files to be applied to one; each name occurs once. */
+/**
+ * A set of Kubernetes objects from a cluster, or from files that are to be applied to one. It has
+ * at most one document for each API group, kind, namespace and name.
+ */
 public final class Documents {
 
   private static final Set<String> OBJECT_KEYS = Set.of("apiVersion", "kind", "metadata", "spec");
@@ -31,14 +34,20 @@ public final class Documents {
     this.byKey = byKey;
   }
 
-  /** When several documents describe the same object, the last one counts, as with kubectl. */
+  /**
+   * Collects the documents into a set. If several describe the same object, the last one counts, as
+   * with kubectl.
+   */
   public static Documents of(Collection<Document> documents) {
     Map<Key, Document> byKey = new LinkedHashMap<>();
     documents.forEach(document -> byKey.put(Key.of(document.ref()), document));
     return new Documents(byKey);
   }
 
-  /** Whether this is just the text of MetalLB's ConfigMap, not the object around it. */
+  /**
+   * Returns whether the documents look like the bare YAML text from inside MetalLB's v0.9
+   * ConfigMap, because none of them has a key of a Kubernetes object, such as {@code kind}.
+   */
   public static boolean isBareConfiguration(List<Document> documents) {
     return !documents.isEmpty()
         && documents.stream()
@@ -58,24 +67,35 @@ public final class Documents {
     return List.copyOf(byKey.values());
   }
 
-  /** Finds the document of an object, in any version of its group. */
+  /**
+   * Returns the document with the object's API group, kind, namespace and name. The API version may
+   * differ.
+   */
   public Optional<Document> find(ObjectRef object) {
     return Optional.ofNullable(byKey.get(Key.of(object)));
   }
 
-  /** Returns a copy that is treated as if an API server had accepted every document. */
+  /**
+   * Returns a copy in which every document counts as already stored by an API server, so that
+   * checks for files, such as the one for unknown fields, are skipped.
+   */
   public Documents held() {
     return of(byKey.values().stream().map(Document::held).toList());
   }
 
-  /** Returns these objects with {@code others} applied on top. */
+  /**
+   * Returns these documents plus {@code others}, which replace any documents of the same objects.
+   */
   public Documents with(Documents others) {
     Map<Key, Document> all = new LinkedHashMap<>(byKey);
     all.putAll(others.byKey);
     return new Documents(all);
   }
 
-  /** Returns the custom resources and ConfigMaps. */
+  /**
+   * Returns only the documents that can configure Herald: custom resources of group {@code
+   * metallb.io}, and ConfigMaps.
+   */
   public Documents configuration() {
     return where(true);
   }
@@ -102,7 +122,10 @@ public final class Documents {
             .toList());
   }
 
-  /** Returns the namespaces of Herald's custom resources and of the named v0.9 ConfigMap. */
+  /**
+   * Returns the namespaces that contain custom resources of group {@code metallb.io}, or a MetalLB
+   * v0.9 ConfigMap with the given name.
+   */
   public Set<String> configurationNamespaces(String configMap) {
     return namespaces(
         d ->
@@ -111,9 +134,11 @@ public final class Documents {
   }
 
   /**
-   * Infers Herald's namespace from these objects. Returns empty if it is ambiguous.
+   * Infers Herald's namespace: the only one that has configuration objects, or else the only one
+   * that has IPAddressPools, or else the only one that has the ConfigMap. Returns empty if there is
+   * no such namespace.
    *
-   * @param configMap the name of the v0.9 ConfigMap
+   * @param configMap the name of MetalLB's v0.9 ConfigMap
    */
   public Optional<String> namespace(String configMap) {
     Set<String> pools = namespaces(d -> d.kind().equals("IPAddressPool"));
@@ -154,7 +179,10 @@ public final class Documents {
     return of(placed);
   }
 
-  /** Drops the configuration that Herald ignores, such as that outside its namespace. */
+  /**
+   * Returns the documents without those that Herald would not read: custom resources and ConfigMaps
+   * outside {@code namespace}, and ConfigMaps with another name than {@code configMap}.
+   */
   public Documents seenBy(String namespace, String configMap) {
     return of(
         byKey.values().stream()
@@ -164,12 +192,18 @@ public final class Documents {
             .toList());
   }
 
-  /** Returns the v0.9 configuration in a ConfigMap, which may be empty. */
+  /**
+   * Extracts the text of MetalLB's v0.9 configuration from a ConfigMap. The result has no text if
+   * the key {@code config} is missing.
+   */
   public static ConfigMapSource configMap(Document configMap) {
     return ObjectReader.configMap(configMap.content());
   }
 
-  /** Returns the custom resources of a kind as input for the readers. */
+  /**
+   * Returns the custom resources of a kind in the form that {@link CustomResourceReader} parses,
+   * without their labels, annotations and status.
+   */
   public List<ResourceSource> resources(String kind) {
     return byKey.values().stream()
         .filter(d -> d.kind().equals(kind) && CustomResourceReader.reads(d.ref()))
@@ -180,7 +214,10 @@ public final class Documents {
         .toList();
   }
 
-  /** Returns the custom resources and the Services of type LoadBalancer. */
+  /**
+   * Returns the documents that show that the user expects Herald to have pools: its custom
+   * resources, and Services of type LoadBalancer.
+   */
   public List<Document> needingPools() {
     return byKey.values().stream()
         .filter(

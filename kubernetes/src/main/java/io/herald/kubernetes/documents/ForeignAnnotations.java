@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Finds requests that a Service makes only with the annotations of another load balancer. */
+/**
+ * Warns about a Service that has another load balancer's annotation, such as Cilium's or kube-vip's
+ * request for a specific address, but not the equivalent annotation that Herald reads.
+ */
 final class ForeignAnnotations {
 
   private static final String ADDRESS = "loadBalancerIPs";
@@ -15,9 +18,10 @@ final class ForeignAnnotations {
   private static final String SHARING = "allow-shared-ip";
 
   /**
-   * Another product's annotation.
+   * An annotation of another load balancer.
    *
-   * @param equivalent the annotation that Herald reads instead, without its prefix; may be empty
+   * @param equivalent the annotation that Herald reads instead, without the prefix {@code
+   *     metallb.io/}; empty if there is none
    */
   private record Foreign(String name, String product, String equivalent) {}
 
@@ -38,7 +42,8 @@ final class ForeignAnnotations {
 
   static List<ConfigurationProblem> of(Document service) {
     JsonObject spec = Json.child(service.content(), "spec");
-    // A Service with a class may well be meant for the other product.
+    // Check only Services of type LoadBalancer without a loadBalancerClass. A Service with a class
+    // may be meant for the other load balancer.
     if (!Json.text(spec, "type").equals("LoadBalancer")
         || !Json.text(spec, "loadBalancerClass").isEmpty()) {
       return List.of();
@@ -61,9 +66,10 @@ final class ForeignAnnotations {
     if (foreign.name().equals(MAC)) {
       return "remove it, and change the router's reservation to the MAC address that herald explain shows";
     }
-    // kube-vip takes this address as a request for DHCP.
+    // Suggest a DHCP pool if the requested address is 0.0.0.0, which is how a Service asks kube-vip
+    // for an address from DHCP.
     return "0.0.0.0".equals(annotations.get(foreign.name()))
-        ? "remove it; a pool with spec.dhcp leases an address without any request"
+        ? "remove it; a pool with spec.dhcp leases an address without any annotation"
         : "write metallb.io/" + foreign.equivalent() + ", or remove it";
   }
 

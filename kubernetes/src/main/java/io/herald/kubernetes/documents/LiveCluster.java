@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads the configuration, Services and Nodes of a running cluster. */
+/**
+ * Lists the configuration, Services, Nodes and related objects of a running cluster for CLI
+ * commands. It makes one-off requests and starts no watches.
+ */
 public final class LiveCluster {
 
   private final ClusterAccess cluster;
@@ -27,7 +30,11 @@ public final class LiveCluster {
     this.namespace = namespace;
   }
 
-  /** The objects that affect allocation, with notes on what could not be read and why. */
+  /**
+   * The objects that were read from a cluster.
+   *
+   * @param notes messages for the user about objects that could not be read, and why
+   */
   public record Listing(Documents documents, List<String> notes) {}
 
   /**
@@ -61,7 +68,7 @@ public final class LiveCluster {
   }
 
   /**
-   * Reads only the v0.9 ConfigMap. The list is empty if it does not exist.
+   * Fetches only MetalLB's v0.9 ConfigMap. Returns an empty list if the ConfigMap does not exist.
    *
    * @throws IOException if there are no credentials, or a request fails
    */
@@ -75,7 +82,8 @@ public final class LiveCluster {
   }
 
   /**
-   * Returns the namespace of the speakers, if there is exactly one and the user may list its pods.
+   * Returns the namespace in which Herald's pods run. Returns empty if there is not exactly one
+   * such namespace, or if the user may not list pods in all namespaces.
    *
    * @throws IOException if there are no credentials, or a request fails
    */
@@ -99,7 +107,10 @@ public final class LiveCluster {
     list("v1", "ConfigMap", path, Map.of("fieldSelector", "metadata.name=" + name));
   }
 
-  /** Lists a kind in all namespaces, or only in Herald's if that is forbidden. */
+  /**
+   * Lists the custom resources of a kind in all namespaces. Once the API server has forbidden that,
+   * only Herald's namespace is listed, and the result gets a note that says so.
+   */
   private void resources(ResourceKind kind) throws AccessException {
     if (notes.isEmpty()) {
       try {
@@ -117,7 +128,10 @@ public final class LiveCluster {
     resources(kind.version(), kind.kind(), kind.path(namespace));
   }
 
-  /** A missing CRD is not an error. */
+  /**
+   * Lists the custom resources at an API path and adds them to the result. If their CRD is not
+   * installed, nothing is added and no error is thrown.
+   */
   private void resources(String version, String kind, String path) throws AccessException {
     try {
       list("metallb.io/" + version, kind, path, Map.of());
@@ -133,7 +147,10 @@ public final class LiveCluster {
     cluster.each(path, query, object -> documents.add(document(apiVersion, kind, object)));
   }
 
-  /** The items of a list may lack {@code apiVersion} and {@code kind}. */
+  /**
+   * Wraps an item of a list response in a document. It sets {@code apiVersion} and {@code kind},
+   * because the API server may omit them from list items.
+   */
   private Document document(String apiVersion, String kind, JsonObject object) {
     object.addProperty("apiVersion", apiVersion);
     object.addProperty("kind", kind);

@@ -7,7 +7,10 @@ import io.herald.model.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds a gateway that is misspelt, or anywhere but in the annotations of a pool. */
+/**
+ * Warns about a {@code herald.io/gateway} annotation that has no effect, because it is misspelled,
+ * is written as a label, or is on an object other than an IPAddressPool.
+ */
 final class MisplacedGateways {
   private MisplacedGateways() {}
 

@@ -16,15 +16,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Gives placeholder cluster IPs to Services that come from files. The families of a Service's
- * cluster IPs decide which addresses it can have, and normally the API server assigns them. The
- * cluster is assumed to have the families of the pools, IPv4 first.
+ * Gives placeholder cluster IPs to Services that come from files. The IP families of a Service's
+ * cluster IPs decide which addresses it can get, and a Service in a file has none yet, because the
+ * API server assigns them. The cluster is assumed to support the IP families of Herald's pools,
+ * with IPv4 as the primary one.
  */
 final class NewServices {
 
   private NewServices() {}
 
-  /** Adds placeholders to the Services in {@code documents} that have no cluster IPs. */
+  /** Returns the snapshot with placeholder cluster IPs for each Service whose document has none. */
   static ClusterSnapshot complete(ClusterSnapshot snapshot, Documents documents) {
     List<IpFamily> ofCluster = families(snapshot.configuration());
     Map<ServiceKey, Service> services = new HashMap<>(snapshot.services());

@@ -12,9 +12,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds what Herald's CRDs reject although a speaker could read it: lists and strings that are too
- * long, and stray spaces. Speakers do not apply these limits, because other CRDs may be installed.
- * {@code ResourceLimitsTest} compares the tables with the CRDs. Pure.
+ * Finds values in a custom resource file that the API server would reject under Herald's CRDs,
+ * although a speaker could parse them: lists and strings that are too long, and stray spaces.
+ * Speakers do not enforce these limits, because the cluster may have other CRDs, such as MetalLB's.
+ * {@code ResourceLimitsTest} checks that the limits here match the CRDs.
  */
 final class ResourceLimits {
 
@@ -34,7 +35,10 @@ final class ResourceLimits {
           Map.entry("serviceSelectors", 1024),
           Map.entry("suffixes", 32));
 
-  /** For a list, the limit applies to each item. */
+  /**
+   * The most characters that the CRDs allow in a string, by field name. If the field is a list, the
+   * limit applies to each item.
+   */
   private static final Map<String, Integer> MAX_LENGTH =
       Map.ofEntries(
           Map.entry("addresses", 90),
@@ -70,7 +74,8 @@ final class ResourceLimits {
   }
 
   private void check(String name, JsonElement value, String path) {
-    // The keys of matchLabels are label names, not fields.
+    // Check each field of a map, except within matchLabels. The keys there are the user's label
+    // names, which could be mistaken for fields with a limit, such as "name".
     if (value instanceof JsonObject object && !name.equals("matchLabels")) {
       object.asMap().forEach((key, child) -> check(key, child, path + "." + key));
     } else if (value instanceof JsonArray list) {

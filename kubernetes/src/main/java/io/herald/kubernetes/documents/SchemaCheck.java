@@ -21,7 +21,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Finds misspelled fields and wrongly typed values, using the Kubernetes client's models. */
+/**
+ * Finds misspelled fields and values of the wrong type in a Kubernetes object, by comparing it with
+ * the Kubernetes client's model classes, such as {@code V1Service}.
+ */
 final class SchemaCheck {
 
   private static final Map<String, Class<?>> MODELS =
@@ -32,7 +35,10 @@ final class SchemaCheck {
           "v1 Service", V1Service.class,
           "discovery.k8s.io/v1 EndpointSlice", V1EndpointSlice.class);
 
-  /** Caches the fields of each model, because there may be thousands of Services. */
+  /**
+   * The type of each JSON field of a model class, such as {@code V1Service}. The result of the
+   * reflection is cached, because a file may have thousands of Services.
+   */
   private static final ClassValue<Map<String, Type>> FIELDS =
       new ClassValue<>() {
         @Override
@@ -55,7 +61,11 @@ final class SchemaCheck {
 
   private SchemaCheck() {}
 
-  /** Checks only the {@code metadata} of custom resources and of kinds that Herald ignores. */
+  /**
+   * Returns the unknown fields and wrongly typed values in a document. The built-in kinds that
+   * Herald reads, such as Service and Node, are checked completely. Of custom resources and all
+   * other kinds, only {@code metadata} is checked.
+   */
   static List<Violation> violations(Document document) {
     SchemaCheck form = new SchemaCheck();
     Class<?> model = MODELS.get(document.apiVersion() + " " + document.kind());
@@ -127,7 +137,8 @@ final class SchemaCheck {
       if (known.containsKey(name)) {
         check(entry.getValue(), known.get(name), field);
       } else if (!field.startsWith("status")) {
-        // Unknown status fields are allowed, because a newer API server may have written them.
+        // Report an unknown field, unless it is in the status, where a newer API server may have
+        // written it.
         violations.add(
             new Violation(field, "unknown key \"" + name + "\"", fix(name, known.keySet())));
       }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds what the API server rejects in the ports of a Service. {@link SchemaCheck} reports values
- * of the wrong type. Pure.
+ * Finds what the API server would reject in a Service's {@code spec.ports}, such as a number that
+ * is out of range or a duplicate name. Values of the wrong type are left to {@link SchemaCheck}.
  */
 final class ServicePorts {
 
@@ -54,7 +54,7 @@ final class ServicePorts {
       add(path + ".port", "is missing", fix);
     }
     for (String field : List.of("port", "targetPort", "nodePort")) {
-      // Zero selects the default.
+      // Allow 0 for targetPort and nodePort, where it tells the API server to choose the value.
       int min = field.equals("port") ? 1 : 0;
       if (port.get(field) instanceof JsonPrimitive value
           && value.isNumber()

@@ -15,10 +15,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Finds misspelled values and annotations in a Service, and what the API server rejects. */
+/**
+ * Finds mistakes in a Service: values that the API server would reject, and annotations that have
+ * no effect, for example because they are misspelled.
+ */
 final class ServiceProblems {
 
-  /** The allowed values of the enum fields in {@code spec}. */
+  /**
+   * The allowed values of each field in a Service's {@code spec} that has a fixed set of values.
+   */
   private static final Map<String, List<String>> ENUMS =
       Map.of(
           "type", List.of("ClusterIP", "ExternalName", "LoadBalancer", "NodePort"),
@@ -71,7 +76,10 @@ final class ServiceProblems {
     }
   }
 
-  /** Applies the API server's rules to the fields that a load balancer depends on. */
+  /**
+   * Reports what the API server would reject in the fields of a Service that matter to a load
+   * balancer: ports, external IPs, source ranges, and fields that require the type LoadBalancer.
+   */
   private void checkSpec(JsonObject spec) {
     ServicePorts.violations(spec).forEach(flaw -> error(flaw.field(), flaw.message(), flaw.fix()));
     if (Set.of("", "ClusterIP", "NodePort", "ExternalName").contains(Json.text(spec, "type"))) {

@@ -13,22 +13,28 @@ import org.yaml.snakeyaml.representer.Representer;
 /** Writes trees of maps, lists, strings, numbers and booleans as YAML or JSON. */
 public final class TreeWriter {
 
-  /** JSON allows these characters in strings, but some terminals treat them as control codes. */
+  /**
+   * Matches the control characters U+007F to U+009F. JSON allows them in strings, but this class
+   * escapes them, because some terminals interpret them.
+   */
   private static final Pattern CONTROLS = Pattern.compile("[\\x7F-\\x{9F}]");
 
   private TreeWriter() {}
 
-  /** Returns one YAML document. */
+  /** Formats a tree of maps, lists and scalars as one YAML document. */
   public static String yaml(Object tree) {
     return yaml(false).dump(tree);
   }
 
-  /** Returns several YAML documents, each after a {@code ---} line. */
+  /**
+   * Formats each tree of maps, lists and scalars as a YAML document that begins with a {@code ---}
+   * line.
+   */
   public static String yamlDocuments(Collection<?> trees) {
     return yaml(true).dumpAll(trees.iterator());
   }
 
-  /** Returns indented JSON with a trailing newline. */
+  /** Formats a tree of maps, lists and scalars as indented JSON with a trailing newline. */
   public static String json(Object tree) {
     String json = new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create().toJson(tree);
     return CONTROLS.matcher(json).replaceAll(TreeWriter::escaped) + "\n";
@@ -47,15 +53,17 @@ public final class TreeWriter {
   }
 
   /**
-   * Quotes every string that a parser might read as another type. kubectl reads {@code y} as a
-   * boolean and {@code 1e3} as a number, although YAML 1.1 does not.
+   * Puts quotes around every string that a YAML parser might read as another type. SnakeYAML's own
+   * rules are not enough, because kubectl also reads {@code y} as a boolean and {@code 1e3} as a
+   * number.
    */
   private static final class Quoting extends Representer {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z][A-Za-z0-9/._-]+");
 
     Quoting(DumperOptions options) {
       super(options);
-      // Otherwise a string with a control character would be written as base64.
+      // Write every string as text. By default, SnakeYAML writes a string that contains a control
+      // character as base64.
       representers.put(String.class, text -> representScalar(Tag.STR, (String) text));
     }
 

@@ -97,7 +97,7 @@ class ConvertedResourcesTest {
     assertThat(conversion.problems())
         .singleElement()
         .asString()
-        .contains("pool \"My_Pool\" is called my-pool", "annotations address-pool");
+        .contains("pool \"My_Pool\" is called my-pool", "address-pool annotations");
   }
 
   @Test
