@@ -307,7 +307,7 @@ class ReleasedMessagesTest {
     var examine = (DeadNodeCommand.Examine) SERIALIZER.fromBinary(bytes(release, "E1"), "E1");
     assertThat(examine.node()).isEqualTo("n1");
     assertThat(message(release, "F1", DeadNodeCommand.Examined.class))
-        .extracting("node", "witness", "alive")
+        .extracting("node", "voter", "alive")
         .containsExactly("n1", "n2", true);
     assertThat(message(release, "W1", DeadNodeCommand.Withdrawn.class))
         .extracting("node", "at", "by", "pods", "kept", "problem")
