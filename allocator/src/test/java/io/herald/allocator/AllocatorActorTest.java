@@ -645,7 +645,8 @@ class AllocatorActorTest {
                         "the last valid configuration stays in force"));
     server.breakConfiguration();
     // When snapshots arrive together, only the newest is processed.
-    soon().until(() -> server.reported.isValid());
+    soon()
+        .until(() -> server.reported.problems().stream().noneMatch(ConfigurationProblem::isError));
     server.breakConfiguration(problem);
     soon().until(() -> server.events("InvalidConfiguration").size() == 2);
   }
@@ -663,7 +664,7 @@ class AllocatorActorTest {
     awaitOwner(FIRST, "n1", "n2");
     soon().until(() -> server.reported != null && server.reported.problems().size() == 3);
 
-    assertThat(server.reported.isValid()).isFalse();
+    assertThat(server.reported.problems()).anyMatch(ConfigurationProblem::isError);
     assertThat(server.reported.nodes()).containsExactlyInAnyOrderElementsOf(Set.of("n1", "n2"));
     soon().until(() -> server.reported.speakers().contains("n1"));
     assertThat(server.events("InvalidConfiguration")).hasSize(1);
@@ -673,7 +674,8 @@ class AllocatorActorTest {
     assertThat(server.events("ConfigurationIgnored")).hasSize(1);
 
     server.breakConfiguration(warning);
-    soon().until(() -> server.reported.isValid());
+    soon()
+        .until(() -> server.reported.problems().stream().noneMatch(ConfigurationProblem::isError));
   }
 
   @Test

@@ -145,10 +145,17 @@ public final class TestSpeaker {
 
   private void report(List<Link> links, Lane lane, boolean leaving, String... nodes) {
     SelfUniqueAddress self = DistributedData.get(kit.system()).selfUniqueAddress();
+    LWWRegister.Clock<byte[]> countsWrites = (before, value) -> before + 1;
     for (String name : nodes) {
-      SpeakerReport report = new SpeakerReport(name, lane, links, leaving);
+      byte[] bytes =
+          ReplicatedReports.SPEAKERS.reports().write(new SpeakerReport(name, lane, links, leaving));
       replicator.tell(
-          ReplicatedReports.SPEAKERS.update(self, report.node(), report, ALL, updates.ref()));
+          new Replicator.Update<>(
+              ReplicatedReports.SPEAKERS.table().key(name),
+              LWWRegister.create(self, bytes, countsWrites),
+              ALL,
+              updates.ref(),
+              register -> register.withValue(self, bytes, countsWrites)));
     }
     awaitWritten(nodes.length);
   }

@@ -45,15 +45,6 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
   /** The time to collect the initial reports, which the replicator sends in quick succession. */
   private static final Duration INITIAL_BATCH_DELAY = Duration.ofMillis(50);
 
-  public Replicator.Update<LWWRegister<byte[]>> update(
-      SelfUniqueAddress self,
-      String node,
-      R report,
-      Replicator.WriteConsistency consistency,
-      ActorRef<Replicator.UpdateResponse<LWWRegister<byte[]>>> replyTo) {
-    return table.write(self, node, reports.write(report), consistency, replyTo);
-  }
-
   /**
    * Removes a node's report. A live speaker behind a partition has rewritten its report more often
    * in the meantime, so its report wins when the partition heals.

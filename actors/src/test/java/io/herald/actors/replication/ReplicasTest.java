@@ -123,12 +123,14 @@ class ReplicasTest {
   private void write(SpeakerReport report) {
     data.replicator()
         .tell(
-            ReplicatedReports.SPEAKERS.update(
-                data.selfUniqueAddress(),
-                report.node(),
-                report,
-                Replicator.writeLocal(),
-                kit.system().ignoreRef()));
+            ReplicatedReports.SPEAKERS
+                .table()
+                .write(
+                    data.selfUniqueAddress(),
+                    report.node(),
+                    ReplicatedReports.SPEAKERS.reports().write(report),
+                    Replicator.writeLocal(),
+                    kit.system().ignoreRef()));
   }
 
   /** The register's clock counts the writes. */

@@ -18,9 +18,4 @@ public record ConfigurationReport(
     nodes = Set.copyOf(nodes);
     problems = List.copyOf(problems);
   }
-
-  /** Whether the configuration that was read last has no errors. */
-  public boolean isValid() {
-    return problems.stream().noneMatch(ConfigurationProblem::isError);
-  }
 }

@@ -86,15 +86,14 @@ class FileDurableStoreTest {
       var reports = ReplicatedReports.SPEAKERS;
       var report = new SpeakerReport("gone", new Lane("127.0.0.9:1#1"), List.of(), false, 1);
       var file = folder.resolve(ReplicatedReports.SPEAKER_PREFIX + "gone");
-      var write = reports.update(self, "gone", report, Replicator.writeLocal(), system.ignoreRef());
-      data.replicator().tell(write);
+      write(system, "gone", report);
       await().until(() -> Files.exists(file));
 
       data.replicator()
           .tell(reports.forget(self, "gone", Replicator.writeLocal(), system.ignoreRef()));
 
       await().until(() -> Files.notExists(file));
-      data.replicator().tell(write);
+      write(system, "gone", report);
       await().until(() -> Files.exists(file));
     }
   }
@@ -110,7 +109,7 @@ class FileDurableStoreTest {
       var report = new SpeakerReport("a", new Lane("127.0.0.9:1#1"), List.of(), false, 1);
       var local = Replicator.writeLocal();
       var first = folder.resolve(ReplicatedReports.SPEAKER_PREFIX + "a");
-      data.replicator().tell(reports.update(self, "a", report, local, system.ignoreRef()));
+      write(system, "a", report);
       await().until(() -> Files.exists(first));
       Files.delete(first);
 
@@ -122,12 +121,28 @@ class FileDurableStoreTest {
                   local,
                   system.ignoreRef(),
                   same -> same));
-      data.replicator().tell(reports.update(self, "b", report, local, system.ignoreRef()));
+      write(system, "b", report);
 
       var second = folder.resolve(ReplicatedReports.SPEAKER_PREFIX + "b");
       await().until(() -> Files.exists(second));
       assertThat(first).doesNotExist();
     }
+  }
+
+  /** Writes a report to the local replica, in the form in which a speaker writes its own. */
+  private static void write(ActorSystem<?> system, String node, SpeakerReport report) {
+    var data = DistributedData.get(system);
+    var self = data.selfUniqueAddress();
+    byte[] bytes = ReplicatedReports.SPEAKERS.reports().write(report);
+    LWWRegister.Clock<byte[]> countsWrites = (before, value) -> before + 1;
+    data.replicator()
+        .tell(
+            new Replicator.Update<>(
+                ReplicatedReports.SPEAKERS.table().key(node),
+                LWWRegister.create(self, bytes, countsWrites),
+                Replicator.writeLocal(),
+                system.ignoreRef(),
+                register -> register.withValue(self, bytes, countsWrites)));
   }
 
   private SpeakerThread start(String discovery) {
