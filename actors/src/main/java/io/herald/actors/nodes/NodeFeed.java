@@ -7,7 +7,10 @@ import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import io.herald.model.nodes.NodeView;
 
-/** Distributes the {@link NodeView} within one actor system. Thread-safe. */
+/**
+ * Distributes this speaker's view of the other nodes' health ({@link NodeView}) to the actors of
+ * its actor system. Thread-safe.
+ */
 public final class NodeFeed implements Extension {
 
   private static final ExtensionId<NodeFeed> ID =
@@ -18,7 +21,8 @@ public final class NodeFeed implements Extension {
         }
       };
 
-  // The classic stream subscribes synchronously, so that no subscriber misses a change.
+  // This is Akka's classic event stream, because unlike the typed one it subscribes synchronously.
+  // A new subscriber therefore cannot miss a change.
   private final akka.event.EventStream stream;
   private volatile NodeView current = NodeView.EMPTY;
 
@@ -34,13 +38,19 @@ public final class NodeFeed implements Extension {
     return current;
   }
 
-  /** Sends the current view and every later one, until the subscriber stops. */
+  /**
+   * Sends the subscriber the current view of the other nodes, and then every later view until the
+   * subscriber stops.
+   */
   public synchronized void subscribe(ActorRef<NodeView> subscriber) {
     stream.subscribe(Adapter.toClassic(subscriber), NodeView.class);
     subscriber.tell(current);
   }
 
-  /** Publishes a new view. Only the health monitor calls this. */
+  /**
+   * Sends a new view of the other nodes to all subscribers. Only the actor {@code HealthMonitor}
+   * calls this method.
+   */
   public synchronized void publish(NodeView next) {
     current = next;
     stream.publish(current);

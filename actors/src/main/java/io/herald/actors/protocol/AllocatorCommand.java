@@ -6,13 +6,14 @@ import io.herald.model.plan.Claim;
 import java.util.List;
 import java.util.Optional;
 
-/** Messages to the allocator. */
+/** The messages that speakers send to the allocator. */
 public interface AllocatorCommand {
 
   /**
-   * A node announces addresses.
+   * Tells the allocator that a node announces some addresses, so that the plan can follow a
+   * takeover.
    *
-   * @param claims one for each address, at least one
+   * @param claims the node and the epoch for each address; at least one
    */
   record Announced(List<Claim> claims) implements AllocatorCommand {
 
@@ -25,19 +26,25 @@ public interface AllocatorCommand {
   }
 
   /**
-   * A host that is not a speaker of this cluster uses an address.
+   * Tells the allocator that a host on the LAN that is not a speaker of this cluster uses a Service
+   * address.
    *
-   * @param announced whether the address was announced already, here or by the previous owner, and
-   *     is defended. Otherwise it was found before the first announcement, which is then cancelled,
-   *     and no Service may get it
+   * @param node the node that found the other host
+   * @param mac the other host's MAC address
+   * @param announced whether this node or the previous owner had already announced the address, in
+   *     which case the node keeps and defends it. Otherwise the node does not begin to announce it,
+   *     and the allocator withholds it from all Services
    */
   record Conflict(IpAddress address, String node, String link, MacAddress mac, boolean announced)
       implements AllocatorCommand {}
 
   /**
-   * The reply to a {@link ProbeRequest}.
+   * A speaker's reply to a {@link ProbeRequest}, which says whether another host on the LAN still
+   * answers ARP or NDP for an address.
    *
-   * @param holder the host that answered; empty if none did although the interface works
+   * @param round the number from the request
+   * @param holder the MAC address of the host that answered; empty if no host answered although the
+   *     interface works
    */
   record AddressProbed(
       IpAddress address, String node, String link, long round, Optional<MacAddress> holder)

@@ -4,20 +4,24 @@ import akka.actor.typed.ActorRef;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Claim;
 
-/** Messages to the announcer of one address in one speaker's shard ({@code Lane}). */
+/** The messages to an announcer, which is the actor that announces one address on one node. */
 public interface AnnouncerCommand {
 
   /**
-   * Sent by the previous owner's announcer to hand the address over. It starts the new owner's
-   * announcer if the plan has not reached that node yet. The old announcer keeps answering until it
-   * has the reply.
+   * Asks the new owner's announcer to begin announcing an address in a hand-over. The previous
+   * owner's announcer sends this message, and keeps answering ARP and NDP until it has the reply.
+   * If the plan has not reached the new owner yet, the message starts the announcer there.
    *
    * @param replyTo receives {@link HandOverDone} once the new owner announces the address
    */
   record HandOverRequest(Assignment assignment, ActorRef<AnnouncerCommand> replyTo)
       implements AnnouncerCommand {
 
-    /** Thousands of Services may share the address. The new owner finds the others in the plan. */
+    /**
+     * The maximum total length of the Service names in a hand-over request. Thousands of Services
+     * may share the address, which would make the message too large. The new owner finds the
+     * omitted Services in the plan.
+     */
     private static final int MAX_NAME_CHARACTERS = 20_000;
 
     public HandOverRequest {
@@ -25,6 +29,6 @@ public interface AnnouncerCommand {
     }
   }
 
-  /** Confirms that the new owner announces the address, so the old one may stop. */
+  /** Confirms a hand-over: the new owner announces the address, so the previous owner may stop. */
   record HandOverDone(Claim claim) implements AnnouncerCommand {}
 }

@@ -4,41 +4,59 @@ import akka.actor.typed.ActorRef;
 import java.time.Instant;
 import java.util.Set;
 
-/** Messages between speakers about a node that no longer answers. */
+/**
+ * The messages with which speakers vote on whether a node is dead, and tell each other what they
+ * have done about its pods.
+ */
 public interface DeadNodeCommand {
 
   /**
-   * Asks for a vote on whether a node is alive.
+   * Asks another speaker to probe a node that has stopped responding, and to vote on whether it is
+   * alive.
    *
-   * @param kubelet whether the node's kubelet has to answer, and not only its kernel. Older
-   *     releases ignore it, and so vote that the node is alive
+   * @param kubelet whether the node counts as alive only if its kubelet responds, and not just its
+   *     kernel. Older releases ignore this flag, and so vote that such a node is alive
    */
   record Examine(String node, boolean kubelet, ActorRef<DeadNodeCommand> replyTo)
       implements DeadNodeCommand {}
 
   /**
-   * A speaker's vote.
+   * A speaker's vote on whether a node is alive, in reply to {@link Examine}.
    *
-   * @param alive whether the node answered
+   * @param voter the node of the voting speaker
+   * @param alive whether {@code node} responded to the voter's probe
    */
   record Examined(String node, String voter, boolean alive) implements DeadNodeCommand {}
 
   /**
-   * A speaker has marked the pods of a dead node as not ready, so no other one needs to.
+   * Tells the other speakers that one speaker has marked the pods of a dead node as not ready, so
+   * that they need not do so.
    *
-   * @param by the node whose speaker did it
-   * @param pods how many pods were marked as not ready
-   * @param kept how many were left alone, as the last ones of a Service
+   * @param by the node whose speaker marked the pods
+   * @param pods the number of pods that were marked
+   * @param kept the number of pods that were left ready, because they are the last ready pods of a
+   *     Service
+   * @param problem why some pods could not be marked, or an empty string
    */
   record Withdrawn(String node, Instant at, String by, int pods, int kept, String problem)
       implements DeadNodeCommand {}
 
-  /** All nodes that a speaker holds to be dead. It is repeated, and not sent to release 0.1.0. */
+  /**
+   * Tells the other speakers all nodes that the speaker on the node {@code by} has declared dead,
+   * so that their node rules skip the pods on those nodes. The sender repeats this message
+   * periodically. It is not sent to speakers of release 0.1.0, which cannot read it.
+   */
   record DeclaredDead(String by, Set<String> nodes) implements DeadNodeCommand {}
 
-  /** Sent to the speaker of a node that was wrongly considered dead. */
+  /**
+   * Asks the speaker of a node that was wrongly declared dead to mark that node's pods as ready
+   * again.
+   */
   enum TakeBack implements DeadNodeCommand {
-    /** The node's pods may still be marked as not ready, which its speaker has to undo. */
+    /**
+     * The only value of this message. It says that other speakers have marked the pods of the
+     * receiver's node as not ready, and that the receiver has to undo any marks that remain.
+     */
     MARKS
   }
 }

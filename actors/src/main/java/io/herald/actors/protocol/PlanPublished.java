@@ -1,6 +1,9 @@
 package io.herald.actors.protocol;
 
-/** Notifies a speaker that its replica of the address plan or of a table has just changed. */
+/**
+ * Tells a speaker that the plan or other replicated data has just been written to it. The speaker
+ * then makes Akka's replicator notify its subscribers at once, instead of at the next interval.
+ */
 public enum PlanPublished {
   NOTICE
 }

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link ConfigurationMemory} with a copy on every speaker. It lasts as long as any of them runs.
+ * Replicates the last valid version of each configuration object to every speaker, so that the next
+ * allocator can use it. The copies are not written to disk, so they are lost if all speakers stop.
  */
 public final class ConfigurationReplica implements ConfigurationMemory {
 
@@ -50,7 +51,10 @@ public final class ConfigurationReplica implements ConfigurationMemory {
     }
   }
 
-  /** The local copy has to do if too few speakers answer. */
+  /**
+   * Reads the replicated configuration objects from a majority of the speakers. If too few respond,
+   * it returns this speaker's own copy.
+   */
   private byte[] read() {
     return ReplicatedTable.read(
             system, TABLE.key(NAME), new Replicator.ReadMajority(ReplicatedTable.TIMEOUT))
@@ -63,8 +67,11 @@ public final class ConfigurationReplica implements ConfigurationMemory {
   }
 
   /**
-   * Sends the objects to the other speakers if they have changed. Only the Lease's holder calls it,
-   * on one thread.
+   * Replicates the configuration objects that were last passed to {@link #remember}, unless they
+   * have already been replicated in this term. Only the allocator that holds the Lease calls this
+   * method, always on the same thread.
+   *
+   * @param term the number of the allocator's period of holding the Lease
    */
   public void publish(long term) {
     byte[] bytes = latest;
@@ -73,7 +80,8 @@ public final class ConfigurationReplica implements ConfigurationMemory {
     }
     published = bytes;
     version = new PlanVersion(term, version.sequence() + 1);
-    // Gossip can put several values into one message.
+    // Replicate an empty value if the configuration would fill more than half of a message. The
+    // other half is left free because Akka's gossip can put several values into one message.
     if (bytes.length > MessageSizes.of(system.settings().config()).limit() / 2) {
       log.warn("the configuration is too large to be passed to the next allocator");
       bytes = ReplicatedTable.NOTHING;

@@ -8,14 +8,20 @@ import akka.actor.typed.receptionist.Receptionist;
 import io.herald.actors.protocol.PlanPublished;
 import java.util.Set;
 
-/** Tells every speaker to flush its replica's changes, which saves up to 250 ms of delay. */
+/**
+ * An actor that tells every speaker to pass newly replicated data to its subscribers at once.
+ * Akka's replicator otherwise notifies subscribers only every 250 ms.
+ */
 public final class FlushBroadcast {
 
   public sealed interface Command {}
 
-  /** Triggers a broadcast. */
+  /** The message that makes this actor tell all speakers to process their newly replicated data. */
   public enum Trigger implements Command {
-    /** A write has been sent to every speaker. */
+    /**
+     * A replicated value has been sent to every speaker, so the speakers should process it without
+     * delay.
+     */
     WRITTEN
   }
 

@@ -15,10 +15,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Chooses consistency levels that count only responsive members. A dead or cut-off speaker stays a
- * member, and waiting for it would delay every write; gossip delivers what it missed. The heartbeat
- * detects a silent speaker seconds before the cluster marks it unreachable, and the next allocator
- * reads the plan in exactly these seconds. Thread-safe.
+ * Chooses consistency levels for Akka Distributed Data that count only the responsive cluster
+ * members. A speaker that is dead or cut off remains a member, and waiting for it would delay every
+ * read and write. Gossip later delivers the writes that it has missed.
+ *
+ * <p>A member also counts as unresponsive if its heartbeats have stopped. These reveal a dead
+ * speaker seconds before Akka marks it as unreachable, and if that speaker ran the allocator, its
+ * successor reads the plan in exactly those seconds. Thread-safe.
  */
 public final class LiveMembers implements Extension {
 
@@ -42,12 +45,18 @@ public final class LiveMembers implements Extension {
     return ID.apply(system);
   }
 
-  /** Returns the hosts whose speaker process is gone: they are silent, or run a new process. */
+  /**
+   * Returns the IP addresses of the cluster members whose speaker process is gone: its heartbeats
+   * have stopped, or they come from a new process.
+   */
   public Set<String> lostHosts() {
     return nodes.current().lostHosts();
   }
 
-  /** Returns the lanes of the members that respond. */
+  /**
+   * Returns the IDs of the cluster members that Akka can reach, except those whose speaker process
+   * has stopped sending heartbeats or has been replaced.
+   */
   public Set<Lane> lanes() {
     CurrentClusterState state = cluster.state();
     Set<String> lost = lostHosts();
@@ -59,7 +68,7 @@ public final class LiveMembers implements Extension {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the consistency for writing to all reachable members. */
+  /** Returns the consistency level for writing to all responsive cluster members. */
   public Replicator.WriteConsistency write(Duration timeout) {
     int members = count();
     return members == 0
@@ -67,7 +76,7 @@ public final class LiveMembers implements Extension {
         : members == 1 ? Replicator.writeLocal() : new Replicator.WriteTo(members, timeout);
   }
 
-  /** Returns the consistency for reading from all reachable members. */
+  /** Returns the consistency level for reading from all responsive cluster members. */
   public Replicator.ReadConsistency read(Duration timeout) {
     int members = count();
     return members == 0
@@ -75,7 +84,9 @@ public final class LiveMembers implements Extension {
         : members == 1 ? Replicator.readLocal() : new Replicator.ReadFrom(members, timeout);
   }
 
-  /** Returns the consistency for reading from a majority of the reachable members. */
+  /**
+   * Returns the consistency level for reading from a majority of the responsive cluster members.
+   */
   public Replicator.ReadConsistency readMajority(Duration timeout) {
     int members = count();
     return members == 0
@@ -83,11 +94,15 @@ public final class LiveMembers implements Extension {
         : members == 1 ? Replicator.readLocal() : new Replicator.ReadFrom(members / 2 + 1, timeout);
   }
 
-  /** Returns the number of reachable members, or 0 if all are reachable. */
+  /**
+   * Returns the number of cluster members that are up and responsive. If no member is unresponsive,
+   * it returns 0 instead, and the callers then use Akka's own levels for all members or a majority.
+   */
   private int count() {
     CurrentClusterState state = cluster.state();
     Set<Member> unreachable = state.getUnreachable();
-    // A restarted speaker still counts: it may have rejoined, with the newest plan on disk.
+    // Leave out only the speakers whose heartbeats have stopped. A restarted speaker still counts,
+    // because it may have rejoined the cluster with the newest plan on its disk.
     Set<String> silent = nodes.current().silentHosts();
     boolean all = true;
     int members = 0;

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
+/** Utilities for the members of the Akka cluster: their order, their addresses and their IDs. */
 public final class Members {
 
   public static final Comparator<Member> BY_AGE =
@@ -22,7 +23,7 @@ public final class Members {
 
   private Members() {}
 
-  /** Returns all members, the oldest first. */
+  /** Returns all cluster members, with the oldest first. */
   public static List<Member> byAge(CurrentClusterState state) {
     List<Member> members = new ArrayList<>();
     state.getMembers().forEach(members::add);
@@ -30,7 +31,10 @@ public final class Members {
     return members;
   }
 
-  /** Returns the shard that holds the announcers of a member. */
+  /**
+   * Returns Herald's ID for a cluster member, which is also the ID of the shard that holds the
+   * member's announcers.
+   */
   public static Lane lane(UniqueAddress member) {
     Address address = member.address();
     return new Lane(
@@ -41,19 +45,23 @@ public final class Members {
             + member.longUid());
   }
 
-  /** The address of a member, without brackets. */
+  /** Returns the IP address of a cluster member, without the brackets around an IPv6 address. */
   public static String host(Member member) {
     return host(member.address());
   }
 
-  /** The host of an actor system, without brackets; empty for this one. */
+  /**
+   * Returns the host in an Akka address, without the brackets around an IPv6 address. The result is
+   * an empty string for a local address, which has no host.
+   */
   public static String host(Address address) {
     return Hosts.bare(address.getHost().orElse(""));
   }
 
   /**
-   * Sends {@code poll} to an actor at each change of the cluster. Akka may update {@code
-   * cluster.state()} after its event, so the message is also sent every second.
+   * Makes an actor receive the message {@code poll} whenever the Akka cluster changes, and also
+   * once a second. The timer is needed because Akka may update {@code cluster.state()} only after
+   * it has published the event.
    */
   public static <T> void poll(ActorContext<T> context, TimerScheduler<T> timers, T poll) {
     var changes = context.messageAdapter(ClusterDomainEvent.class, event -> poll);

@@ -6,12 +6,15 @@ import akka.cluster.ddata.LWWRegisterKey;
 import akka.cluster.ddata.SelfUniqueAddress;
 
 /**
- * The secret that signs the heartbeats if no keys are configured. Each member proposes one, and the
- * first proposal stands.
+ * The replicated secret with which speakers sign their heartbeats if the operator has configured no
+ * keys. Each cluster member proposes a secret, and the earliest proposal wins.
  */
 public final class MeshSecret {
 
-  /** The register's key; its value is hexadecimal. */
+  /**
+   * The key of the Distributed Data register that holds the secret for signing heartbeats, in
+   * hexadecimal.
+   */
   public static final Key<LWWRegister<String>> KEY = LWWRegisterKey.create("mesh-secret");
 
   private MeshSecret() {}
@@ -20,7 +23,10 @@ public final class MeshSecret {
     return LWWRegister.create(self, secret, LWWRegister.reverseClock());
   }
 
-  /** Returns the register with its secret replaced. */
+  /**
+   * Returns the register with a new secret for signing heartbeats, which wins over the current one.
+   * A speaker uses this if the current value is not a valid secret.
+   */
   public static LWWRegister<String> replacement(
       LWWRegister<String> register, SelfUniqueAddress self, String secret) {
     return register.withValue(self, secret, (before, value) -> before + 1);

@@ -7,17 +7,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the size of the messages that replicate the address plan. Akka silently discards a message
- * that is larger than its frame, so this warns long before. Not thread-safe.
+ * Tracks the sizes of the messages that replicate the plan or one of the allocator's tables. Akka
+ * silently discards a message that exceeds its maximum frame size, so this class logs a warning at
+ * half of that size, and an error above it. Not thread-safe.
  */
 public final class MessageSizes {
 
   private static final Logger log = LoggerFactory.getLogger(MessageSizes.class);
 
-  /** The fraction of the limit at which a warning is logged. */
+  /** The fraction of the maximum message size at which a warning is logged. */
   static final double WARNING_THRESHOLD = 0.5;
 
-  /** Space for Akka's envelope: addresses, keys and gossip metadata. */
+  /**
+   * The bytes of each frame that are reserved for Akka's own data: addresses, keys and gossip
+   * metadata.
+   */
   private static final int ENVELOPE_BYTES = 4096;
 
   private final int limit;
@@ -32,12 +36,16 @@ public final class MessageSizes {
     return new MessageSizes(config.getBytes("akka.remote.artery.advanced.maximum-frame-size"));
   }
 
-  /** The size of the largest value that fits into a message, in bytes. */
+  /** Returns the size in bytes of the largest replicated value that fits into one Akka message. */
   public int limit() {
     return limit;
   }
 
-  /** Records a message's size, and returns the largest size as a fraction of the limit. */
+  /**
+   * Records the size of the value that is written under a replicated key, and logs if it is large.
+   *
+   * @return the size of the largest current value of any key, as a fraction of {@link #limit}
+   */
   public double record(String key, int bytes) {
     lengths.put(key, bytes);
     int largest = lengths.values().stream().mapToInt(Integer::intValue).max().orElse(0);
@@ -53,7 +61,8 @@ public final class MessageSizes {
           .addKeyValue("key", key)
           .addKeyValue("bytes", bytes)
           .addKeyValue("limit", limit)
-          .log("a message of the plan is large: it may be dropped if it grows");
+          .log(
+              "a message to the other speakers exceeds half of the size limit: it will be dropped if it grows beyond the limit");
     }
     warned = share >= WARNING_THRESHOLD;
     return share;

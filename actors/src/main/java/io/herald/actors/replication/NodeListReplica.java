@@ -8,7 +8,11 @@ import io.herald.model.nodes.NodeList;
 import io.herald.model.plan.PlanVersion;
 import java.util.function.Consumer;
 
-/** The replicated {@link NodeList}. Each Lease holder creates a writer. Not thread-safe. */
+/**
+ * Replicates the allocator's {@link NodeList} to every speaker. An allocator that holds the Lease
+ * creates an instance to write the list, and speakers receive it through {@link #follow}. Not
+ * thread-safe.
+ */
 public final class NodeListReplica {
   private static final ReplicatedTable TABLE = new ReplicatedTable("nodes-");
 
@@ -20,7 +24,10 @@ public final class NodeListReplica {
     this.system = system;
   }
 
-  /** Writes the list if it has changed. Speakers that miss the write get it by gossip. */
+  /**
+   * Sends the list of Nodes to all responsive speakers, unless it equals the one that was sent
+   * last. The other speakers get it later by gossip.
+   */
   public void publish(NodeList list) {
     if (list.equals(lastWritten)) {
       return;
@@ -38,7 +45,9 @@ public final class NodeListReplica {
                 system.ignoreRef()));
   }
 
-  /** Returns an actor that passes the current list and every later one to the listener. */
+  /**
+   * Returns an actor that passes the current list of Nodes, and every later one, to the listener.
+   */
   public static Behavior<?> follow(Consumer<NodeList> listener) {
     return TABLE.follow((name, bytes) -> listener.accept(ReplicatedBytes.NODE_LIST.read(bytes)));
   }

@@ -11,12 +11,23 @@ import io.herald.model.plan.PlanVersion;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** A large replicated value, split into a head and parts that each fit into a message. */
+/**
+ * A replicated value that may be too large for one message, such as the plan. It is stored in
+ * several registers of Akka Distributed Data: a head with the data about the whole value, and
+ * numbered parts that each fit into a message.
+ *
+ * @param table the registers
+ * @param heads the codec for the head
+ * @param parts the codec for each part
+ */
 public record PartedTable<H, P>(ReplicatedTable table, Codec<H> heads, Codec<P> parts) {
 
   private static final String HEAD = "head";
 
-  /** The head or a part, ready to be written. */
+  /**
+   * The encoded head or one encoded part of a large replicated value, with the name of the register
+   * to which it is written.
+   */
   public record Piece(ReplicatedTable table, String name, byte[] bytes) {
 
     public String key() {
@@ -24,10 +35,11 @@ public record PartedTable<H, P>(ReplicatedTable table, Codec<H> heads, Codec<P> 
     }
 
     /**
-     * Returns the update that writes this piece.
+     * Returns the message that makes Akka's replicator write these bytes to their register.
      *
-     * @param version the version of the whole value; the newest version wins
-     * @param consistency how many replicas must have it before {@code replyTo} is notified
+     * @param version the version of the plan or table to which the bytes belong. The write with the
+     *     highest version wins
+     * @param consistency how many replicas must have the write before {@code replyTo} is notified
      */
     public Replicator.Update<LWWRegister<byte[]>> update(
         SelfUniqueAddress self,
@@ -54,17 +66,27 @@ public record PartedTable<H, P>(ReplicatedTable table, Codec<H> heads, Codec<P> 
     return new Piece(table, String.valueOf(number), parts.write(part));
   }
 
-  /** Returns an actor that passes the current and all later heads and parts to the listeners. */
+  /**
+   * Returns an actor that passes the replicated value's head and each of its numbered parts to the
+   * listeners, at the start and whenever they change.
+   */
   public Behavior<?> follow(Consumer<H> head, BiConsumer<Integer, P> part) {
     return table.follow(listener(head, part));
   }
 
-  /** Like the other overload, but also runs {@code after} once for each batch. */
+  /**
+   * Returns an actor that passes the replicated value's head and each of its numbered parts to the
+   * listeners, at the start and whenever they change. After each group of changes that arrive
+   * together, the actor runs {@code after}.
+   */
   Behavior<?> follow(Consumer<H> head, BiConsumer<Integer, P> part, Runnable after) {
     return table.follow(listener(head, part), after);
   }
 
-  /** Decodes a head or a part, and passes it to its listener. */
+  /**
+   * Decodes the register under {@code key}, which holds either the replicated value's head or one
+   * of its numbered parts, and passes the result to the matching listener.
+   */
   void pass(
       Key<LWWRegister<byte[]>> key,
       LWWRegister<byte[]> register,

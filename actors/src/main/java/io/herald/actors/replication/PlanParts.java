@@ -15,7 +15,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/** The replicated {@link Plan}. It is valid once its head, which is written last, has arrived. */
+/**
+ * Stores the {@link Plan} in Akka Distributed Data, with a copy on every speaker. The plan is
+ * divided into parts, and a head that lists their versions is written last. A speaker uses a new
+ * plan once it has the head and all those parts.
+ */
 public final class PlanParts {
 
   public static final String PREFIX = "plan-";
@@ -24,13 +28,20 @@ public final class PlanParts {
       new PartedTable<>(
           new ReplicatedTable(PREFIX), ReplicatedBytes.PLAN_HEAD, ReplicatedBytes.PLAN_PART);
 
-  /** The actors, one on each speaker, that flush the replica when a new plan is published. */
+  /**
+   * The receptionist key of the actors, one on each speaker, that are notified when a new plan or
+   * other replicated data has been written. Each then makes its replicator pass the data to
+   * subscribers at once.
+   */
   public static final ServiceKey<PlanPublished> FOLLOWERS =
       ServiceKey.create(PlanPublished.class, "plan-followers");
 
   private PlanParts() {}
 
-  /** Writes a whole plan, including unchanged parts, and does not wait for confirmation. */
+  /**
+   * Replicates a whole plan, including the parts that have not changed, and does not wait for
+   * confirmation.
+   */
   public static void writeAll(
       ActorSystem<?> system, Plan plan, Replicator.WriteConsistency consistency) {
     DistributedData data = DistributedData.get(system);

@@ -21,9 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the previous {@link Plan} from as many speakers as respond. It then writes the changes of
- * each new plan to all speakers: first the parts, then the head that makes them valid, and then it
- * requests a flush. It also reports a newer plan that another allocator has made.
+ * The allocator's child actor that replicates its plans.
+ *
+ * <p>At the start, it reads the previous {@link Plan} from as many speakers as respond. For each
+ * new plan, it then writes the parts that have changed, followed by the head that lists the parts'
+ * versions, and tells all speakers to process the plan at once. If another allocator writes a newer
+ * plan, this actor passes that plan to its parent.
  */
 public final class PlanPublisher {
 
@@ -31,7 +34,10 @@ public final class PlanPublisher {
 
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The head is written after this at the latest, since a dead speaker never confirms a part. */
+  /**
+   * How long the publisher waits for all speakers to confirm the changed parts of a plan, before it
+   * writes the plan's head anyway. The wait is limited because a dead speaker never confirms.
+   */
   private static final Duration PARTS_TIMEOUT = Duration.ofMillis(200);
 
   public interface Command {}
@@ -42,11 +48,14 @@ public final class PlanPublisher {
 
   private record Changed(Plan plan) implements Command {}
 
-  /** The replicator's response to the write of a part or the head. */
+  /** The response of Akka's replicator to the write of one part or the head of the plan. */
   private record Written(Replicator.UpdateResponse<?> response) implements Command {}
 
   private enum Event implements Command {
-    /** The head is due, even if not all parts are confirmed. */
+    /**
+     * The wait for the speakers to confirm the plan's changed parts has timed out, so the plan's
+     * head is written without their confirmation.
+     */
     HEAD
   }
 
@@ -86,17 +95,20 @@ public final class PlanPublisher {
     flushBroadcast = context.spawn(FlushBroadcast.create(), "notices");
     context.watch(flushBroadcast);
     ActorRef<Command> me = context.getSelf();
-    // The child's termination is not handled, so it stops this actor too.
+    // Spawn and watch the child that reports each replicated plan. This actor does not handle
+    // Terminated, so it fails too if that child stops.
     context.watch(context.spawn(PlanParts.follow(plan -> me.tell(new Changed(plan))), "replica"));
     read(0);
   }
 
   /**
-   * Creates the publisher of one term.
+   * Creates the actor that replicates the plans of one allocator.
    *
-   * @param onNewerPlan receives each plan that is newer than the owner's; the first one is {@link
-   *     Plan#EMPTY} if there is no plan
-   * @param onSize receives the size of the plan's largest message as a fraction of the limit
+   * @param onNewerPlan first receives the plan that the previous allocator left, or {@link
+   *     Plan#EMPTY} if there is none. After that it receives each plan of another allocator that is
+   *     newer than the last one published here
+   * @param onSize receives the size of the plan's largest message, as a fraction of the maximum
+   *     message size
    */
   public static Behavior<Command> create(Consumer<Plan> onNewerPlan, DoubleConsumer onSize) {
     return Behaviors.setup(
@@ -115,11 +127,10 @@ public final class PlanPublisher {
         .build();
   }
 
-  // ---- the plan of earlier terms
-
   /**
-   * Reads the plan. Speakers that have just died do not respond. A majority has the newest plan,
-   * and if the majority is dead, this node's plan is the best one available.
+   * Starts one attempt to read the previous allocator's plan. Speakers that have just died do not
+   * respond, so each attempt asks fewer: first all, then a majority, which still includes one with
+   * the newest plan. If even that fails, this speaker's own copy is the best one available.
    */
   private void read(int attempt) {
     context.pipeToSelf(
@@ -129,7 +140,7 @@ public final class PlanPublisher {
             log.atInfo()
                 .addKeyValue("attempt", attempt)
                 .addKeyValue("reason", failure.getMessage())
-                .log("the plan was not read");
+                .log("cannot read the previous plan from the other speakers, trying again");
           }
           return new Read(attempt, plan);
         });
@@ -157,11 +168,10 @@ public final class PlanPublisher {
     return Behaviors.same();
   }
 
-  // ---- new plans
-
   private Behavior<Command> onPublish(Publish publish) {
     if (latestPlan.version().isAfter(publish.plan().version())) {
-      // Another allocator's plan has overtaken this one, and the owner is about to adopt it.
+      // Drop this plan, because another allocator has written a newer one. The parent actor is
+      // about to continue from that newer plan.
       return Behaviors.same();
     }
     latestPlan = publish.plan();
@@ -200,7 +210,8 @@ public final class PlanPublisher {
     String key = answer.response().key().id();
     boolean confirmed = answer.response() instanceof Replicator.UpdateSuccess<?>;
     if (!confirmed) {
-      // The local replica has the write, and gossip delivers it to the others.
+      // Only log a write that not all speakers have confirmed. The local replica has it, and gossip
+      // delivers it to the other speakers.
       log.atDebug()
           .addKeyValue("response", answer.response())
           .log("plan not confirmed by every speaker yet");

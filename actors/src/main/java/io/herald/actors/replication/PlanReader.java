@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Reads the {@link Plan} from the members' replicas: first the head, then the missing parts. */
+/**
+ * Reads the {@link Plan} from the cluster members' replicas. It reads the plan's head, which lists
+ * the versions of its parts, and then the parts that this speaker lacks.
+ */
 public final class PlanReader {
 
   private static final int BATCH_SIZE = 16;
@@ -28,8 +31,9 @@ public final class PlanReader {
   }
 
   /**
-   * Reads from all reachable members at the first attempt, from a majority of them at the second,
-   * and after that only from this node.
+   * Reads the plan, and requires fewer responses with each attempt. Attempt 0 reads from all
+   * responsive cluster members, attempt 1 from a majority of them, and later attempts only from
+   * this speaker's own replica.
    */
   public CompletionStage<Plan> read(int attempt) {
     return attempt == 0
@@ -42,10 +46,11 @@ public final class PlanReader {
   }
 
   /**
-   * Reads the plan once, which also updates the local replica.
+   * Reads the plan with the given consistency, which also updates the local replica.
    *
-   * @return the newest plan, or {@link Plan#EMPTY} if there is none. It fails if too few members
-   *     respond or parts are missing, except that a local read returns an incomplete plan
+   * @return the newest plan, or {@link Plan#EMPTY} if there is none. The stage fails if too few
+   *     members respond, or if some parts of the plan are missing. Only a local read returns an
+   *     incomplete plan instead of failing
    */
   public CompletionStage<Plan> read(Replicator.ReadConsistency consistency) {
     PlanAssembly assembly = new PlanAssembly();
@@ -63,7 +68,10 @@ public final class PlanReader {
             });
   }
 
-  /** Reads the parts in small batches, so that no read times out. */
+  /**
+   * Reads the parts of the plan that {@code assembly} still lacks. Only 16 are requested at a time,
+   * so that no read times out while it waits behind the others.
+   */
   private CompletionStage<Void> parts(
       PlanAssembly assembly, Replicator.ReadConsistency consistency) {
     return parts(assembly, assembly.missing(), consistency);

@@ -13,22 +13,41 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Keeps one value of a {@link ReplicatedReports} up to date. The value that was written most often
- * wins, so that of an earlier process, or a removal, can replace it. It is then written again.
+ * An actor that keeps one entry of a {@link ReplicatedReports} up to date, such as this node's own
+ * report.
+ *
+ * <p>When replicas disagree, the version of the entry with the highest count of writes wins. An
+ * entry that the node's previous speaker process wrote, or a removal by another speaker, can
+ * therefore replace this actor's value. The actor watches the entry, and writes its value again if
+ * that happens.
  */
 public final class ReplicaWriter<R> {
-  /** By then the replica has passed on what was written, even on a busy node. */
+  /**
+   * How long the replicated entry may differ from the value that this actor wrote, before the actor
+   * writes the value again. Akka's replicator reports a successful write within this time, even on
+   * a busy node.
+   */
   private static final Duration VERIFY_AFTER = Duration.ofSeconds(2);
 
   public sealed interface Command<R> {}
 
-  /** Sets the value. Without one, the writer only removes what an earlier process has left. */
+  /**
+   * Sets the value that the writer keeps in its replicated entry. If the value is empty, the writer
+   * keeps the entry removed, which clears anything that the node's previous speaker process has
+   * left there.
+   */
   public record Write<R>(Optional<R> value) implements Command<R> {}
 
-  /** Leaves the value to other writers until the next {@link Write}. */
+  /**
+   * Makes the writer stop restoring its value until the next {@link Write}, so that a writer on
+   * another speaker can set the replicated entry.
+   */
   public record Pause<R>() implements Command<R> {}
 
-  /** Writes the same value again, so that it outlasts a removal behind a partition. */
+  /**
+   * Makes the writer write its current value again. That raises the entry's count of writes, so
+   * that the value wins over a removal on the other side of a network partition.
+   */
   record Repeat<R>() implements Command<R> {}
 
   private record Stored<R>(LWWRegister<byte[]> register) implements Command<R> {}
@@ -63,12 +82,20 @@ public final class ReplicaWriter<R> {
     data = DistributedData.get(context.getSystem());
   }
 
-  /** Creates the actor, which does nothing before its first {@link Write}. */
+  /**
+   * Creates the actor that writes the entry {@code name} of {@code table}. It writes nothing before
+   * it receives its first {@link Write}.
+   */
   public static <R> Behavior<Command<R>> create(ReplicatedReports<R> table, String name) {
     return create(table, name, () -> {});
   }
 
-  /** {@code onWritten} runs when every member has a value, or its write has timed out. */
+  /**
+   * Creates the actor that writes the entry {@code name} of {@code table}.
+   *
+   * @param onWritten runs after each write, when all responsive cluster members have confirmed it
+   *     or it has timed out
+   */
   static <R> Behavior<Command<R>> create(
       ReplicatedReports<R> table, String name, Runnable onWritten) {
     return Behaviors.setup(
@@ -118,7 +145,11 @@ public final class ReplicaWriter<R> {
     }
   }
 
-  /** Another member's value is replaced at once, but not so often that two writers race. */
+  /**
+   * Handles a change of the replicated entry. If another cluster member has overwritten this
+   * actor's value, the actor restores it at once. It does so at most every 2 s, so that two writers
+   * cannot overwrite each other in a tight loop.
+   */
   private void onStored(LWWRegister<byte[]> register) {
     stored = register.getValue();
     boolean isForeign = !register.updatedBy().equals(data.selfUniqueAddress().uniqueAddress());

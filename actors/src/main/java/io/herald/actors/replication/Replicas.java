@@ -19,31 +19,46 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Actors that write this speaker's report and speed up the delivery of replicated data. */
+/**
+ * Creates two actors that run on every speaker. One replicates the speaker's own {@link
+ * SpeakerReport}, and the other makes newly replicated data reach the speaker's subscribers without
+ * delay.
+ */
 public final class Replicas {
 
-  /** A tenth of the time after which a speaker outside the cluster is forgotten. */
+  /**
+   * The interval at which a speaker writes its report again while another speaker is unreachable.
+   * It is a tenth of the ten minutes after which the report of a speaker that has left the cluster
+   * is removed.
+   */
   private static final Duration REPEAT = Duration.ofMinutes(1);
 
-  /** Messages of the actor that writes the report. */
+  /** The messages to the actor that replicates this speaker's own {@link SpeakerReport}. */
   public interface ReporterCommand {}
 
-  /** Replaces this speaker's report. */
+  /** Sets the report about this speaker's node that is replicated to all speakers. */
   public record Report(SpeakerReport report) implements ReporterCommand {}
 
-  /** The reports that this node's replica has, by node. */
+  /**
+   * Passes on the reports of all speakers, by node name, as the local replica has them. The
+   * receiving actor uses them to find out whether any speaker is unreachable.
+   */
   public record Stored(Map<String, SpeakerReport> reports) implements ReporterCommand {}
 
   private enum Event implements ReporterCommand {
-    /** Members on the other side of a partition may have forgotten this speaker. */
+    /**
+     * The timer for writing this speaker's report again, in case speakers on the other side of a
+     * network partition have removed it.
+     */
     REPEAT
   }
 
   private Replicas() {}
 
   /**
-   * Makes the replicator notify its subscribers as soon as a writer announces a plan or report,
-   * instead of at the end of {@code notify-subscribers-interval}.
+   * Returns an actor that makes Akka's replicator notify its subscribers whenever a {@link
+   * PlanPublished} arrives. A new plan or report thus takes effect at once, instead of at the end
+   * of {@code notify-subscribers-interval}.
    */
   public static Behavior<PlanPublished> hurryPlan() {
     return Behaviors.setup(
@@ -62,7 +77,11 @@ public final class Replicas {
         });
   }
 
-  /** Passes this speaker's report to a {@link ReplicaWriter}, and repeats it during a partition. */
+  /**
+   * Returns the actor that replicates this speaker's own {@link SpeakerReport}. While another
+   * speaker is unreachable, the actor writes the report again every minute, so that it survives a
+   * removal on the other side of a network partition.
+   */
   public static Behavior<ReporterCommand> reporter(String node) {
     return reporter(node, REPEAT);
   }
@@ -112,8 +131,9 @@ public final class Replicas {
     }
 
     /**
-     * A speaker that this one does not reach may remove this one's report. A report that was
-     * repeated meanwhile outlasts that removal when the partition heals.
+     * Writes this speaker's report again if any other speaker is unreachable, because that speaker
+     * may remove the report. The version with the higher count of writes wins, so a repeated report
+     * survives the removal when the network partition heals.
      */
     private Behavior<ReporterCommand> onRepeat() {
       CurrentClusterState cluster = Cluster.get(system).state();

@@ -25,29 +25,39 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * One report of each node, written by its own speaker. A speaker's report counts only while the
- * process that wrote it is in the cluster.
+ * A replicated map from node names to one kind of report, such as {@link SpeakerReport}. Each
+ * speaker writes the entry of its own node. An entry outlives the process that wrote it, so readers
+ * should trust it only while that process is a cluster member.
  *
- * @param table the reports by node
+ * @param table the registers, one for each node
+ * @param reports the codec for the reports
  */
 public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
 
-  /** The prefix of the keys of the speakers' reports. */
+  /**
+   * The prefix of the Distributed Data key of each {@link SpeakerReport}. The node's name follows
+   * it.
+   */
   public static final String SPEAKER_PREFIX = "speaker-";
 
   public static final ReplicatedReports<SpeakerReport> SPEAKERS =
       new ReplicatedReports<>(new ReplicatedTable(SPEAKER_PREFIX), ReplicatedBytes.SPEAKER);
 
-  /** The speakers' reports about their nodes' routers. */
+  /** The speakers' reports about the BGP routers (FRR) on their nodes. */
   public static final ReplicatedReports<RouterReport> ROUTERS =
       new ReplicatedReports<>(new ReplicatedTable("router-"), ReplicatedBytes.ROUTER);
 
-  /** The time to collect the initial reports, which the replicator sends in quick succession. */
+  /**
+   * How long a new subscriber collects reports before it first calls its listener. Akka's
+   * replicator sends the existing reports one by one, in quick succession.
+   */
   private static final Duration INITIAL_BATCH_DELAY = Duration.ofMillis(50);
 
   /**
-   * Removes a node's report. A live speaker behind a partition has rewritten its report more often
-   * in the meantime, so its report wins when the partition heals.
+   * Returns the message that makes Akka's replicator remove a node's report, by writing an empty
+   * value as a tombstone. The version with the highest count of writes wins. If the node's speaker
+   * is alive behind a network partition, it keeps rewriting its report, so the report returns when
+   * the partition heals.
    */
   public Replicator.Update<LWWRegister<byte[]>> forget(
       SelfUniqueAddress self,
@@ -57,7 +67,10 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
     return table.write(self, node, ReplicatedTable.NOTHING, consistency, replyTo);
   }
 
-  /** Whether this is the tombstone that {@link #forget} leaves under one of this table's keys. */
+  /**
+   * Returns whether a replicated key and its data are the tombstone that {@link #forget} leaves in
+   * place of a node's report.
+   */
   public boolean isForgotten(String key, ReplicatedData data) {
     return key.startsWith(table.prefix())
         && data instanceof LWWRegister<?> register
@@ -66,8 +79,9 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
   }
 
   /**
-   * Reads the reports of these nodes from one other member, since gossip takes seconds to reach a
-   * new member. The stage never fails: reads that time out are left to gossip.
+   * Reads the reports of these nodes from one other cluster member into the local replica, since
+   * gossip takes seconds to reach a new member. The stage never fails: if a read times out, gossip
+   * delivers that report later.
    */
   public CompletionStage<Void> fetch(ActorSystem<?> system, Set<String> nodes) {
     Replicator.ReadConsistency oneOther = new Replicator.ReadFrom(2, ReplicatedTable.TIMEOUT);
@@ -81,8 +95,9 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
   }
 
   /**
-   * Returns an actor that passes all reports, by node, to the listener whenever one changes. The
-   * initial reports are batched, since a missing one would make its speaker look dead.
+   * Returns an actor that passes the reports of all nodes, by node name, to the listener whenever
+   * one of them changes. The actor collects reports for 50 ms before the first call, because a
+   * speaker whose report is still missing would look dead.
    */
   public Behavior<?> follow(Consumer<Map<String, R>> listener) {
     return Behaviors.<Message<R>>setup(
@@ -105,10 +120,13 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
 
   private sealed interface Message<R> {}
 
-  /** A node has a new report, or was forgotten. */
+  /** A node's replicated report has changed. The report is empty if it was removed. */
   private record Written<R>(String node, Optional<R> report) implements Message<R> {}
 
-  /** All reports of one batch from the replicator have arrived. */
+  /**
+   * All changed reports that Akka's replicator sent together have arrived, so the listener can be
+   * called once for all of them.
+   */
   private record BatchEnded<R>() implements Message<R> {}
 
   private record InitialBatchEnded<R>() implements Message<R> {}

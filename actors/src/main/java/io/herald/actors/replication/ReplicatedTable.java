@@ -24,32 +24,41 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Named values with a copy on every speaker, each in its own register of bytes.
+ * A map from names to byte arrays in Akka Distributed Data, with a copy on every speaker. Each
+ * entry is a separate {@code LWWRegister}, whose key is the prefix followed by the entry's name.
  *
- * <p>Akka's maps are not used because after a partition each side permanently prunes the entries of
- * the other side's members, so a returning node would remove them everywhere.
+ * <p>Akka's own replicated maps are not used. After a network partition, each side permanently
+ * prunes from them the entries that the other side's members wrote, so a returning node would
+ * remove those entries everywhere.
  *
  * @param prefix the prefix of the registers' keys
  */
 public record ReplicatedTable(String prefix) {
 
-  /** The timeout for requests to other members. */
+  /**
+   * The timeout for reading a replicated value from other cluster members, or for writing it to
+   * them.
+   */
   public static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final Logger log = LoggerFactory.getLogger(ReplicatedTable.class);
 
-  /** The value of a name that was removed or not written yet. */
+  /** The value of an entry that was removed or has not been written yet. */
   static final byte[] NOTHING = {};
 
-  /** Leaves room for four billion plans in a term, and for two billion terms. */
+  /**
+   * The number of low bits of a register's 64-bit timestamp that hold the sequence number of a
+   * {@link PlanVersion}. The version's term is in the bits above them, so that timestamps have the
+   * same order as versions.
+   */
   private static final int SEQUENCE_BITS = 32;
 
   @FunctionalInterface
   interface Listener {
     /**
-     * Receives a value that was written.
+     * Receives the new value of a replicated entry.
      *
-     * @param bytes {@link #NOTHING} if it was removed
+     * @param bytes the value, or {@link #NOTHING} if the entry was removed
      * @throws IOException if the bytes cannot be decoded
      */
     void take(String name, byte[] bytes) throws IOException;
@@ -60,9 +69,10 @@ public record ReplicatedTable(String prefix) {
   }
 
   /**
-   * Writes a value. The highest version wins, regardless of clocks and the order of writes.
+   * Returns the message that makes Akka's replicator write an entry. The write with the highest
+   * version wins, regardless of clocks and of the order in which writes arrive.
    *
-   * @param consistency how many replicas must have it before {@code replyTo} is notified
+   * @param consistency how many replicas must have the write before {@code replyTo} is notified
    */
   public Replicator.Update<LWWRegister<byte[]>> write(
       SelfUniqueAddress self,
@@ -75,7 +85,11 @@ public record ReplicatedTable(String prefix) {
     return write(self, name, (before, value) -> timestamp, bytes, consistency, replyTo);
   }
 
-  /** Writes a value that has a single writer. The highest count of writes wins. */
+  /**
+   * Returns the message that makes Akka's replicator write an entry that normally has a single
+   * writer. Each write increments a counter in the entry, and if replicas disagree, the value with
+   * the higher counter wins.
+   */
   Replicator.Update<LWWRegister<byte[]>> write(
       SelfUniqueAddress self,
       String name,
@@ -100,12 +114,19 @@ public record ReplicatedTable(String prefix) {
         register -> register.withValue(self, bytes, clock));
   }
 
-  /** Returns an actor that passes the current and all later values to the listener. */
+  /**
+   * Returns an actor that passes the value of each replicated entry to the listener, at the start
+   * and whenever it changes.
+   */
   Behavior<?> follow(Listener listener) {
     return follow(listener, () -> {});
   }
 
-  /** Like the other overload, but also runs {@code after} once for each batch. */
+  /**
+   * Returns an actor that passes the value of each replicated entry to the listener, at the start
+   * and whenever it changes. After each group of changes that arrive together, the actor runs
+   * {@code after}.
+   */
   Behavior<?> follow(Listener listener, Runnable after) {
     return Behaviors.<Object>setup(
         context -> {
@@ -130,7 +151,11 @@ public record ReplicatedTable(String prefix) {
   }
 
   private enum Mailbox {
-    /** Marks the end of a batch, since it is queued after the values in the mailbox. */
+    /**
+     * The message that the subscribing actor sends to itself when a replicated value changes. It is
+     * queued behind the changes that are already in the mailbox, and so marks the end of that group
+     * of changes.
+     */
     READ
   }
 
@@ -139,7 +164,10 @@ public record ReplicatedTable(String prefix) {
     return (LWWRegister<byte[]>) changed.dataValue();
   }
 
-  /** Passes a value to the listener, unless another release wrote it in an unknown format. */
+  /**
+   * Passes a register's name and value to the listener. If the listener cannot decode the value,
+   * for example because another release wrote it, this method logs a warning and skips the value.
+   */
   void pass(Key<?> key, LWWRegister<byte[]> register, Listener listener) {
     try {
       listener.take(key.id().substring(prefix.length()), register.getValue());
@@ -152,9 +180,9 @@ public record ReplicatedTable(String prefix) {
   }
 
   /**
-   * Reads a value from the members, which also updates the local replica.
+   * Reads a replicated value from the cluster members, which also updates the local replica.
    *
-   * @return empty if there is none; fails if too few members respond
+   * @return the value, or empty if the key has none. The stage fails if too few members respond
    */
   public static <T extends ReplicatedData> CompletionStage<Optional<T>> read(
       ActorSystem<?> system, Key<T> key, Replicator.ReadConsistency consistency) {

@@ -20,14 +20,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a {@link Table} to every speaker: all of it at first, and then the parts that change. It
- * overwrites anything that an earlier allocator writes late, or that a speaker brings from another
- * cluster.
+ * The allocator's child actor that replicates a {@link Table} to every speaker. It writes the whole
+ * table at first, and after that only the parts that change. If other data replaces the table, it
+ * writes the whole table again. That happens when an earlier allocator's write arrives late, or
+ * when a speaker brings data from another Akka cluster.
  */
 public final class TablePublisher<S, E extends AddressEntry> {
   public sealed interface Command<S, E extends AddressEntry> {}
 
-  /** Replaces the table. */
+  /** Sets the new content of the table that is replicated to all speakers. */
   public record Publish<S, E extends AddressEntry>(Table<S, E> table) implements Command<S, E> {}
 
   private record SeenHead<S, E extends AddressEntry>(Table.Head<S> head) implements Command<S, E> {}
@@ -35,7 +36,12 @@ public final class TablePublisher<S, E extends AddressEntry> {
   private record SeenPart<S, E extends AddressEntry>(int number, Table.Part<E> part)
       implements Command<S, E> {}
 
-  /** The replicator has sent the writes, or, if {@code acknowledged}, has completed one. */
+  /**
+   * A response from Akka's replicator about the writes of a table.
+   *
+   * @param acknowledged true if the other speakers have confirmed one write, or it has timed out;
+   *     false if the replicator has only just sent all writes
+   */
   private record Written<S, E extends AddressEntry>(boolean acknowledged)
       implements Command<S, E> {}
 
@@ -53,14 +59,20 @@ public final class TablePublisher<S, E extends AddressEntry> {
   private final LiveMembers liveMembers;
   private PlanVersion latestVersion = PlanVersion.NONE;
 
-  /** The version of the first complete write. */
+  /**
+   * The version at which this actor last wrote the whole table. The table's head contains it, so
+   * that readers can recognize parts that are left over from an earlier table.
+   */
   private PlanVersion firstVersion = PlanVersion.NONE;
 
   private @Nullable Table<S, E> published;
   private List<List<E>> parts = List.of();
   private int pendingWrites;
 
-  /** The parts as they were sent, which differ from {@link #parts} if they had to be shortened. */
+  /**
+   * The entries of each part of the table as they were sent, by the part's index. They differ from
+   * {@link #parts} if details had to be dropped to make a part fit into a message.
+   */
   private final Map<Integer, List<E>> sentParts = new HashMap<>();
 
   @SuppressWarnings("unchecked")
@@ -97,7 +109,14 @@ public final class TablePublisher<S, E extends AddressEntry> {
             "replica"));
   }
 
-  /** The publisher; {@code onEarlierData} gets the shared data that earlier terms wrote. */
+  /**
+   * Creates the actor that replicates one table for the allocator.
+   *
+   * @param term supplies the number of the allocator's period of holding the Lease, which becomes
+   *     part of the table's version
+   * @param onEarlierData receives the data in the head of a table that an earlier allocator wrote,
+   *     such as the BGP neighbors, until this actor has published its own table
+   */
   public static <S, E extends AddressEntry> Behavior<Command<S, E>> create(
       TableReplica<S, E> replica, LongSupplier term, Consumer<S> onEarlierData) {
     return Behaviors.setup(
@@ -122,13 +141,22 @@ public final class TablePublisher<S, E extends AddressEntry> {
           published != null && seen.part().entries().equals(sentParts.get(seen.number())));
     } else if (command instanceof Written<S, E> written
         && (!written.acknowledged() || --pendingWrites == 0)) {
-      // The first flush may overtake the writes, so a second follows the last acknowledgment.
+      // Tell all speakers to process the new table. This happens twice: when the writes have been
+      // sent, and after the last acknowledgment, because the first notification may overtake the
+      // writes.
       flushBroadcast.tell(FlushBroadcast.Trigger.WRITTEN);
     }
     return Behaviors.same();
   }
 
-  /** Writes everything again if there is a newer version, as after the Lease was deleted. */
+  /**
+   * Writes the whole table again with a higher version, if the replicated data contains a newer
+   * version than this actor's, or the same version with other content. An earlier allocator's
+   * version can be newer if the Lease was deleted, which resets the counter on which versions are
+   * based.
+   *
+   * @param isOurs whether the replicated data equals what this actor has written
+   */
   private void supersede(PlanVersion version, boolean isOurs) {
     if (version.isAfter(latestVersion) || (version.equals(latestVersion) && !isOurs)) {
       latestVersion = version;
@@ -160,7 +188,8 @@ public final class TablePublisher<S, E extends AddressEntry> {
     }
     published = table;
     parts = next;
-    // The replicator answers in order, so this answer comes after it has sent the writes.
+    // Send the replicator a query only to find out when it has sent the writes above. It handles
+    // its messages in order, so its reply comes after that.
     replicator.tell(new Replicator.GetReplicaCount(sentReplyTo));
   }
 

@@ -27,13 +27,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Table} in Akka Distributed Data, with a copy on every speaker.
+ * Stores a {@link Table} in Akka Distributed Data, with a copy on every speaker.
  *
- * @param shorten drops some detail from the entries of a part, if any is left, but no address
+ * @param pieces the registers and codecs for the table's head and parts
+ * @param shorten makes a part smaller if it is too large for a message. It drops details from the
+ *     entries but never an address, and returns them unchanged if nothing more can be dropped
  */
 public record TableReplica<S, E extends AddressEntry>(
     PartedTable<Table.Head<S>, Table.Part<E>> pieces, UnaryOperator<List<E>> shorten) {
-  /** The BGP peers and the addresses that are announced to them. */
+  /** The replicated table of the BGP neighbors and of the addresses that are announced to them. */
   public static final TableReplica<Neighbors, RoutedAddress> ROUTING =
       of(
           "routing-",
@@ -41,7 +43,10 @@ public record TableReplica<S, E extends AddressEntry>(
           ReplicatedBytes.ROUTING_PART,
           RoutedAddress::withoutFurtherServices);
 
-  /** The addresses that are spread over several nodes. The entries share no data. */
+  /**
+   * The replicated table of spread addresses. It has no data that applies to all entries, so {@link
+   * Done} serves as a placeholder for that.
+   */
   public static final TableReplica<Done, SpreadAddress> SPREAD =
       of(
           "spread-",
@@ -49,7 +54,11 @@ public record TableReplica<S, E extends AddressEntry>(
           ReplicatedBytes.SPREAD_PART,
           SpreadAddress::withShorterLists);
 
-  /** The pods and options of all announced addresses, if speakers may load rules. */
+  /**
+   * The replicated table with the pods and options of all announced addresses. The node rules use
+   * it to skip dead pods, answer ping, use virtual MAC addresses and send replies to gateways. The
+   * allocator writes it only if some speaker loads the node rules.
+   */
   public static final TableReplica<Done, ServedAddress> SERVED =
       of(
           "served-",
@@ -66,10 +75,18 @@ public record TableReplica<S, E extends AddressEntry>(
         new PartedTable<>(new ReplicatedTable(prefix), heads, parts), shorten);
   }
 
-  /** A part as it is sent, and the entries that readers find in it. */
+  /**
+   * One encoded part of a replicated table.
+   *
+   * @param entries the entries that readers will decode. They lack some details if the part had to
+   *     be shortened to fit into a message
+   */
   public record Encoded<E>(PartedTable.Piece piece, List<E> entries) {}
 
-  /** Encodes a part, and shortens it until it has at most {@code limit} bytes or cannot shrink. */
+  /**
+   * Encodes one part of the table. If the result exceeds {@code limit} bytes, details are dropped
+   * from the entries until it fits, or until nothing more can be dropped.
+   */
   public Encoded<E> encode(int number, Table.Part<E> part, int limit) {
     PartedTable.Piece piece = pieces.part(number, part);
     if (piece.bytes().length > limit) {
@@ -85,7 +102,10 @@ public record TableReplica<S, E extends AddressEntry>(
     return pieces.table().prefix();
   }
 
-  /** Updates the local copy from a majority of the members. Completes normally on a timeout too. */
+  /**
+   * Updates this speaker's copy of the table by reading from a majority of the cluster members. The
+   * stage completes normally even if the reads time out.
+   */
   public CompletionStage<Done> refresh(ActorSystem<?> system) {
     Replicator.ReadConsistency majority = new Replicator.ReadMajority(ReplicatedTable.TIMEOUT);
     return CompletableFuture.allOf(
@@ -97,7 +117,11 @@ public record TableReplica<S, E extends AddressEntry>(
         .handle((all, failure) -> Done.getInstance());
   }
 
-  /** Calls {@link #refresh}, then {@link #follow}: an earlier process's copy may be stale. */
+  /**
+   * Returns an actor that first updates this speaker's copy of the table from a majority of the
+   * cluster members, and then passes the table to the listener whenever it changes. The update is
+   * needed because the copy that the node's previous speaker process left on disk may be stale.
+   */
   public Behavior<?> followRefreshed(Consumer<Table<S, E>> listener) {
     return Behaviors.<Done>setup(
         context -> {
@@ -110,7 +134,10 @@ public record TableReplica<S, E extends AddressEntry>(
         });
   }
 
-  /** An actor that calls {@code listener} whenever the table has changed and is complete. */
+  /**
+   * Returns an actor that passes the table to the listener whenever it has changed and all its
+   * parts have arrived.
+   */
   public Behavior<?> follow(Consumer<Table<S, E>> listener) {
     AtomicReference<Table.@Nullable Head<S>> head = new AtomicReference<>();
     Map<Integer, Table.Part<E>> parts = new TreeMap<>();

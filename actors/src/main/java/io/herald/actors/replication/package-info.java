@@ -1,6 +1,8 @@
 /**
- * The data that Akka Distributed Data replicates to every speaker: the plan, which the allocator
- * writes in parts, a report from each speaker, and the key of the hello.
+ * Replicates data to every speaker with Akka Distributed Data. The allocator writes the plan, the
+ * tables for BGP and the node rules, the list of Nodes, and the last valid configuration. Each
+ * speaker writes the reports about its own node. The speakers also agree on a secret for signing
+ * their heartbeats.
  */
 @NullMarked
 package io.herald.actors.replication;

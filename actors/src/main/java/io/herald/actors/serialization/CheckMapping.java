@@ -20,15 +20,19 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Maps the values of the node checks to Protocol Buffers and back. A check or an IP family that
- * only a later release knows is skipped, so that the rest of the report is still read.
+ * Converts the targets and results of the nodes' health checks to Protocol Buffers and back. A
+ * check or an IP family that only a later release knows is skipped, so that the rest of a speaker's
+ * report can still be read.
  */
 final class CheckMapping {
 
   private static final Map<IpFamily, Family> FAMILIES =
       Map.of(IpFamily.IPV4, Family.FAMILY_IPV4, IpFamily.IPV6, Family.FAMILY_IPV6);
 
-  /** In the order of their numbers in the message. */
+  /**
+   * The results of the forwarding check, each at the index that is its number in the enum {@code
+   * CheckReport.Result} of messages.proto.
+   */
   private static final List<Result> RESULTS =
       List.of(Result.NOT_RUN, Result.PENDING, Result.UNKNOWN, Result.WORKS, Result.BROKEN);
 

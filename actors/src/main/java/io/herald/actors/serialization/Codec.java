@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
-/** Writes values of one type as bytes, and reads them. */
+/** A pair of functions that encode values of one type as bytes, and decode them. */
 public record Codec<T>(Function<T, byte[]> writer, Reader<T> reader) {
 
   @FunctionalInterface
@@ -25,7 +25,10 @@ public record Codec<T>(Function<T, byte[]> writer, Reader<T> reader) {
         bytes -> fromProto.apply(parser.parseFrom(bytes)));
   }
 
-  /** Like {@link #of}, but compresses the bytes. */
+  /**
+   * Returns a codec that encodes values as Protocol Buffers messages, and compresses those with
+   * gzip.
+   */
   static <T, M extends MessageLite> Codec<T> packed(
       Function<T, M> toProto, Parser<M> parser, Function<M, T> fromProto) {
     Codec<T> plain = of(toProto, parser, fromProto);

@@ -6,9 +6,15 @@ import java.io.IOException;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** Compresses values: addresses of one pool have most of their bytes in common. */
+/**
+ * Compresses replicated values with gzip. They shrink a lot, because the addresses of one pool have
+ * most of their bytes in common.
+ */
 final class Gzip {
-  /** A plan of 10,000 Services in one piece takes a tenth of this. */
+  /**
+   * The maximum size of a value after decompression, which keeps a small malicious message from
+   * filling the memory. A whole plan for 10,000 Services needs a tenth of it.
+   */
   private static final int MAX_BYTES = 32 << 20;
 
   private Gzip() {}

@@ -32,19 +32,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Serializes all Herald messages that cross the network. Thread-safe. */
+/** The Akka serializer for all of Herald's messages between speakers. Thread-safe. */
 public final class HeraldSerializer extends SerializerWithStringManifest {
 
-  /** This must never change, since older releases write it into their frames. */
+  /**
+   * The ID by which Akka finds this serializer for an incoming message. It must never change,
+   * because speakers of earlier releases send it with their messages.
+   */
   private static final int IDENTIFIER = 7946;
 
   private static final byte[] NOTHING = {};
 
   /**
-   * A type of message.
+   * One type of message that this serializer supports.
    *
-   * @param manifest a letter for the type and a digit for its version; fields can be added within a
-   *     version
+   * @param manifest the text that identifies the type on the network: letters for the type, and a
+   *     digit for the version of its format. Adding a field needs no new version
    */
   private record Kind<T>(String manifest, Class<T> type, Codec<T> codec) {
 
@@ -56,8 +59,10 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
   private final ExtendedActorSystem system;
   private final List<Kind<?>> kinds =
       List.of(
-          // These two are no longer sent. But the replicas of a cluster that was updated from the
-          // first release still contain them, and one unreadable value fails its whole message.
+          // Speakers do not send a Plan or a SpeakerReport as an object, but must be able to read
+          // both. The replicated data of a cluster that was upgraded from the first release still
+          // contains such objects, and one unreadable value makes Akka drop the whole message that
+          // carries it.
           new Kind<>("P1", Plan.class, ReplicatedBytes.PLAN),
           new Kind<>("S1", SpeakerReport.class, ReplicatedBytes.SPEAKER),
           new Kind<>("H1", AnnouncerCommand.HandOverRequest.class, hand()),
@@ -123,7 +128,10 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
     }
   }
 
-  /** A message type with a single value. */
+  /**
+   * Returns the codec for a message type that has only one value. That value is encoded as zero
+   * bytes.
+   */
   private static <T> Codec<T> only(T message) {
     return new Codec<>(unused -> NOTHING, unused -> message);
   }
@@ -299,7 +307,10 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
                 withdrawn.getProblem()));
   }
 
-  /** Returns the resolver lazily, since Akka creates the serializer during startup. */
+  /**
+   * Returns Akka's resolver for actor references. It is looked up on each use, because Akka creates
+   * this serializer before the actor system has finished starting.
+   */
   private ActorRefResolver resolver() {
     return ActorRefResolver.get(Adapter.toTyped(system));
   }

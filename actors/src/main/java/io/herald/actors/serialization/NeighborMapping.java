@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Maps BGP neighbors to Protocol Buffers and back. */
+/** Converts BGP neighbors and BFD profiles to Protocol Buffers and back. */
 final class NeighborMapping {
   private NeighborMapping() {}
 

@@ -7,13 +7,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Converts a {@link NodeList} to and from its message. */
+/** Converts a {@link NodeList} to Protocol Buffers and back. */
 final class NodeListMapping {
   private NodeListMapping() {}
 
   static ListedNodes toProto(NodeList list) {
     ListedNodes.Builder message = ListedNodes.newBuilder().setTerm(list.term());
-    // Sorted names compress better.
+    // Write the nodes in the order of their names, because that compresses better.
     new TreeMap<>(list.nodes())
         .forEach(
             (name, node) ->

@@ -27,7 +27,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Maps domain records to Protocol Buffers and back. */
+/**
+ * Converts plans, claims, speakers' reports and basic values such as addresses to Protocol Buffers
+ * and back.
+ */
 final class ProtoMapping {
 
   private ProtoMapping() {}

@@ -21,12 +21,13 @@ import io.herald.model.spread.SpreadAddress;
 import io.herald.model.table.Table;
 
 /**
- * The codecs of replicated values. These are replicated as bytes, which every release can forward.
- * A value of an unknown type would make a speaker drop the whole message.
+ * The codecs of the values in Akka Distributed Data. Values are replicated as plain bytes, which a
+ * speaker of any release can store and forward. If they were replicated as objects, a speaker would
+ * drop every gossip message that contains a type that it does not know.
  */
 public final class ReplicatedBytes {
 
-  /** A plan in one piece. */
+  /** The codec for a whole plan as a single value, which is how the first release replicated it. */
   static final Codec<Plan> PLAN =
       Codec.packed(
           ProtoMapping::toProto,

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Maps BGP routes to Protocol Buffers and back. Shared nodes and offers are written once. */
+/**
+ * Converts BGP routes and the reports about BGP sessions to Protocol Buffers and back. Node names
+ * and route attributes that several addresses share are written once, and referred to by index.
+ */
 final class RoutingMapping {
   private RoutingMapping() {}
 

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Maps the table of served addresses, and the reports about it, to Protocol Buffers and back. */
+/**
+ * Converts the data that the node rules need about each address ({@link ServedAddress}), and the
+ * speakers' reports about virtual MAC addresses, to Protocol Buffers and back.
+ */
 final class ServedMapping {
   private ServedMapping() {}
 

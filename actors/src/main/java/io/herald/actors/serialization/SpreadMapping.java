@@ -31,7 +31,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Maps the spreading table to Protocol Buffers and back. Values that repeat are written once. */
+/**
+ * Converts the allocator's table of spread addresses, and the speakers' reports about their node
+ * rules, to Protocol Buffers and back. Values that several entries share are written once, and
+ * referred to by index.
+ */
 final class SpreadMapping {
   private SpreadMapping() {}
 
@@ -224,7 +228,10 @@ final class SpreadMapping {
             .toList());
   }
 
-  /** Skips results that only a later release knows. */
+  /**
+   * Returns which pods answer the reporting node's probes, for each address. Results that only a
+   * later release knows are skipped.
+   */
   private static Map<IpAddress, PodReach> pods(DataPath status) {
     Map<IpAddress, PodReach> pods = new HashMap<>();
     for (ProbedPods probed : status.getPodsList()) {

@@ -8,9 +8,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Reports why an actor failed, which death watch does not tell. It also wraps fatal JVM errors,
- * except OutOfMemoryError, in ordinary exceptions. Otherwise Akka would exit the process and stop
- * every announcement.
+ * Passes the exception that makes an actor fail to a listener, because Akka's death watch does not
+ * always reveal the cause. It also wraps a LinkageError, StackOverflowError or AssertionError in an
+ * ordinary exception. Akka would otherwise treat such an error as fatal and exit the process, which
+ * would stop the announcement of every address on the node.
  */
 public final class FailureInterceptor<T> extends BehaviorInterceptor<T, T> {
   private final Consumer<Throwable> onFailure;
@@ -18,7 +19,8 @@ public final class FailureInterceptor<T> extends BehaviorInterceptor<T, T> {
   /**
    * Creates the interceptor for one actor.
    *
-   * @param onFailure called on the actor's thread, before its supervisor decides
+   * @param onFailure receives the cause of a failure. It is called on the actor's thread, before
+   *     the actor's supervisor handles the failure
    */
   public FailureInterceptor(Class<T> messages, Consumer<Throwable> onFailure) {
     super(messages);

@@ -1,4 +1,4 @@
-/** Lets a parent actor learn why its child has failed. */
+/** Lets a parent actor find out why its child has failed. */
 @NullMarked
 package io.herald.actors.supervision;
 

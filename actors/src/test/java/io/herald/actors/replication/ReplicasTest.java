@@ -133,7 +133,7 @@ class ReplicasTest {
                     kit.system().ignoreRef()));
   }
 
-  /** The register's clock counts the writes. */
+  /** Returns how often this speaker's report was written, which the register's timestamp counts. */
   private long writes() throws Exception {
     return ReplicatedTable.read(
             kit.system(), ReplicatedReports.SPEAKERS.table().key("own"), Replicator.readLocal())

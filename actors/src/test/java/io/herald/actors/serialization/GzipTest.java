@@ -14,7 +14,7 @@ class GzipTest {
     assertThat(Gzip.unpack(Gzip.pack(bytes))).isEqualTo(bytes);
   }
 
-  /** A few kilobytes could expand to fill all of a speaker's memory. */
+  /** Without a limit, a few kilobytes could expand to fill all of a speaker's memory. */
   @Test
   void unpack_largerThanAnyPlan_isRejected() {
     byte[] small = Gzip.pack(new byte[40 << 20]);

@@ -84,7 +84,8 @@ class PartedPlanTest {
   }
 
   /**
-   * Otherwise one tenant's Services on one address could keep the plan from reaching any speaker.
+   * If a message were too large, one user's Services on one address could keep the plan from
+   * reaching any speaker.
    */
   @ParameterizedTest
   @CsvSource({"1, 10000", "200, 100"})
@@ -186,7 +187,7 @@ class PartedPlanTest {
     assertThat(remains.assignments()).isEqualTo(plan(1, 1000, 3, 1).assignments());
   }
 
-  /** With thousands of addresses, several copies would use too much memory. */
+  /** With thousands of addresses, several copies of each assignment would use too much memory. */
   @Test
   void take_laterPart_reusesUnchangedObjects() {
     PlanAssembly assembly = new PlanAssembly();

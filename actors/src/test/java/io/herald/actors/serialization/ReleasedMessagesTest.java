@@ -93,7 +93,10 @@ class ReleasedMessagesTest {
     return read;
   }
 
-  /** The output of gzip differs between versions of Java. */
+  /**
+   * Decompresses bytes for a comparison, because the output of gzip differs between versions of
+   * Java.
+   */
   private static byte[] unpacked(byte[] bytes) throws IOException {
     return bytes[0] == 0x1f ? Gzip.unpack(bytes) : bytes;
   }
@@ -253,7 +256,8 @@ class ReleasedMessagesTest {
         .contains(new DataPathStatus("no nft", true, Set.of(ADDRESS), Set.of(), Map.of(), true));
     assertThat(report.checks()).isEqualTo(CheckReport.NONE);
 
-    // A tenant's Service can cause these findings, so they must not count.
+    // The release reported failed probes in field 7. Any user's Service can cause those, so they
+    // are not read.
     assertThat(ReplicatedBytes.SPEAKER.read(bytes("91a824d9", "SpeakerReportWithFailedPaths")))
         .isEqualTo(report);
   }

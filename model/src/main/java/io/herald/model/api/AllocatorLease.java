@@ -1,43 +1,55 @@
 package io.herald.model.api;
 
 /**
- * The Lease (coordination.k8s.io/v1) that lets only one allocator write to the API. A holder that
- * cannot renew it in time considers it lost, by its own clock, before another one can acquire it.
- * Thread-safe.
+ * The Kubernetes Lease (coordination.k8s.io/v1) that lets only one allocator at a time write to the
+ * API. A holder that cannot renew the Lease in time considers it lost, by its own clock, before
+ * another allocator can acquire it. Thread-safe.
  */
 public interface AllocatorLease extends AutoCloseable {
 
   /**
-   * Contends for the Lease until it is acquired, which happens at most once: after a loss, open
-   * another connection. The Lease is not necessarily lost while {@link #isHeld} returns false: a
-   * holder whose late renewal succeeds knows that there was no other holder, and keeps it.
+   * Starts trying to acquire the Lease, and keeps renewing it once it is acquired. An instance
+   * acquires the Lease at most once, so after a loss the caller must open a new {@link
+   * KubernetesApi} connection.
+   *
+   * <p>The Lease is not necessarily lost while {@link #isHeld} returns false. If a late renewal
+   * succeeds, there was no other holder in between, so this process keeps the Lease.
    *
    * @param listener called on a thread of the implementation, never concurrently
    */
   void contend(Listener listener);
 
-  /** Whether the Lease is held now, by the monotonic clock. Check this before each write. */
+  /**
+   * Returns whether this process holds the Lease and has renewed it recently enough, according to
+   * the monotonic clock. Check this before each write to the API.
+   */
   boolean isHeld();
 
   /**
-   * Returns the number under which the Lease was acquired, even while a renewal is late. It is 0
-   * before the Lease is acquired and after it is lost.
+   * Returns this process's term: the number that identifies its period of holding the Lease, and
+   * that grows with each new holder. The result is 0 before the Lease is acquired and after it is
+   * lost, but not while a renewal is merely late.
    */
   long term();
 
   /**
-   * Whether the Lease can be read and no other process appears to renew it. This needs no write,
-   * and it can be true for several processes at once, so it permits planning but not allocating.
+   * Returns whether the Lease can be read and no other process appears to renew it. Finding this
+   * out needs no write to the API, but it can be true for several processes at once. It therefore
+   * permits an allocator to choose the owners of addresses, but not to give addresses to Services.
    */
   boolean isUncontested();
 
   /**
-   * Requests a {@link #term} above {@code floor}, from the next successful write on. The Lease's
-   * number falls behind the plan's when the Lease was deleted or restored from a backup.
+   * Raises the {@link #term} above {@code floor} with the next successful write of the Lease. Plan
+   * versions are ordered by term, and a Lease that was deleted or restored from a backup can have a
+   * lower term than the current plan. Speakers would then ignore the holder's plans.
    */
   void raiseTermAbove(long floor);
 
-  /** Stops and releases the Lease, so that the next allocator need not wait for its expiry. */
+  /**
+   * Stops acquiring or renewing the Lease and releases it, so that the next allocator need not wait
+   * for it to expire.
+   */
   @Override
   void close();
 
@@ -46,11 +58,15 @@ public interface AllocatorLease extends AutoCloseable {
     /**
      * Called when the Lease is acquired.
      *
-     * @param term grows with each change of the holder ({@code spec.leaseTransitions}), at least 1
+     * @param term the number of this period of holding the Lease ({@code spec.leaseTransitions}).
+     *     It is at least 1, and grows with each change of the holder
      */
     void onAcquired(long term);
 
-    /** Called when {@link #isUncontested} becomes true. */
+    /**
+     * Called when {@link #isUncontested} becomes true, that is, when no other process appears to
+     * renew the Lease.
+     */
     default void onUncontested() {}
 
     /** Called when the Lease is lost. The allocator must stop acting at once. */

@@ -6,9 +6,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A node that announces a Service over BGP. There is one for each node and Service.
+ * The fact that one node announces one Service over BGP, as a ServiceBGPStatus object shows it.
  *
- * @param peers the names of the BGPPeers that it is announced to
+ * @param peers the names of the BGPPeers to which the node announces the Service
  */
 public record BgpAnnouncement(ServiceKey service, String node, SortedSet<String> peers) {
 

@@ -4,13 +4,18 @@ import com.google.gson.JsonObject;
 import java.util.Optional;
 
 /**
- * Passes the configuration objects that are in force from one allocator to the next. Thread-safe.
+ * Stores the last valid version of each configuration object for the next allocator. Without it, a
+ * new allocator could read only the invalid version of an object that was edited wrongly.
+ * Thread-safe.
  */
 public interface ConfigurationMemory {
 
   ConfigurationMemory NONE = new ConfigurationMemory() {};
 
-  /** Returns what was last remembered. It may block for a second or two. */
+  /**
+   * Returns the configuration objects that this or an earlier allocator last passed to {@link
+   * #remember}, if they are available. The call may block for a second or two.
+   */
   default Optional<JsonObject> recall() {
     return Optional.empty();
   }

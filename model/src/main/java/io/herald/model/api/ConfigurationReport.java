@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The desired state of the ConfigurationState objects: one for the allocator, one for each speaker.
+ * The desired content of the ConfigurationState objects, which show operators whether the
+ * configuration is valid. There is one object for the allocator and one for each speaker.
  *
- * @param speakers the nodes that have a speaker
- * @param nodes every Node; the object of a speaker without a Node is deleted
+ * @param speakers the names of the nodes that have a speaker
+ * @param nodes the names of all Nodes. A speaker's ConfigurationState is deleted if its Node is not
+ *     among them
  */
 public record ConfigurationReport(
     Set<String> speakers, Set<String> nodes, List<ConfigurationProblem> problems) {

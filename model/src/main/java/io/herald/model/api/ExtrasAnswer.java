@@ -5,15 +5,17 @@ import io.herald.model.meta.ObjectRef;
 import java.util.Optional;
 
 /**
- * The result of reading the ConfigMap with the raw FRR configuration.
+ * The result of reading the ConfigMap {@code bgpextras}, in which operators can add raw
+ * configuration for the routing daemon FRR.
  *
- * @param object the ConfigMap, whether it exists or not
- * @param text its lines, {@code ""} without a ConfigMap; empty if it was not read
+ * @param object a reference to the ConfigMap, whether it exists or not
+ * @param text the FRR configuration, which is {@code ""} if the ConfigMap does not exist. The
+ *     Optional is empty if the ConfigMap could not be read
  */
 public record ExtrasAnswer(
     ObjectRef object, Optional<String> text, Optional<ConfigurationProblem> problem) {
 
-  /** Omits the lines, since they may contain passwords. */
+  /** Returns a description without the FRR configuration, which may contain passwords. */
   @Override
   public String toString() {
     return "ExtrasAnswer[" + (text.isPresent() ? "***" : "not read") + ", " + problem + "]";

@@ -5,14 +5,18 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The Kubernetes API, as the allocator uses it. Only the allocator's node opens a connection. An
- * API server that is down never causes an exception: watches reconnect with back-off, writes
- * complete with {@link StatusResult.Failed}, events are dropped after some retries. Thread-safe.
+ * A connection to the Kubernetes API, with the operations that the allocator needs. Only a speaker
+ * that holds or tries to acquire the allocator's Lease opens one.
+ *
+ * <p>An API server that is down never causes an exception: watches reconnect with backoff, writes
+ * complete with {@link StatusResult.Failed}, and events are dropped after some retries.
+ * Thread-safe.
  */
 public interface KubernetesApi extends AutoCloseable {
 
   /**
-   * Starts a watch, which first reads every object.
+   * Starts watching the Services, EndpointSlices, Nodes and other objects that the allocator needs.
+   * The watch begins by listing all of them.
    *
    * @param listener called on a thread of the implementation, never concurrently
    */
@@ -20,32 +24,34 @@ public interface KubernetesApi extends AutoCloseable {
 
   /**
    * Writes {@code status.loadBalancer}, Herald's conditions and the pool annotation of a Service in
-   * one request, unless the Service has changed since the decision. Fields that are already up to
-   * date are not written.
+   * one request. Fields that are already up to date are not written. If the Service has changed
+   * since the version on which the update is based, the result is {@link StatusResult.Conflict}.
    */
   CompletionStage<StatusResult> writeStatus(StatusUpdate update);
 
   /**
-   * Reconciles the ConfigurationState objects with the report, asynchronously. Call it every few
-   * seconds, which retries failed writes and reverts external changes.
+   * Asynchronously updates the ConfigurationState objects so that they match {@code report}. Call
+   * this method every few seconds, because each call also retries failed writes and reverts changes
+   * that others have made.
    */
   void reportConfiguration(ConfigurationReport report);
 
   /**
-   * Reconciles the status objects in Herald's namespace with the report, asynchronously, and
-   * reverts external changes until the next report. Nothing is written before the first report.
+   * Asynchronously updates the ServiceL2Status and ServiceBGPStatus objects and the status of the
+   * IPAddressPools so that they match {@code report}. Changes that others make to them afterwards
+   * are reverted. Nothing is written before the first call.
    */
   void report(StatusReport report);
 
   /**
    * Reads the password of a BGP session from a Secret of type {@code kubernetes.io/basic-auth} in
-   * Herald's namespace. Only installations with BGP have the permission.
+   * Herald's namespace. Herald has the permission to do so only if it was installed with BGP.
    */
   CompletionStage<PasswordAnswer> readPassword(String secret);
 
   /**
-   * Reads the raw FRR configuration from the ConfigMap {@code bgpextras} in Herald's namespace.
-   * Only installations with BGP have the permission.
+   * Reads the operator's raw FRR configuration from the ConfigMap {@code bgpextras} in Herald's
+   * namespace. Herald has the permission to do so only if it was installed with BGP.
    */
   CompletionStage<ExtrasAnswer> readExtras();
 
@@ -53,34 +59,41 @@ public interface KubernetesApi extends AutoCloseable {
   void publish(Event event);
 
   /**
-   * The Lease. Once it has been contended for, statuses are written only while it is held; writes
-   * that are queued when it is lost fail.
+   * Returns the allocator's Lease. Once {@link AllocatorLease#contend} has been called, this
+   * connection writes statuses only while it holds the Lease. Writes that are still queued when the
+   * Lease is lost fail.
    */
   AllocatorLease lease();
 
   /**
-   * Explains why this connection no longer works: one of its threads has stopped, is stuck or keeps
+   * Returns why this connection no longer works: one of its threads has stopped, is stuck or keeps
    * failing, or the server rejects an essential request. A new connection may work. The result is
-   * empty if the connection works, and also while the server does not respond.
+   * an empty string if the connection works, and also while the server does not respond.
    */
   String problem();
 
-  /** Returns missing permissions, and writes that are slow or refused. */
+  /**
+   * Returns the problems with Herald's access to the API server: missing permissions, and writes
+   * that are slow or refused.
+   */
   default List<Problem> accessProblems() {
     return List.of();
   }
 
   /**
-   * Stops watching, releases the Lease and closes the connections. It is idempotent, and takes a
-   * second or two if the server does not respond.
+   * Stops watching, releases the Lease and closes the network connections. This method is
+   * idempotent, and takes a second or two if the server does not respond.
    */
   @Override
   void close();
 
-  /** A running watch. */
+  /** A handle for stopping a watch of the Kubernetes API. */
   @FunctionalInterface
   interface Watch {
-    /** Ends the watch without blocking. The listener's last call may still follow. */
+    /**
+     * Stops the watch without blocking. The listener may be called once more after this method
+     * returns.
+     */
     void stop();
   }
 }

@@ -3,9 +3,10 @@ package io.herald.model.api;
 import java.util.Optional;
 
 /**
- * The result of reading a password from a Secret.
+ * The result of reading the password of a BGP session from a Secret.
  *
- * @param problem the reason why there is no password; also empty if the server did not answer
+ * @param problem why the Secret yields no password. The string is empty if there is a password, and
+ *     also if the API server did not respond
  */
 public record PasswordAnswer(Optional<String> password, String problem) {
 
@@ -19,7 +20,7 @@ public record PasswordAnswer(Optional<String> password, String problem) {
     return new PasswordAnswer(Optional.empty(), problem);
   }
 
-  /** Omits the password, since the result is logged. */
+  /** Returns a description without the password, because the description appears in logs. */
   @Override
   public String toString() {
     return password.isPresent() ? "PasswordAnswer[***]" : "PasswordAnswer[" + problem + "]";

@@ -5,11 +5,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The desired state of the status objects in Herald's namespace.
+ * The desired state of the objects that show operators which node announces each Service, and how
+ * full each pool is.
  *
- * @param announcements one for each ServiceL2Status; any other is deleted
- * @param bgpAnnouncements one for each ServiceBGPStatus; any other is deleted
- * @param pools the status of IPAddressPools, by name; those not listed are left alone
+ * @param announcements one element for each ServiceL2Status object. All other such objects are
+ *     deleted
+ * @param bgpAnnouncements one element for each ServiceBGPStatus object. All other such objects are
+ *     deleted
+ * @param pools the status of each IPAddressPool, by name. Pools that are not listed are left alone
  */
 public record StatusReport(
     Set<L2Announcement> announcements,
@@ -33,7 +36,10 @@ public record StatusReport(
       long availableIpv6,
       NetworkState network) {
 
-    /** Creates the status of a pool with fixed ranges. */
+    /**
+     * Creates the status of a pool that has only fixed ranges, and so no DHCP leases or discovered
+     * IPv6 prefix.
+     */
     public PoolStatus(
         long assignedIpv4, long assignedIpv6, long availableIpv4, long availableIpv6) {
       this(assignedIpv4, assignedIpv6, availableIpv4, availableIpv6, NetworkState.NONE);

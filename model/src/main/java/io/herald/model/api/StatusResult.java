@@ -1,20 +1,23 @@
 package io.herald.model.api;
 
-/** The result of writing a status. */
+/** The result of writing a Service's status to the API server. */
 public sealed interface StatusResult {
 
-  /** The write succeeded, and the Service now has this version. */
+  /** The status was written, and the Service has this resource version as a result. */
   record Written(String resourceVersion) implements StatusResult {}
 
-  /** The Service was changed concurrently. The decision is repeated with the next snapshot. */
+  /**
+   * The status was not written, because somebody else has changed the Service since the allocator
+   * read it. The allocator tries again with the next snapshot of the cluster.
+   */
   record Conflict() implements StatusResult {}
 
   record Gone() implements StatusResult {}
 
   /**
-   * Nothing was written.
+   * The status could not be written.
    *
-   * @param refused whether the server received the request and rejected it
+   * @param refused whether the API server received the request and rejected it
    */
   record Failed(String reason, boolean refused) implements StatusResult {
 

@@ -8,11 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A Service's new status.
+ * The status that the allocator has decided to write to a Service.
  *
- * @param ingress {@code status.loadBalancer.ingress}; empty clears it
- * @param pool the annotation {@code metallb.io/ip-allocated-from-pool}; empty removes it
- * @param conditions Herald's conditions, by type; any other of its types is removed
+ * @param service the version of the Service on which the decision is based
+ * @param ingress the addresses for {@code status.loadBalancer.ingress}. An empty list clears that
+ *     field
+ * @param pool the value of the annotation {@code metallb.io/ip-allocated-from-pool}. If it is
+ *     empty, the annotation is removed
+ * @param conditions Herald's conditions, by type. Those of Herald's conditions that are not listed
+ *     are removed
  */
 public record StatusUpdate(
     Service service,

@@ -3,24 +3,27 @@ package io.herald.model.api;
 import io.herald.model.problem.Problem;
 
 /**
- * Why the allocator's writes to the API server do not work normally.
+ * A finding that the API server refuses the allocator's writes, or is slow to complete them.
  *
- * @param detail the object, and the server's own message if it sent one
+ * @param detail the object that was being written, and the server's own message if it sent one
  */
 public record WriteProblem(Kind kind, String detail) {
-  /** Whether the writes fail or only take long. */
+  /** Distinguishes writes that fail from writes that only take long. */
   public enum Kind {
     REFUSED,
     SLOW
   }
 
-  /** Returns what is wrong, for operators. */
+  /**
+   * Returns a sentence for operators that says whether the writes are refused or slow, and which
+   * object is affected.
+   */
   public String message() {
     return "writes to the API server are %s: %s"
         .formatted(kind == Kind.REFUSED ? "refused" : "slow", detail);
   }
 
-  /** Returns the consequence and what to do. */
+  /** Returns a text for operators that says how Services are affected and what to check. */
   public String fix() {
     return kind == Kind.REFUSED
         ? "existing addresses stay announced, but new Services may get none; check the admission"
@@ -33,7 +36,11 @@ public record WriteProblem(Kind kind, String detail) {
     return problem(kind == Kind.REFUSED, node, message(), fix());
   }
 
-  /** Creates the problem from its texts, as an earlier release reports them. */
+  /**
+   * Creates the problem {@code WritesRefused} or {@code WritesSlow} from finished texts. The
+   * commands need this for speakers of earlier releases, which report the texts without a problem
+   * code.
+   */
   public static Problem problem(boolean refused, String node, String message, String fix) {
     return refused
         ? Problem.error("WritesRefused", node, message, fix)

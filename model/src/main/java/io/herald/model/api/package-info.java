@@ -1,6 +1,7 @@
 /**
- * The interface to the Kubernetes API: one watch, the status of Services, events, and the Lease
- * that limits the cluster to one allocator. The module {@code kubernetes} implements it.
+ * The interfaces and values through which Herald uses the Kubernetes API: watching the cluster,
+ * writing statuses and events, holding the allocator's Lease, and marking the pods of dead nodes as
+ * not ready. The module {@code kubernetes} implements the interfaces.
  */
 @NullMarked
 package io.herald.model.api;

@@ -10,15 +10,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A pool of addresses for Services.
+ * A pool of addresses for Services, from an IPAddressPool or from MetalLB's legacy ConfigMap.
  *
- * @param labels the labels by which advertisements may select it
- * @param ranges disjoint ranges, in the order of allocation
- * @param autoAssign whether it is used for Services that request no pool or address
- * @param serviceAllocation the Services that may use it; empty for all
- * @param gateways where replies from its addresses are sent, at most one of each IP family
- * @param network the addresses that it gets from the network; the allocator adds them to {@code
- *     ranges}
+ * @param labels the labels by which advertisements may select the pool
+ * @param ranges disjoint ranges, in the order in which their addresses are allocated
+ * @param autoAssign whether the pool is used for Services that request no particular pool or
+ *     address
+ * @param avoidBuggyIps whether IPv4 addresses that end in 0 or 255 are left out
+ * @param serviceAllocation the Services that may use the pool; empty if all may
+ * @param gateways the routers to which nodes send the replies from the pool's addresses, at most
+ *     one for each IP family
+ * @param network how the pool obtains addresses by DHCP or from an advertised IPv6 prefix. The
+ *     allocator adds those addresses to {@code ranges}
  */
 public record AddressPool(
     String name,
@@ -30,7 +33,10 @@ public record AddressPool(
     List<IpAddress> gateways,
     PoolNetwork network) {
 
-  /** The annotation that names a pool's gateways. */
+  /**
+   * The annotation of an IPAddressPool that names its gateways: the routers to which nodes send the
+   * replies from the pool's addresses.
+   */
   public static final String GATEWAY = "herald.io/gateway";
 
   public AddressPool {
@@ -39,7 +45,10 @@ public record AddressPool(
     gateways = List.copyOf(gateways);
   }
 
-  /** Creates a pool whose replies follow the nodes' own routes. */
+  /**
+   * Creates a pool that has only fixed ranges and no gateway, so that replies from its addresses
+   * follow the nodes' routing tables.
+   */
   public AddressPool(
       String name,
       Map<String, String> labels,
@@ -75,7 +84,10 @@ public record AddressPool(
         && ranges.stream().anyMatch(range -> range.contains(address));
   }
 
-  /** An advertisement with neither names nor selectors selects every pool. */
+  /**
+   * Returns whether an advertisement with these pool names and pool selectors applies to this pool.
+   * An advertisement that has neither applies to every pool.
+   */
   boolean isSelectedBy(Set<String> names, List<LabelSelector> selectors) {
     return (names.isEmpty() && selectors.isEmpty())
         || names.contains(name)
@@ -86,7 +98,10 @@ public record AddressPool(
     return network.provides(family) || ranges.stream().anyMatch(range -> range.family() == family);
   }
 
-  /** Some old clients mistake IPv4 addresses that end in 0 or 255 for broadcast addresses. */
+  /**
+   * Returns whether this is an IPv4 address that ends in 0 or 255. Some old clients mistake such
+   * addresses for broadcast addresses.
+   */
   public static boolean isBuggy(IpAddress address) {
     long lastOctet = address.low() & 0xff;
     return address.isIpv4() && (lastOctet == 0 || lastOctet == 255);

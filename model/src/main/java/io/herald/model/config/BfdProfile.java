@@ -3,12 +3,13 @@ package io.herald.model.config;
 import java.util.Optional;
 
 /**
- * How Bidirectional Forwarding Detection (RFC 5880) watches a BGP session. Intervals are in
- * milliseconds. Unset values use the defaults.
+ * The settings with which Bidirectional Forwarding Detection (BFD, RFC 5880) monitors a BGP
+ * session. Intervals are in milliseconds. FRR's defaults apply to values that are not set.
  *
- * @param detectMultiplier how many packets may be missed, 2 to 255
- * @param passiveMode whether to wait for the neighbor to start the session
- * @param minimumTtl the smallest TTL accepted over several hops, 1 to 254
+ * @param detectMultiplier the number of missed packets after which the session is down, from 2 to
+ *     255
+ * @param passiveMode whether the node waits for the neighbor to start the BFD session
+ * @param minimumTtl the smallest TTL that is accepted in a multihop session, from 1 to 254
  */
 public record BfdProfile(
     String name,

@@ -6,14 +6,16 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Lets nodes announce the addresses of pools over BGP.
+ * A BGPAdvertisement, which lets nodes announce the addresses of some pools over BGP.
  *
- * @param localPref LOCAL_PREF (RFC 4271, section 5.1.5); 0 leaves it to the neighbor
- * @param communities with aliases resolved
- * @param pools names of pools; if {@code poolSelectors} is empty too, every pool
- * @param nodeSelectors the nodes that announce; empty for every node
- * @param peers names of the peers to announce to; empty for every peer
- * @param serviceSelectors the Services it is for; empty for every Service
+ * @param localPref the LOCAL_PREF attribute (RFC 4271, section 5.1.5), or 0 if it is not set
+ * @param communities the communities of the routes, with aliases replaced by their values
+ * @param pools the names of the pools. If this and {@code poolSelectors} are both empty, all pools
+ *     are selected
+ * @param nodeSelectors selects the nodes that announce the addresses; empty for every node
+ * @param peers the names of the peers to announce to; empty for every peer
+ * @param serviceSelectors selects the Services whose addresses are announced; empty for every
+ *     Service
  */
 public record BgpAdvertisement(
     String name,

@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The BGP part of a configuration, with all references resolved.
+ * The BGP part of Herald's configuration, in which all references between objects have been
+ * resolved.
  *
+ * @param communities the values of the community aliases, by alias
  * @param peerObjects the Kubernetes object that defines each peer, by the peer's name
  */
 public record BgpConfiguration(

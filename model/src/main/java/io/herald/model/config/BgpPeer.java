@@ -9,19 +9,22 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A BGP neighbor of the nodes.
+ * A BGP neighbor with which nodes open sessions, as a BGPPeer object describes it.
  *
- * @param myAsn the AS number of the nodes' end, 1 to 2^32-1
+ * @param myAsn the nodes' own AS number, from 1 to 2^32-1
  * @param localAsn the AS number that the neighbor sees in place of {@code myAsn}
- * @param holdTime the proposed hold time (RFC 4271, section 4.2): 0 or at least 3 s
- * @param keepaliveTime at most {@code holdTime}; set exactly when {@code holdTime} is set
- * @param connectTime the wait before the next attempt to connect
- * @param routerId the BGP identifier of the nodes' end
- * @param nodeSelectors the nodes that have this neighbor; empty for every node
- * @param gracefulRestart whether the neighbor keeps routes while a speaker restarts (RFC 4724)
+ * @param holdTime the hold time that the nodes propose (RFC 4271, section 4.2), which is 0 or at
+ *     least 3 s
+ * @param keepaliveTime the interval between KEEPALIVE messages. It is at most {@code holdTime}, and
+ *     is set exactly when that is set
+ * @param connectTime the time between two attempts to connect
+ * @param routerId the nodes' BGP identifier
+ * @param nodeSelectors selects the nodes that have this neighbor; empty for every node
+ * @param gracefulRestart whether the neighbor keeps a node's routes while the node's speaker
+ *     restarts (RFC 4724)
  * @param ebgpMultiHop whether an external neighbor is more than one hop away
- * @param vrf the node's VRF for the session; empty for the default one
- * @param dualStackAddressFamily whether the session carries prefixes of both families
+ * @param vrf the node's VRF for the session; empty for the default VRF
+ * @param dualStackAddressFamily whether the session carries prefixes of both IP families
  */
 public record BgpPeer(
     String name,
@@ -50,8 +53,8 @@ public record BgpPeer(
   }
 
   /**
-   * Returns whether the session carries prefixes of this family. It carries only the family of the
-   * neighbor's address, unless it is dual-stack or unnumbered.
+   * Returns whether the BGP session carries prefixes of this IP family. A session carries only the
+   * family of the neighbor's address, unless it is dual-stack or unnumbered.
    */
   public boolean takes(IpFamily family) {
     return dualStackAddressFamily
@@ -93,7 +96,7 @@ public record BgpPeer(
   }
 
   public sealed interface RemoteAs {
-    /** A specific AS number. */
+    /** The AS number that the BGP neighbor must have. */
     record Fixed(long number) implements RemoteAs {}
 
     enum Dynamic implements RemoteAs {
@@ -103,26 +106,35 @@ public record BgpPeer(
   }
 
   public sealed interface Neighbor {
-    /** A neighbor with an IP address. */
+    /** A BGP neighbor that is identified by its IP address. */
     record At(IpAddress address) implements Neighbor {}
 
-    /** An unnumbered neighbor, reached through the named interface. */
+    /**
+     * An unnumbered BGP neighbor, which is identified by the name of the interface that leads to
+     * it.
+     */
     record Through(String name) implements Neighbor {}
   }
 
-  /** Where the TCP MD5 password comes from. */
+  /** The source of a BGP session's TCP MD5 password. */
   public sealed interface Authentication {
     /**
-     * A literal password. Surrounding white space, such as the newline that {@code echo} adds, is
-     * removed, as it is by FRR and MetalLB.
+     * A TCP MD5 password in plain text. Surrounding white space, such as the newline that {@code
+     * echo} adds, is removed, as FRR and MetalLB also do.
      */
     record Password(String text) implements Authentication {
 
-      /** Completes a sentence about an invalid password. */
+      /**
+       * The end of the error message for a password that {@link #isUsable} rejects. The caller puts
+       * a subject such as "the password" before it.
+       */
       public static final String UNUSABLE =
           "is not 1 to 80 printable ASCII characters without spaces";
 
-      /** FRR reads one word. The kernel's limit on its length is TCP_MD5SIG_MAXKEYLEN. */
+      /**
+       * Matches the passwords that can be used. FRR reads a password as one word, and the kernel
+       * allows at most 80 bytes (TCP_MD5SIG_MAXKEYLEN).
+       */
       private static final Pattern USABLE = Pattern.compile("[!-~]{1,80}");
 
       public Password {
@@ -133,14 +145,17 @@ public record BgpPeer(
         return USABLE.matcher(text).matches();
       }
 
-      /** Omits the password, because this text appears in logs. */
+      /** Returns a placeholder instead of the password, because the result appears in logs. */
       @Override
       public String toString() {
         return "Password[***]";
       }
     }
 
-    /** A {@code kubernetes.io/basic-auth} Secret in Herald's namespace. */
+    /**
+     * A reference to the Secret that holds the password. The Secret is in Herald's namespace and
+     * has the type {@code kubernetes.io/basic-auth}.
+     */
     record Secret(String name) implements Authentication {}
   }
 

@@ -6,10 +6,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A valid configuration.
+ * The operator's pools, advertisements and BGP settings, after validation.
  *
- * @param pools sorted by name, which is the order in which automatic allocation tries them
- * @param l2Advertisements these include one for each {@code layer2} pool of a v0.9 ConfigMap
+ * @param pools the pools, sorted by name. Automatic allocation tries pools of equal priority in
+ *     this order
+ * @param l2Advertisements the L2Advertisements, including an implicit one for each {@code layer2}
+ *     pool in a ConfigMap of MetalLB 0.9
  */
 public record Configuration(
     List<AddressPool> pools, List<L2Advertisement> l2Advertisements, BgpConfiguration bgp) {
@@ -23,7 +25,11 @@ public record Configuration(
     return pools.stream().filter(pool -> pool.name().equals(name)).findFirst();
   }
 
-  /** Returns the gateway for the replies from an address, unless BGP advertises its pool too. */
+  /**
+   * Returns the router to which nodes send the replies from a Service address, if the address's
+   * pool names such a gateway for its IP family. The gateway of a pool that is advertised over BGP
+   * is ignored.
+   */
   public Optional<IpAddress> gatewayOf(IpAddress address) {
     return pools.stream()
         .filter(pool -> !pool.gateways().isEmpty() && pool.contains(address) && !isRouted(pool))
@@ -32,7 +38,10 @@ public record Configuration(
         .findFirst();
   }
 
-  /** Returns whether the pool is advertised to any BGP peer. */
+  /**
+   * Returns whether the pool is announced over BGP: a BGPAdvertisement selects it, and there is at
+   * least one peer.
+   */
   public boolean isRouted(AddressPool pool) {
     return !bgp.peers().isEmpty() && bgp.advertisements().stream().anyMatch(ad -> ad.covers(pool));
   }
@@ -42,7 +51,7 @@ public record Configuration(
         || bgp.advertisements().stream().anyMatch(ad -> ad.covers(pool));
   }
 
-  /** Whether one of the named pools contains the address. */
+  /** Returns whether one of the named pools contains the address. */
   public boolean isInAny(Set<String> names, IpAddress address) {
     return names.stream()
         .flatMap(name -> pool(name).stream())

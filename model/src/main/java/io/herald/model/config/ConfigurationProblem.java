@@ -4,14 +4,18 @@ import io.herald.model.meta.ObjectRef;
 import java.util.List;
 
 /**
- * A problem with the configuration, in words for the operator.
+ * A problem with one configuration object, described for the operator.
  *
- * @param field its path, such as {@code spec.addresses[1]}; may be empty
- * @param reason what is wrong; names the other object if two disagree
- * @param conflicting the other objects that it disagrees with
- * @param missingKind the kind of an object that should exist, or an empty string
- * @param line the line in a ConfigMap's text, or 0
- * @param waiting whether this is a warning about an edit or a deletion that is not in force
+ * @param field the path of the faulty field, such as {@code spec.addresses[1]}; empty if the
+ *     problem concerns the whole object
+ * @param reason what is wrong. If two objects conflict, it names the other one
+ * @param fix what the operator can do about the problem
+ * @param conflicting the other objects with which {@code object} conflicts
+ * @param missingKind the kind of object whose absence is the problem, such as {@code
+ *     IPAddressPool}, or an empty string
+ * @param line the number of the faulty line in a ConfigMap's text, or 0
+ * @param waiting whether this is a warning that an edit or a deletion is not applied until another
+ *     object is corrected
  */
 public record ConfigurationProblem(
     ObjectRef object,
@@ -27,7 +31,7 @@ public record ConfigurationProblem(
   public enum Severity {
     /** The object is invalid, and its last valid version stays in force. */
     ERROR,
-    /** The field is ignored, and the rest of the configuration is applied. */
+    /** The faulty field is ignored, and the rest of the configuration is applied. */
     REFUSED,
     /** The configuration is applied, but may not do what was intended. */
     WARNING,
@@ -59,17 +63,22 @@ public record ConfigurationProblem(
         object, field, reason, fix, severity, conflicting, missingKind, number, waiting);
   }
 
-  /** Returns the reason, with its line if it has one. */
+  /**
+   * Returns what is wrong, preceded by the line number if the problem has one, as in "line 7: ...".
+   */
   public String message() {
     return line == 0 ? reason : "line " + line + ": " + reason;
   }
 
-  /** Returns the field and what is wrong with it. */
+  /**
+   * Returns what is wrong, preceded by the path of the field if the problem has one, as in
+   * "spec.addresses[1]: ...".
+   */
   public String description() {
     return (field.isEmpty() ? "" : field + ": ") + message();
   }
 
-  /** Reports a field that is ignored while the rest of its object is applied. */
+  /** Creates the problem for a field that is ignored while the rest of its object is applied. */
   public static ConfigurationProblem refused(
       ObjectRef object, String field, String message, String fix) {
     return new ConfigurationProblem(object, field, message, fix, Severity.REFUSED);
@@ -84,13 +93,16 @@ public record ConfigurationProblem(
     return new ConfigurationProblem(object, field, message, fix, Severity.WARNING);
   }
 
-  /** Reports an edit or a deletion that has to wait until another object is corrected. */
+  /**
+   * Creates the warning for an edit or a deletion that is not applied until another object is
+   * corrected.
+   */
   public static ConfigurationProblem changeWaiting(ObjectRef object, String message, String fix) {
     return new ConfigurationProblem(
         object, "", message, fix, Severity.WARNING, List.of(), "", 0, true);
   }
 
-  /** Returns whether the configuration or one of its fields was rejected. */
+  /** Returns whether the problem causes an object or one of its fields to be rejected. */
   public boolean isError() {
     return severity == Severity.ERROR || severity == Severity.REFUSED;
   }

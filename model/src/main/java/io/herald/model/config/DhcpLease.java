@@ -7,15 +7,16 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * A DHCP lease that Herald has, or asks for.
+ * A DHCP lease for a Service address, which Herald holds or is requesting.
  *
- * @param mac the client hardware address, which identifies the lease
- * @param service the namespace and name of the Service for which it was first requested; others may
- *     share its address
- * @param revision grows with each change of the address or the grant. It starts at the time of the
- *     first request in milliseconds, so that it is above that of a released lease with this MAC
- * @param previous the address before the last renumbering
- * @param grant empty until a server has confirmed the address
+ * @param mac the client hardware address. Each lease has its own, which identifies it
+ * @param service the namespace and name of the Service for which the lease was first requested.
+ *     Other Services may share its address
+ * @param revision a number that grows with each change of the address or the grant, so that the
+ *     newer of two copies can be chosen. It starts at the time of the first request in
+ *     milliseconds, so that it exceeds the revision of a released lease with the same MAC address
+ * @param previous the address that the lease had before its address last changed
+ * @param grant the DHCP server's confirmation; empty until a server has confirmed the address
  */
 public record DhcpLease(
     MacAddress mac,
@@ -26,31 +27,38 @@ public record DhcpLease(
     Optional<Grant> grant,
     Attempt attempt) {
 
-  /** Failed attempts never outrank a server's answer, however many a disconnected node makes. */
+  /**
+   * Orders copies of a lease from the oldest to the newest. The revision is compared before the
+   * number of failed attempts, so that a copy with a server's answer wins over the copy of a
+   * disconnected node, however often that node has tried.
+   */
   private static final Comparator<DhcpLease> BY_AGE =
       Comparator.comparingLong(DhcpLease::revision)
           .thenComparingInt(lease -> lease.attempt.failures())
           .thenComparing(lease -> lease.attempt.node());
 
   /**
-   * A server's confirmation.
+   * A DHCP server's confirmation (DHCPACK) of a lease.
    *
-   * @param nextHop the MAC address of the server or its relay
-   * @param seconds the whole duration of the lease
+   * @param nextHop the MAC address of the server or its relay agent
+   * @param seconds the total duration of the lease
    */
   public record Grant(IpAddress server, MacAddress nextHop, Instant expires, long seconds) {}
 
   /**
-   * The last attempt to obtain or renew the lease.
+   * The latest attempt to obtain or renew a DHCP lease.
    *
-   * @param failures the number of consecutive attempts that failed
-   * @param problem why the last one failed, or an empty string
+   * @param node the node that made the attempt
+   * @param failures the number of consecutive attempts that have failed
+   * @param problem why the latest attempt failed, or an empty string
    */
   public record Attempt(String node, int failures, String problem) {
     public static final Attempt NONE = new Attempt("", 0, "");
   }
 
-  /** Creates a lease that no server has been asked for yet. */
+  /**
+   * Creates a lease that a Service needs, but that has not been requested from a DHCP server yet.
+   */
   public static DhcpLease requested(MacAddress mac, String service, Instant now) {
     return new DhcpLease(
         mac,
@@ -71,7 +79,10 @@ public record DhcpLease(
     return grant.filter(last -> !now.isBefore(last.expires())).isPresent();
   }
 
-  /** Whether the two differ at most in their expiry, and in the node that renewed them. */
+  /**
+   * Returns whether two copies of a lease differ at most in what a routine renewal changes, such as
+   * the expiry and the node that renewed the lease.
+   */
   public boolean isSameExceptForRenewals(DhcpLease other) {
     return mac.equals(other.mac)
         && service.equals(other.service)
@@ -103,7 +114,10 @@ public record DhcpLease(
         new Attempt(node, attempt.failures() + 1, problem));
   }
 
-  /** Returns the lease after its server has refused to extend it. */
+  /**
+   * Returns a copy of the lease that has expired by the given time. This records that the DHCP
+   * server has refused to extend the lease.
+   */
   public DhcpLease expiredAt(Instant now) {
     return isExpired(now)
         ? this
@@ -117,13 +131,20 @@ public record DhcpLease(
             attempt);
   }
 
-  /** Returns the lease with an address from a Service's status. A speaker's result outranks it. */
+  /**
+   * Returns a copy of the lease with an address that a Service's status already shows, but that no
+   * DHCP server has confirmed. The revision stays the same, so that a server's later answer wins in
+   * {@link #merge}.
+   */
   public DhcpLease assuming(IpAddress used) {
     return new DhcpLease(
         mac, service, revision, Optional.of(used), previous, Optional.empty(), Attempt.NONE);
   }
 
-  /** Returns the lease without its address, which cannot be used. */
+  /**
+   * Returns a copy of the lease without its address and its server's confirmation, so that a new
+   * address is requested. This is for an address that the pool must not use.
+   */
   public DhcpLease withoutAddress() {
     return new DhcpLease(
         mac, service, revision + 1, Optional.empty(), address, Optional.empty(), Attempt.NONE);

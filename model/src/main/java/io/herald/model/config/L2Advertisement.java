@@ -5,13 +5,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Lets nodes announce the addresses of pools by ARP and NDP.
+ * An L2Advertisement, which lets nodes announce the addresses of some pools by ARP and NDP.
  *
- * @param pools names of pools; if {@code poolSelectors} is empty too, every pool
- * @param nodeSelectors the nodes that may announce; empty for every node
- * @param interfaces the interfaces to announce on; empty for all
- * @param serviceSelectors the Services it is for; empty for every Service
- * @param preferredNodes add to the score of matching nodes
+ * @param pools the names of the pools. If this and {@code poolSelectors} are both empty, all pools
+ *     are selected
+ * @param nodeSelectors selects the nodes that may announce the addresses; empty for every node
+ * @param interfaces the names of the interfaces to announce on; empty for no restriction
+ * @param serviceSelectors selects the Services whose addresses are announced; empty for every
+ *     Service
+ * @param preferredNodes weighted preferences for the owner of an address
  */
 public record L2Advertisement(
     String name,
@@ -36,9 +38,10 @@ public record L2Advertisement(
   }
 
   /**
-   * A preference for some nodes.
+   * A preference for the nodes that match a label selector. When the allocator chooses the owner of
+   * an address, it prefers the nodes with the highest sum of matching weights.
    *
-   * @param weight 1 to 100; the weights of matching preferences add up
+   * @param weight a number from 1 to 100
    */
   public record PreferredNode(int weight, LabelSelector preference) {}
 }

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a pool has got from the network. The pool's status stores it.
+ * The DHCP leases and the IPv6 prefix that a pool has obtained from the LAN. They are stored in the
+ * pool's status, so that they survive a restart of all nodes.
  *
- * @param subnet the IPv4 subnet in which leases are requested
- * @param prefix the IPv6 prefix that the pool follows
+ * @param subnet the IPv4 subnet in which the leases are requested
+ * @param prefix the prefix from router advertisements in which the pool's IPv6 addresses currently
+ *     are
  */
 public record NetworkState(Optional<Cidr> subnet, List<DhcpLease> leases, Optional<Cidr> prefix) {
   public static final NetworkState NONE =

@@ -4,12 +4,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Configuration that was read but is not active yet. Services keep the addresses that the active
- * configuration allows, but a newly assigned address must also survive the pending change.
+ * A configuration change that has been read but is not active yet. Services keep the addresses that
+ * the active configuration allows, but a newly assigned address must also be valid after the
+ * change.
  *
- * @param successor the configuration that must also allow a new address; empty if there is none
+ * @param successor the configuration after the change, which must also allow each new address;
+ *     empty if no change is pending
  * @param activatesSoon whether {@code successor} is about to become active, rather than waiting for
  *     an error to be corrected
+ * @param rejectedPools the newest versions of the pools that were rejected as invalid
  */
 public record PendingConfiguration(
     Optional<Configuration> successor, boolean activatesSoon, List<AddressPool> rejectedPools) {

@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Which Services a pool is for. A Service must be in one of the namespaces, when any are given by
- * name or selector, and match one of the Service selectors, when there are any.
+ * The field {@code spec.serviceAllocation} of an IPAddressPool, which restricts the pool to certain
+ * Services. If namespaces are given by name or by selector, a Service must be in one of them. If
+ * there are Service selectors, it must also match one of those.
  *
- * @param priority lower numbers go first; 0 goes last
+ * @param priority the order in which matching pools are tried. Lower numbers come first, except
+ *     that 0 comes last
  */
 public record ServiceAllocation(
     long priority,

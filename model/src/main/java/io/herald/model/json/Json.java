@@ -14,14 +14,17 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes JSON. A missing or wrongly typed field reads as empty. */
+/**
+ * Builds and reads Gson's JSON trees. If a field is missing or has the wrong type, the methods that
+ * read it return an empty string, an empty collection or 0 instead of failing.
+ */
 public final class Json {
 
   private Json() {}
 
   public record Field(String name, JsonElement value) {}
 
-  /** Returns an object with these fields, in this order. */
+  /** Returns a JSON object with these fields, in this order. */
   public static JsonObject object(Field... fields) {
     JsonObject object = new JsonObject();
     for (Field field : fields) {
@@ -30,12 +33,16 @@ public final class Json {
     return object;
   }
 
-  /** Returns a field. Anything but JSON, a number, a boolean or a list becomes a string. */
+  /**
+   * Returns a field for a JSON object. A null, a JSON element, a number or a boolean keeps its
+   * type, and a collection becomes an array. Any other value becomes the string that its {@code
+   * toString} returns.
+   */
   public static Field field(String name, @Nullable Object value) {
     return new Field(name, value(value));
   }
 
-  /** Returns an array of the formatted elements. */
+  /** Returns a JSON array with the result of {@code format} for each element. */
   public static <E> JsonArray array(Collection<E> elements, Function<E, ?> format) {
     JsonArray array = new JsonArray(elements.size());
     elements.forEach(element -> array.add(value(format.apply(element))));
@@ -58,7 +65,7 @@ public final class Json {
   }
 
   /**
-   * Parses an object.
+   * Parses the text of a JSON object.
    *
    * @throws JsonParseException if the text is not a JSON object
    */
@@ -74,7 +81,10 @@ public final class Json {
     return object.get(name) instanceof JsonObject child ? child : new JsonObject();
   }
 
-  /** Returns a string, number or boolean field as text. */
+  /**
+   * Returns the value of a string, number or boolean field as text, or an empty string if there is
+   * no such field.
+   */
   public static String text(JsonObject object, String name) {
     return object.get(name) instanceof JsonPrimitive value ? value.getAsString() : "";
   }
@@ -85,7 +95,10 @@ public final class Json {
     return text.matches("-?\\d{1,9}") ? Integer.parseInt(text) : 0;
   }
 
-  /** Returns the scalars in a list field as text. */
+  /**
+   * Returns the strings, numbers and booleans in an array field as text, and skips its other
+   * elements.
+   */
   public static List<String> texts(JsonObject object, String name) {
     return list(object, name).asList().stream()
         .filter(JsonElement::isJsonPrimitive)
@@ -93,7 +106,7 @@ public final class Json {
         .toList();
   }
 
-  /** Returns the objects in a list field. */
+  /** Returns the JSON objects in an array field, and skips its other elements. */
   public static List<JsonObject> objects(JsonObject object, String name) {
     return list(object, name).asList().stream()
         .filter(JsonElement::isJsonObject)
@@ -101,7 +114,10 @@ public final class Json {
         .toList();
   }
 
-  /** Returns a map of strings. A key without a value maps to an empty string. */
+  /**
+   * Returns the members of an object field as a map of strings. A member whose value is null, an
+   * array or an object maps to an empty string.
+   */
   public static Map<String, String> map(JsonObject object, String name) {
     JsonObject child = child(object, name);
     Map<String, String> texts = new HashMap<>();

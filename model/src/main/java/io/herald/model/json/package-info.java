@@ -1,4 +1,4 @@
-/** Helpers for reading and writing JSON. */
+/** Utilities that build and read JSON trees, and that map records to JSON and back. */
 @NullMarked
 package io.herald.model.json;
 

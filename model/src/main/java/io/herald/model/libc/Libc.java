@@ -4,7 +4,10 @@ import com.sun.jna.LastErrorException;
 import com.sun.jna.Native;
 import com.sun.jna.Platform;
 
-/** The calls of the C library for sockets that Java does not offer. */
+/**
+ * JNA bindings for the socket functions of the C library. Herald needs them for what Java's own
+ * sockets do not offer, such as netlink.
+ */
 public final class Libc {
 
   public static final int AF_NETLINK = 16;

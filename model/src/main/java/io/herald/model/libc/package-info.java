@@ -1,4 +1,4 @@
-/** Calls into the operating system. */
+/** Bindings for the functions of the C library that Java does not offer. */
 @NullMarked
 package io.herald.model.libc;
 

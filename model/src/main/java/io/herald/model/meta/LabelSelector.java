@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A label selector: every requirement must hold. The empty selector matches everything. */
+/**
+ * A Kubernetes label selector, which matches a set of labels if all its requirements hold. The
+ * empty selector matches everything.
+ */
 public record LabelSelector(Map<String, String> matchLabels, List<Requirement> matchExpressions) {
 
   public static final LabelSelector EVERYTHING = new LabelSelector(Map.of(), List.of());
@@ -32,9 +35,10 @@ public record LabelSelector(Map<String, String> matchLabels, List<Requirement> m
   }
 
   /**
-   * One set-based requirement.
+   * One element of a label selector's {@code matchExpressions}.
    *
-   * @param values at least one for {@code IN} and {@code NOT_IN}, else none
+   * @param values at least one value for {@code IN} and {@code NOT_IN}, and none for the other
+   *     operators
    */
   public record Requirement(String key, Operator operator, Set<String> values) {
 

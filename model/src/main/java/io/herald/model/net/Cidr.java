@@ -13,7 +13,7 @@ public record Cidr(IpAddress address, int prefixLength) {
     }
   }
 
-  /** Parses {@code address/length}. */
+  /** Parses text of the form {@code address/length}, such as {@code 192.168.1.13/24}. */
   public static Cidr parse(String text) {
     int slash = text.indexOf('/');
     String length = slash < 0 ? "" : text.substring(slash + 1);
@@ -31,7 +31,7 @@ public record Cidr(IpAddress address, int prefixLength) {
     }
   }
 
-  /** Returns the subnet without host bits. */
+  /** Returns a copy whose host bits are cleared, such as 192.168.1.0/24 for 192.168.1.13/24. */
   public Cidr masked() {
     return new Cidr(network(), prefixLength);
   }

@@ -1,30 +1,45 @@
 package io.herald.model.net;
 
 /**
- * Hash codes for the keys of large maps. {@link java.util.Map#copyOf} uses linear probing, which is
- * slow for consecutive hashes such as those of a pool's addresses or of numbered names.
+ * Hash functions for addresses and names. They scatter consecutive values, such as a pool's
+ * addresses or numbered names. Without that, large maps from {@link java.util.Map#copyOf} would be
+ * slow, because they use linear probing.
  */
 public final class Hashes {
 
-  /** This is 2^32 divided by the golden ratio, as in Fibonacci hashing. */
+  /** The multiplier of Fibonacci hashing, which is 2^32 divided by the golden ratio. */
   private static final int GOLDEN_RATIO = 0x9e3779b9;
 
-  /** A block has 32 addresses. Larger blocks would make the plan's parts uneven in size. */
+  /**
+   * The number of low address bits that {@link #block} ignores, so that 32 adjacent addresses have
+   * the same hash. That hash divides the plan into parts for replication, and larger blocks would
+   * make those parts uneven in size.
+   */
   private static final int BLOCK_BITS = 5;
 
   private Hashes() {}
 
-  /** Returns the same hash for adjacent addresses, which tend to be allocated together. */
+  /**
+   * Returns a hash that is the same for each aligned block of 32 addresses. Adjacent addresses tend
+   * to be allocated together, so replicated data that is divided by this hash changes in only a few
+   * of its parts.
+   */
   public static int block(IpAddress address) {
     return spread(31 * Long.hashCode(address.high()) + Long.hashCode(address.low() >>> BLOCK_BITS));
   }
 
-  /** Scatters hashes without introducing collisions. */
+  /**
+   * Mixes the bits of a hash code, so that consecutive inputs give distant results. Different
+   * inputs never give the same result.
+   */
   public static int spread(int hash) {
     return Integer.reverseBytes(hash * GOLDEN_RATIO) * GOLDEN_RATIO;
   }
 
-  /** The FNV-1a hash of a name. With 64 bits, collisions within a cluster are negligible. */
+  /**
+   * Returns the 64-bit FNV-1a hash of a name. Collisions among the names of one cluster are so
+   * unlikely that the hash can stand for the name.
+   */
   public static long name(String name) {
     long hash = 0xcbf29ce484222325L;
     for (int i = 0; i < name.length(); i++) {

@@ -15,14 +15,21 @@ import org.jspecify.annotations.Nullable;
  */
 public record IpAddress(IpFamily family, long high, long low) implements Comparable<IpAddress> {
 
-  /** Leading zeros are rejected, because some programs read {@code 010} as octal. */
+  /**
+   * The pattern for one number of an IPv4 address. It rejects leading zeros, because some programs
+   * read {@code 010} as octal.
+   */
   private static final String OCTET = "(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
 
   private static final String DOTTED = OCTET + "(?:\\." + OCTET + "){3}";
 
   private static final Pattern IPV4 = Pattern.compile(DOTTED);
 
-  /** Checks the characters of the groups, which the JDK does not. The JDK checks their number. */
+  /**
+   * Matches text that has the form of an IPv6 address. The pattern checks that each group has at
+   * most four hexadecimal digits, which {@code InetAddress} does not. It leaves the exact number of
+   * groups for {@code InetAddress} to check.
+   */
   private static final Pattern IPV6 =
       Pattern.compile("(?:[0-9A-Fa-f]{0,4}:){2,8}(?:[0-9A-Fa-f]{0,4}|" + DOTTED + ")");
 
@@ -44,7 +51,8 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
   }
 
   public static Optional<IpAddress> tryParse(String text) {
-    // Only literals may reach getByName, which would otherwise ask DNS.
+    // Reject anything that is not an address literal, because InetAddress.getByName would look it
+    // up in DNS.
     if (text.length() > 45 || !(IPV4.matcher(text).matches() || IPV6.matcher(text).matches())) {
       return Optional.empty();
     }
@@ -59,7 +67,7 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
     return of(address.getAddress());
   }
 
-  /** Reads an address in network byte order. */
+  /** Returns the address that these 4 or 16 bytes represent in network byte order. */
   public static IpAddress of(byte[] bytes) {
     return switch (bytes.length) {
       case 4 -> new IpAddress(IpFamily.IPV4, 0, number(bytes, 0, 4));
@@ -76,7 +84,7 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
     return value;
   }
 
-  /** The address in network byte order: 4 bytes for IPv4, 16 for IPv6. */
+  /** Returns the address in network byte order: 4 bytes for IPv4, and 16 for IPv6. */
   public byte[] toBytes() {
     byte[] bytes = new byte[family.bits() / 8];
     for (int i = 0; i < bytes.length; i++) {
@@ -98,7 +106,10 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
     return family == IpFamily.IPV4;
   }
 
-  /** Whether this is an IPv6 link-local address, {@code fe80::/10} (RFC 4291, section 2.5.6). */
+  /**
+   * Returns whether this is an IPv6 link-local address, in {@code fe80::/10} (RFC 4291, section
+   * 2.5.6).
+   */
   public boolean isLinkLocal() {
     return family == IpFamily.IPV6 && high >>> 54 == 0xfe80 >>> 6;
   }
@@ -132,7 +143,10 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
     return Hashes.spread(31 * (31 * Long.hashCode(high) + Long.hashCode(low)) + family.bits());
   }
 
-  /** This is on a hot path, and the generated equals method of a record is slower. */
+  /**
+   * Compares the family and all bits. This method is written by hand because it is called very
+   * often, and the one that Java generates for a record is slower.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof IpAddress address
@@ -165,7 +179,10 @@ public record IpAddress(IpFamily family, long high, long low) implements Compara
     return (int) ((index < 4 ? high : low) >>> (48 - index % 4 * 16)) & 0xffff;
   }
 
-  /** Uses lower case, and "::" for the first longest run of two or more zero groups. */
+  /**
+   * Formats an IPv6 address according to RFC 5952: in lower case, and with "::" in place of the
+   * longest run of two or more zero groups. Of equally long runs, the first is replaced.
+   */
   private String rfc5952() {
     int runStart = -1;
     int runLength = 1;

@@ -23,7 +23,7 @@ public enum IpFamily {
     return this == IPV4 ? IPV6 : IPV4;
   }
 
-  /** The name that the Kubernetes API uses. */
+  /** Returns the family's name in the Kubernetes API, which is {@code IPv4} or {@code IPv6}. */
   @Override
   public String toString() {
     return kubernetesName;

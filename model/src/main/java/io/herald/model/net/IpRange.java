@@ -19,10 +19,11 @@ public record IpRange(IpAddress first, IpAddress last) implements Comparable<IpR
   }
 
   /**
-   * Parses a CIDR ({@code 192.168.10.0/24}, whose host bits are ignored) or a range ({@code
-   * 192.168.1.210-192.168.1.220}, blanks around the dash allowed).
+   * Parses a CIDR such as {@code 192.168.10.0/24}, or a range such as {@code
+   * 192.168.1.210-192.168.1.220}. The host bits of a CIDR are ignored, and spaces around the dash
+   * are allowed.
    *
-   * @throws IllegalArgumentException saying what is wrong with {@code text}
+   * @throws IllegalArgumentException if {@code text} is invalid, with a message that says why
    */
   public static IpRange parse(String text) {
     int dash = text.indexOf('-');
@@ -59,9 +60,9 @@ public record IpRange(IpAddress first, IpAddress last) implements Comparable<IpR
   }
 
   /**
-   * The addresses that both ranges have.
+   * Returns the range of the addresses that are in both ranges.
    *
-   * @throws IllegalArgumentException when there are none
+   * @throws IllegalArgumentException if the ranges do not overlap
    */
   public IpRange intersection(IpRange other) {
     return new IpRange(

@@ -5,13 +5,17 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A network interface of a node, as its speaker sees it.
+ * A network interface of a node, as the node's speaker reports it.
  *
- * @param arp whether it supports ARP: it has the BROADCAST flag and not NOARP
- * @param subnets its addresses with their prefix lengths, including link-local ones
- * @param unrouted the subnets to which the node has no route, and {@link #EVERYWHERE} if it has no
- *     default route; empty if unknown
- * @param memberMacs the MAC addresses of a bond's members, which some bonding modes send from
+ * @param index the kernel's interface index
+ * @param arp whether the interface supports ARP, which means that it has the flag BROADCAST and not
+ *     NOARP
+ * @param subnets the interface's addresses with their prefix lengths, including link-local
+ *     addresses
+ * @param unrouted those of the subnets to which the node has no route, plus a value of {@link
+ *     #EVERYWHERE} for each IP family in which it has no default route. The list is empty if the
+ *     routes are unknown
+ * @param memberMacs the MAC addresses of a bond's members, from which some bonding modes send
  */
 public record Link(
     String name,
@@ -23,7 +27,7 @@ public record Link(
     List<Cidr> unrouted,
     List<MacAddress> memberMacs) {
 
-  /** The destination of a default route, by family. */
+  /** The destination of the default route in each IP family: 0.0.0.0/0 and ::/0. */
   public static final Map<IpFamily, Cidr> EVERYWHERE =
       Map.of(
           IpFamily.IPV4, new Cidr(IpAddress.first(IpFamily.IPV4), 0),
@@ -47,8 +51,8 @@ public record Link(
   }
 
   /**
-   * Returns whether addresses of this family can be announced here. IPv4 needs ARP, and IPv6 needs
-   * a link-local address as the source of neighbor advertisements.
+   * Returns whether addresses of this family can be announced on this interface. IPv4 needs ARP,
+   * and IPv6 needs a link-local address as the source of neighbor advertisements.
    */
   public boolean supportsFamily(IpFamily family) {
     return family == IpFamily.IPV4

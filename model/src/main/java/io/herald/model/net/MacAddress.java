@@ -6,13 +6,13 @@ import java.util.regex.Pattern;
 /**
  * A 48-bit Ethernet hardware address.
  *
- * @param value the address in its low 48 bits, the first octet highest
+ * @param value the address in the low 48 bits, with its first octet as the most significant
  */
 public record MacAddress(long value) implements Comparable<MacAddress> {
 
   public static final MacAddress BROADCAST = new MacAddress(0xffff_ffff_ffffL);
 
-  /** {@code 00:00:00:00:00:00}, which means "unknown" in ARP. */
+  /** The address {@code 00:00:00:00:00:00}, which means "unknown" in ARP. */
   public static final MacAddress ZERO = new MacAddress(0);
 
   private static final HexFormat TEXT = HexFormat.ofDelimiter(":");
@@ -45,7 +45,7 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
     return new MacAddress(value);
   }
 
-  /** The six octets in transmission order. */
+  /** Returns the six octets in transmission order. */
   public byte[] toBytes() {
     byte[] bytes = new byte[6];
     for (int i = 0; i < 6; i++) {

@@ -11,11 +11,20 @@ public enum SpecialAddresses {
   MULTICAST(false, "means a group of hosts (multicast)", "224.0.0.0/4", "ff00::/8"),
   BROADCAST(false, "means every host (broadcast)", "255.255.255.255/32"),
   MAPPED(false, "stands for an IPv4 address and is on no network", "::ffff:0:0/96"),
-  /** Replies from such an address are not forwarded, so pods cannot be reached at it. */
+  /**
+   * IPv6 link-local addresses. Nodes do not forward replies from such an address, so pods cannot be
+   * reached at it.
+   */
   IPV6_LINK_LOCAL(false, "is link-local: nodes do not forward its traffic", "fe80::/10"),
-  /** Hosts choose these when no DHCP server answers. Linux forwards them. */
+  /**
+   * IPv4 link-local addresses, which hosts choose for themselves when no DHCP server answers. Linux
+   * forwards their packets, so clients on the same LAN can reach a Service at one.
+   */
   IPV4_LINK_LOCAL(true, "is link-local: routers do not forward its traffic", "169.254.0.0/16"),
-  /** These are reserved for examples, but isolated networks may use them. */
+  /**
+   * Addresses that are reserved for examples in documentation. Isolated networks may use them
+   * anyway, so a Service may have one.
+   */
   DOCUMENTATION(
       true,
       "is for examples in documentation: most routers do not forward its traffic",
@@ -24,7 +33,10 @@ public enum SpecialAddresses {
       "203.0.113.0/24",
       "2001:db8::/32",
       "3fff::/20"),
-  /** These are never assigned. Linux accepts them, but other systems do not. */
+  /**
+   * IPv4 addresses that IANA never assigns. Linux accepts them but other systems do not, so only
+   * some clients can reach a Service at one.
+   */
   RESERVED(true, "is reserved: many hosts refuse to talk to it", "0.0.0.0/8", "240.0.0.0/4");
 
   private final boolean usable;
@@ -39,7 +51,8 @@ public enum SpecialAddresses {
 
   private static IpRange range(String cidr) {
     if (cidr.startsWith("::ffff:")) {
-      // The parser would turn this into an IPv4 address.
+      // Build the range of IPv4-mapped addresses by hand, because IpRange.parse would convert its
+      // address to IPv4.
       return new IpRange(
           new IpAddress(IpFamily.IPV6, 0, 0xffff_0000_0000L),
           new IpAddress(IpFamily.IPV6, 0, 0xffff_ffff_ffffL));
@@ -62,7 +75,10 @@ public enum SpecialAddresses {
         .findFirst();
   }
 
-  /** Returns the parts of the range that a Service can use, in order. */
+  /**
+   * Returns the range without the addresses at which no client could reach a Service, such as
+   * loopback and multicast addresses. The remaining parts are in ascending order.
+   */
   public static List<IpRange> withoutUnusable(IpRange range) {
     List<IpRange> left = List.of(range);
     for (SpecialAddresses special : values()) {
@@ -73,12 +89,15 @@ public enum SpecialAddresses {
     return left;
   }
 
-  /** Whether at least some clients can reach a Service there. */
+  /** Returns whether at least some clients can reach a Service at an address of this kind. */
   public boolean isUsable() {
     return usable;
   }
 
-  /** Returns a description that completes a sentence about such an address. */
+  /**
+   * Returns the end of a sentence whose subject is an address of this kind, such as "means every
+   * host (broadcast)".
+   */
   public String meaning() {
     return meaning;
   }

@@ -1,7 +1,7 @@
 /**
- * Addresses as values: IPv4 and IPv6 addresses, ranges, subnets and hardware addresses. They are
- * immutable, ordered and printed as the Kubernetes API prints them (RFC 5952). Nothing here
- * resolves a name.
+ * Immutable values for IP addresses, ranges, subnets, MAC addresses and network interfaces, and
+ * hash functions for addresses and names. IP addresses are printed as the Kubernetes API prints
+ * them (RFC 5952). Nothing in this package resolves a host name.
  */
 @NullMarked
 package io.herald.model.net;

@@ -8,11 +8,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node's own rules need to know about an announced address.
+ * The data that the node rules need about one announced address, so that they can skip the pods of
+ * dead nodes, answer ping, use a virtual MAC address and send replies to a gateway. The allocator
+ * replicates a table of these entries to every speaker.
  *
- * @param pingSources the networks whose pings are answered. None contains another
- * @param ports the ports whose pods may be on other nodes
- * @param gateway where its replies are sent instead of by the node's routes
+ * @param virtualMac whether the address should be announced with a virtual MAC address, which moves
+ *     with it from node to node
+ * @param pingSources the client networks whose pings are answered. None of them contains another
+ * @param ports the Service ports whose connections may go to pods on other nodes
+ * @param gateway the router to which replies from the address are sent; empty if they follow the
+ *     node's routing table
  */
 public record ServedAddress(
     IpAddress address,
@@ -22,21 +27,30 @@ public record ServedAddress(
     Optional<IpAddress> gateway)
     implements AddressEntry {
 
-  /** Creates an entry without a gateway. */
+  /**
+   * Creates the entry for an address without a gateway, whose replies follow the node's routing
+   * table.
+   */
   public ServedAddress(
       IpAddress address, boolean virtualMac, List<Cidr> pingSources, List<Port> ports) {
     this(address, virtualMac, pingSources, ports, Optional.empty());
   }
 
   /**
-   * A port and its ready pods.
+   * A Service port and its ready pods.
    *
-   * @param selective whether kube-proxy treats clients or pods differently, as with source ranges,
-   *     session affinity or topology hints
-   * @param affinity whether a client must stay with one pod. Such a port is also selective
+   * @param selective whether kube-proxy does not treat all clients and pods alike, because the
+   *     Service has source ranges, session affinity or topology hints
+   * @param affinity whether the Service has session affinity, so that a client must stay with one
+   *     pod. Such a port is always selective
    */
   public record Port(ServicePort port, boolean selective, boolean affinity, List<Pod> pods) {}
 
-  /** A ready endpoint. Its node is empty if it is outside the cluster. */
+  /**
+   * A ready endpoint of a Service port.
+   *
+   * @param node the name of the endpoint's node, or an empty string if the endpoint is outside the
+   *     cluster
+   */
   public record Pod(IpAddress address, int port, String node) {}
 }

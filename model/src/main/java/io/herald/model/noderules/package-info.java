@@ -1,4 +1,8 @@
-/** The table from which speakers skip dead pods, answer ping and use virtual MAC addresses. */
+/**
+ * The values for those features of the node rules that do not depend on spreading: skipping the
+ * pods of dead nodes, answering ping, using virtual MAC addresses, and sending replies to a pool's
+ * gateway.
+ */
 @NullMarked
 package io.herald.model.noderules;
 

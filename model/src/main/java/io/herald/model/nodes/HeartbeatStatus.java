@@ -1,22 +1,31 @@
 package io.herald.model.nodes;
 
-/** The state of another node's speaker, judging only by its heartbeats (hellos). */
+/**
+ * The state of another node's speaker, judging only by its heartbeats. {@link NodeStatus} combines
+ * it with the results of other checks.
+ */
 public enum HeartbeatStatus {
   UNKNOWN,
   HEARD,
   LEAVING,
-  /** The hello comes from a different process than the one in the node's report. */
+  /**
+   * Heartbeats arrive, but from a different speaker process than the one that wrote the node's
+   * replicated {@code SpeakerReport}.
+   */
   RESTARTED,
-  /** No hello arrives, but the node's kernel accepts or refuses connections. */
+  /**
+   * The speaker's heartbeats have stopped, but its node's kernel still accepts or refuses
+   * connections.
+   */
   NO_PROCESS,
-  /** Neither a hello nor an answer of the node's kernel arrives. */
+  /** The speaker's heartbeats have stopped, and its node's kernel does not respond either. */
   SILENT;
 
   public boolean isHeard() {
     return this == HEARD || this == LEAVING || this == RESTARTED;
   }
 
-  /** Whether hellos used to arrive and have stopped. */
+  /** Returns whether heartbeats from the speaker arrived earlier and have stopped. */
   public boolean isMissed() {
     return this == NO_PROCESS || this == SILENT;
   }

@@ -1,24 +1,38 @@
 package io.herald.model.nodes;
 
-/** The state of another node, as the decision about a takeover sees it. */
+/**
+ * The state of another node, from which a standby decides whether to take over that node's
+ * addresses.
+ */
 public enum NodeStatus {
-  /** Its speaker's hello arrives. */
+  /** Heartbeats arrive from the node's speaker. */
   UP,
-  /** Its speaker is gone or hangs, but the node works. It keeps its addresses. */
+  /** The node's speaker has ended or hangs, but the node still works, so it keeps its addresses. */
   SPEAKER_DOWN,
-  /** The node is dead, unreachable, or fails a check while its speaker is down. */
+  /**
+   * The node is dead or unreachable, or it fails a health check while its speaker is down. Standbys
+   * take over its addresses.
+   */
   NODE_DOWN,
   /**
-   * The hello comes from a different process than the one in the plan. That process has not joined
-   * the cluster yet, and answers only for the addresses that it claims itself.
+   * The node's speaker has restarted: heartbeats arrive from a new process, which has not joined
+   * the Akka cluster yet. The plan does not show which addresses that process announces. Only the
+   * process's own claim messages do.
    */
   RESTARTED,
-  /** Its speaker has said that it is about to stop. */
+  /** The node's speaker has reported that it is about to stop. */
   LEAVING,
-  /** No hello has arrived yet: the speaker may be starting, or its hello may be blocked. */
+  /**
+   * No heartbeat has arrived from the node yet. Its speaker may be starting, or a firewall may
+   * block the heartbeats.
+   */
   UNKNOWN;
 
-  /** Whether its hello arrives. Then claims reach it too, whichever cluster it is in. */
+  /**
+   * Returns whether heartbeats arrive from the node's speaker. If so, claims (messages that a node
+   * announces an address) can reach that speaker through the heartbeat sockets, even if it is in
+   * another Akka cluster.
+   */
   public boolean isHeard() {
     return this == UP || this == RESTARTED || this == LEAVING;
   }

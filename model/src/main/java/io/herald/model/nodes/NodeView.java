@@ -14,15 +14,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The state of all other nodes at one moment, as one speaker sees it. Times are those of {@link
+ * The state of all other nodes at one moment, as one speaker sees it. Times are values of {@link
  * System#nanoTime}.
  *
- * @param watched the nodes whose hello is watched; failures of others are detected late or never
- * @param failures the failed check of each node that has one, this node included
- * @param speakerless the nodes that run no speaker. They can neither announce nor be members, so
- *     only {@link #speakerless(Predicate)} considers them
- * @param awaited the nodes that seem down but keep their addresses and pods for now, because this
- *     node may be the one that is cut off, or because takeovers are delayed
+ * @param nodes the state of each node that runs a speaker, by name
+ * @param watched the nodes whose heartbeats this speaker monitors closely. In a large cluster these
+ *     are only some, and this speaker detects the failure of another node late or never
+ * @param failures the failed health check of each node that fails one, including this node
+ * @param speakerless the nodes that run no speaker. They can neither announce addresses nor be
+ *     cluster members, so the only query that considers them is {@link #speakerless(Predicate)}
+ * @param awaited the nodes that seem to be down but keep their addresses and pods for the time
+ *     being, because this node may be the one that is cut off, or because the operator has
+ *     configured a takeover delay
  */
 public record NodeView(
     Map<String, Entry> nodes,
@@ -33,17 +36,22 @@ public record NodeView(
 
   public static final NodeView EMPTY = new NodeView(Map.of(), Set.of(), Map.of());
 
-  /** A node that is cut off loses all others within this time. */
+  /**
+   * Nodes that go down within this time of each other count as having failed together. If this node
+   * is cut off from the network, it sees all other nodes go down within this time.
+   */
   private static final Duration ISOLATION_WINDOW = Duration.ofSeconds(10);
 
   /**
-   * One node.
+   * The state of one other node, as this speaker sees it.
    *
-   * @param since when it got this status
-   * @param standIn whether its speaker is down and this speaker answers ARP and NDP for it
-   * @param kernelAnswered whether its hello has stopped although its kernel has answered, so that
-   *     this speaker has to check the node itself
-   * @param host its speaker's address; empty without a report
+   * @param since the value of {@link System#nanoTime} at which the node got this status
+   * @param standIn whether the node's speaker is down, and this speaker answers ARP and NDP for the
+   *     node as a stand-in
+   * @param kernelAnswered whether the node's heartbeats have stopped but its kernel has responded
+   *     to a probe. This speaker then has to check the node's health itself
+   * @param host the IP address of the node's speaker, or an empty string if that speaker has
+   *     published no report
    */
   public record Entry(
       NodeStatus status,
@@ -64,7 +72,7 @@ public record NodeView(
     awaited = Set.copyOf(awaited);
   }
 
-  /** Creates a view of the nodes that run a speaker. */
+  /** Creates a view in which every node runs a speaker, and no takeover is being delayed. */
   public NodeView(
       Map<String, Entry> nodes, Set<String> watched, Map<String, NodeFailure> failures) {
     this(nodes, watched, failures, Map.of(), Set.of());
@@ -74,7 +82,7 @@ public record NodeView(
     return new NodeView(nodes, watched, failures, next, awaited);
   }
 
-  /** Returns the sorted names of the matching nodes without a speaker. */
+  /** Returns the sorted names of the nodes that run no speaker and match the predicate. */
   public Set<String> speakerless(Predicate<SpeakerlessNode> wanted) {
     return speakerless.keySet().stream()
         .filter(node -> wanted.test(speakerless.get(node)))
@@ -89,13 +97,13 @@ public record NodeView(
     return entry(node).status();
   }
 
-  /** Whether a node fails a check that affects this address. */
+  /** Returns whether a node fails a health check for the IP family of this address. */
   public boolean fails(String node, IpAddress address) {
     NodeFailure failure = failures.get(node);
     return failure != null && failure.affects(address);
   }
 
-  /** The nodes that are dead or unreachable. */
+  /** Returns the names of the nodes whose status is {@link NodeStatus#NODE_DOWN}. */
   public Set<String> down() {
     return names(entry -> entry.status() == NodeStatus.NODE_DOWN);
   }
@@ -106,14 +114,21 @@ public record NodeView(
         .collect(Collectors.toSet());
   }
 
-  /** Returns the hosts whose hello has stopped. A renamed node has two entries for one host. */
+  /**
+   * Returns the IP addresses of the speakers whose heartbeats have stopped. A node that was renamed
+   * is in the view under both names, so its address is left out if heartbeats arrive under either
+   * name.
+   */
   public Set<String> silentHosts() {
     Set<String> silent = hosts(HeartbeatStatus::isMissed);
     silent.removeAll(hosts(HeartbeatStatus::isHeard));
     return silent;
   }
 
-  /** Returns the hosts from which the process that joined the cluster sends no more hellos. */
+  /**
+   * Returns the IP addresses of the cluster members whose speaker process is gone: its heartbeats
+   * have stopped, or they come from a new process that has not joined the cluster yet.
+   */
   public Set<String> lostHosts() {
     Set<String> lost = silentHosts();
     lost.addAll(hosts(HeartbeatStatus.RESTARTED::equals));
@@ -129,8 +144,9 @@ public record NodeView(
   }
 
   /**
-   * Returns the time at which most watched nodes, and at least two, went down together, if they
-   * did. Then this node is more likely the one that is cut off. Earlier failures do not count.
+   * Returns the time at which this node was probably cut off from the network, if it was. That is
+   * assumed if at least two of the nodes whose heartbeats it monitors went down within 10 s, and
+   * they outnumber those that are not down. Nodes that went down earlier do not count.
    */
   public Optional<Long> isolatedSince() {
     List<Long> deaths =

@@ -4,23 +4,28 @@ import io.herald.model.net.IpAddress;
 import java.time.Duration;
 
 /**
- * A node that runs no speaker. It sends no hellos, so speakers probe it.
+ * The state of a node that runs no speaker. Such a node sends no heartbeats, so speakers probe it
+ * by TCP to find out whether it is alive.
  *
- * @param since when it first answered or first missed a probe, whichever it has done since
- * @param watched whether this speaker keeps probing it; otherwise the status may be outdated
+ * @param since the value of {@link System#nanoTime} at which the current run of answered or of
+ *     missed probes began
+ * @param watched whether this speaker keeps probing the node. If not, the status may be outdated
  */
 public record SpeakerlessNode(IpAddress address, Status status, long since, boolean watched) {
-  /** The result of this speaker's probes. */
+  /** The result of this speaker's TCP probes of a node that runs no speaker. */
   public enum Status {
     UNTRIED,
     NEVER_REACHED,
     ANSWERS,
-    /** A single lost packet must not start a vote. */
+    /**
+     * The node answered earlier, but missed the latest probe. It does not count as silent yet,
+     * because a single lost packet must not start a vote on whether the node is dead.
+     */
     MISSED_ONCE,
     SILENT
   }
 
-  /** Returns this node's state after a probe. */
+  /** Returns the node's state after one more probe, which it has answered or missed. */
   public SpeakerlessNode afterProbe(boolean answered, long now) {
     Status next = answered ? Status.ANSWERS : afterMiss();
     boolean unchanged = next == status || next == Status.SILENT;
@@ -43,7 +48,7 @@ public record SpeakerlessNode(IpAddress address, Status status, long since, bool
     return status != Status.UNTRIED;
   }
 
-  /** Whether it has ever answered this speaker. */
+  /** Returns whether the node has ever answered a probe from this speaker. */
   public boolean wasReached() {
     return wasTried() && status != Status.NEVER_REACHED;
   }
@@ -56,7 +61,10 @@ public record SpeakerlessNode(IpAddress address, Status status, long since, bool
     return status == Status.SILENT;
   }
 
-  /** Whether it was reached, and had not been silent for this long at the time {@code at}. */
+  /**
+   * Returns whether the node was recently alive at the moment {@code at}: it has answered a probe
+   * at some point, and it either is not silent or has been silent for less than {@code time}.
+   */
   public boolean answeredWithin(Duration time, long at) {
     return wasReached() && (!isSilent() || at - since < time.toNanos());
   }

@@ -1,6 +1,6 @@
 /**
- * One speaker's view of the other nodes, and the feed that distributes it. The announcer module's
- * {@code NodeStates} derives the view.
+ * The state of the other nodes as one speaker sees it, and the allocator's summary of the cluster's
+ * Node objects. The module {@code health} derives the state from heartbeats and probes.
  */
 @NullMarked
 package io.herald.model.nodes;

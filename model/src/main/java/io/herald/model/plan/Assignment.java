@@ -9,14 +9,15 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The owner and the standbys of one address.
+ * The plan's entry for one address, which names its owner and its standbys.
  *
- * @param services the Services that share it, at least one
- * @param candidates the owner, then the standbys in their order; empty if no node may announce it
- * @param epoch grows with each change of the owner. If two nodes announce the address, the one with
- *     the lower epoch stops
- * @param retiring whether the owner is being drained: it keeps the clients that have cached its MAC
- *     address, and the first standby answers new requests
+ * @param services the Services that share the address, at least one
+ * @param candidates the owner, followed by the standbys in the order in which they take over; empty
+ *     if no node may announce the address
+ * @param epoch a number that grows with each change of the owner. If two nodes announce the
+ *     address, the one with the lower epoch stops
+ * @param retiring whether the owner is being drained. It then keeps the clients that have cached
+ *     its MAC address, while the first standby answers the ARP and NDP requests of new clients
  */
 public record Assignment(
     IpAddress address,
@@ -26,8 +27,9 @@ public record Assignment(
     boolean retiring) {
 
   /**
-   * The epoch of the very first announcement of an address. The address is new to the LAN, so
-   * another host that already uses it keeps it. With any later epoch the address is in use.
+   * The epoch of an address that has never been announced before. If the owner finds that another
+   * host on the LAN already uses such an address, it leaves the address to that host. An address
+   * with a later epoch is already in use by clients, so the owner defends it.
    */
   public static final long FIRST_EPOCH = 1;
 
@@ -40,7 +42,7 @@ public record Assignment(
     candidates = candidates.stream().map(Candidate::shared).toList();
   }
 
-  /** Creates an assignment whose owner is not retiring. */
+  /** Creates an assignment whose owner is not being drained. */
   public Assignment(
       IpAddress address, SortedSet<ServiceKey> services, List<Candidate> candidates, long epoch) {
     this(address, services, candidates, epoch, false);
@@ -50,12 +52,19 @@ public record Assignment(
     return now == retiring ? this : new Assignment(address, services, candidates, epoch, now);
   }
 
-  /** Returns the canonical instance that is equal to this one. */
+  /**
+   * Returns the interned instance that is equal to this assignment, so that several copies of the
+   * plan share their memory.
+   */
   Assignment shared() {
     return SHARED.of(this);
   }
 
-  /** Truncates the Services so that their names fit into this many characters, but keeps one. */
+  /**
+   * Returns a copy that lists only the first Services, as many as have namespaces and names of at
+   * most this total length. At least one Service is kept. This limits the size of messages if
+   * thousands of Services share the address.
+   */
   public Assignment withFirstServices(int characters) {
     SortedSet<ServiceKey> first = new TreeSet<>();
     int left = characters;
@@ -69,7 +78,7 @@ public record Assignment(
     return new Assignment(address, first, candidates, epoch, retiring);
   }
 
-  /** The node that announces the address, if any may. */
+  /** Returns the node that announces the address, or empty if no node may announce it. */
   public Optional<Candidate> owner() {
     return candidates.isEmpty() ? Optional.empty() : Optional.of(candidates.get(0));
   }
@@ -78,7 +87,7 @@ public record Assignment(
     return !candidates.isEmpty() && candidates.get(0).node().equals(node);
   }
 
-  /** Returns the node's entry if it is the owner or a standby. */
+  /** Returns the named node with its interfaces, if it is the owner or a standby of the address. */
   public Optional<Candidate> candidate(String node) {
     for (Candidate candidate : candidates) {
       if (candidate.node().equals(node)) {
@@ -88,7 +97,10 @@ public record Assignment(
     return Optional.empty();
   }
 
-  /** Returns the node that answers new requests while the owner is retiring. */
+  /**
+   * Returns the first standby if the owner is being drained, and otherwise empty. That standby
+   * answers the ARP and NDP requests of new clients during the drain.
+   */
   public Optional<Candidate> successor() {
     return retiring && candidates.size() > 1 ? Optional.of(candidates.get(1)) : Optional.empty();
   }

@@ -5,13 +5,18 @@ import java.util.Map;
 import java.util.WeakHashMap;
 
 /**
- * Keeps one instance for all equal objects while it is referenced. The allocator's speaker reads
- * its own plan back twice, and copies of thousands of addresses would fill its memory. Thread-safe.
+ * Maps equal objects to a single instance, as {@link String#intern} does, for as long as that
+ * instance is referenced elsewhere. The speaker that runs the allocator also reads its own plan
+ * back from replication twice, and three copies of thousands of assignments would fill its memory.
+ * Thread-safe.
  */
 final class Interner<T> {
   private final Map<T, WeakReference<T>> instances = new WeakHashMap<>();
 
-  /** Returns the canonical instance, which is {@code value} if there is none yet. */
+  /**
+   * Returns the interned instance that is equal to {@code value}. If there is none yet, {@code
+   * value} becomes that instance.
+   */
   synchronized T of(T value) {
     WeakReference<T> reference = instances.get(value);
     T first = reference == null ? null : reference.get();

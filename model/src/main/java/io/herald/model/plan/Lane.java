@@ -1,10 +1,11 @@
 package io.herald.model.plan;
 
 /**
- * A lane is the Akka shard of one speaker process: its announcers are the entities in it. The uid
- * makes a restarted speaker a new lane.
+ * The ID of a speaker's membership in the Akka cluster. It is also the ID of the shard that holds
+ * that speaker's announcers. The ID contains the UID of the actor system, so a speaker gets a new
+ * one whenever it restarts or rejoins.
  *
- * @param id {@code host:port#uid} of the cluster member
+ * @param id the text {@code host:port#uid}, such as {@code 192.168.1.13:7946#42}
  */
 public record Lane(String id) implements Comparable<Lane> {
 
@@ -12,7 +13,7 @@ public record Lane(String id) implements Comparable<Lane> {
     return id.substring(0, id.lastIndexOf('#'));
   }
 
-  /** The host of the cluster member: an address literal, without brackets. */
+  /** Returns the IP address of the cluster member, without the brackets around an IPv6 address. */
   public String host() {
     String host = id.substring(0, id.lastIndexOf(':'));
     return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;

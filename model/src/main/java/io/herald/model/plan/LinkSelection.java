@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /**
  * The interfaces of a node on which an address is announced.
  *
- * @param all whether it means every usable interface; then {@code names} is empty
+ * @param all whether every usable interface is selected. If so, {@code names} is empty
  */
 public record LinkSelection(boolean all, SortedSet<String> names) {
 
@@ -35,8 +35,11 @@ public record LinkSelection(boolean all, SortedSet<String> names) {
   }
 
   /**
-   * Narrows several named interfaces to those with the address in their subnet, if there are any.
-   * Most clients are there, so the others cannot replace them.
+   * Returns those of the selected interfaces whose subnet contains the address. Most clients are in
+   * that subnet, so the other interfaces are no substitute for these. The selection is returned
+   * unchanged if it names fewer than two interfaces, or none in that subnet.
+   *
+   * @param links the node's interfaces
    */
   public LinkSelection primary(List<Link> links, IpAddress address) {
     if (names.size() < 2) {

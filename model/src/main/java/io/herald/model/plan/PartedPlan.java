@@ -10,16 +10,19 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A {@link Plan} that is split by address for replication. Each part fits into one message, however
- * many addresses there are, and a change rewrites only the parts that it affects.
+ * A {@link Plan} that is divided for replication into parts, by the hash of each address, and a
+ * head that lists the parts' versions. Each part fits into one message, however many addresses
+ * there are, and a change rewrites only the head and the parts that it affects.
  */
 public record PartedPlan(Head head, List<Part> parts) {
 
   /**
-   * The table of contents. A plan is complete with its head and each part in the listed version or
-   * a newer one.
+   * The table of contents of a plan that is replicated in several parts. A speaker can use the plan
+   * once it has this head, and every part in the listed version or a newer one.
    *
-   * @param singlePart the part, if there is just one, so that most plans need a single message
+   * @param parts the minimum version of each part, in the order of the parts
+   * @param singlePart the plan's only part, if it has just one. A small plan thus needs a single
+   *     message
    */
   public record Head(
       PlanVersion version,
@@ -36,11 +39,11 @@ public record PartedPlan(Head head, List<Part> parts) {
   }
 
   /**
-   * Some addresses of a plan.
+   * One separately replicated part of a plan, which holds the assignments of some of the addresses.
    *
-   * @param version the version of the plan that last changed them
-   * @param count the number of parts of that plan
-   * @param assignments sorted by address
+   * @param version the version of the plan that last changed this part
+   * @param count the number of parts into which that plan was divided
+   * @param assignments the assignments, sorted by address
    */
   public record Part(PlanVersion version, int count, List<Assignment> assignments) {
 
@@ -48,18 +51,25 @@ public record PartedPlan(Head head, List<Part> parts) {
       assignments = List.copyOf(assignments);
     }
 
-    /** Returns a copy with {@linkplain Assignment#shared canonical} assignments. */
+    /**
+     * Returns a copy of this part whose assignments are {@linkplain Assignment#shared interned},
+     * which saves memory.
+     */
     Part shared() {
       return new Part(version, count, assignments.stream().map(Assignment::shared).toList());
     }
   }
 
-  /** Limits the average part to about 10 KB, a tenth of the maximum message size. */
+  /**
+   * The maximum average number of addresses in one part of the plan. It keeps a part at about 10
+   * KB, which is a tenth of the maximum message size.
+   */
   static final int MAX_ASSIGNMENTS = 256;
 
   /**
-   * The maximum total length of the Service names in a part. Thousands of Services may share one
-   * address, and an oversized message would block every later plan.
+   * The maximum total length of the Service names in one part of the plan. Thousands of Services
+   * may share one address, and a part that is too large for a message would keep every later plan
+   * from reaching the speakers.
    */
   static final int MAX_NAME_CHARACTERS = 120_000;
 
@@ -68,10 +78,11 @@ public record PartedPlan(Head head, List<Part> parts) {
   }
 
   /**
-   * Splits a plan.
+   * Divides a plan into a head and parts for replication.
    *
-   * @param before the last plan that this term published; unchanged parts keep their versions.
-   *     Without it every part is new, and overrides late writes of an earlier term
+   * @param before the plan that this allocator published last. Parts that have not changed since
+   *     then keep their versions, and so need not be sent. If it is empty, every part gets the new
+   *     version, which also overrides any late writes of the previous allocator
    */
   public static PartedPlan of(Plan plan, Optional<PartedPlan> before) {
     int count = count(plan.assignments().size(), before.map(last -> last.parts.size()).orElse(1));
@@ -101,7 +112,11 @@ public record PartedPlan(Head head, List<Part> parts) {
     return new PartedPlan(head, parts);
   }
 
-  /** Drops Service names if they are too long in total. Speakers only display them. */
+  /**
+   * Returns the assignments of one part, with only the first Services of each address if the
+   * Service names are too long for one message. That is harmless, because speakers only display
+   * these names.
+   */
   private static List<Assignment> withTruncatedNames(List<Assignment> part) {
     int all = part.stream().mapToInt(assignment -> lengthOf(assignment.services())).sum();
     int max = MAX_NAME_CHARACTERS / Math.max(1, part.size());
@@ -118,7 +133,11 @@ public record PartedPlan(Head head, List<Part> parts) {
     return service.namespace().length() + service.name().length();
   }
 
-  /** Returns the number of parts: a power of two that rarely changes, as that rewrites them all. */
+  /**
+   * Returns the number of parts into which a plan with this many assignments is divided, which is a
+   * power of two. The previous number, {@code before}, is kept until the parts are overfull or less
+   * than a quarter full, because changing it rewrites every part.
+   */
   private static int count(int assignments, int before) {
     int count = before;
     while (assignments > count * MAX_ASSIGNMENTS) {
@@ -130,7 +149,10 @@ public record PartedPlan(Head head, List<Part> parts) {
     return count;
   }
 
-  /** The numbers of the parts that are new with this plan and not in its head. */
+  /**
+   * Returns the indexes of the parts that changed in this version of the plan, and so have to be
+   * sent. The list is empty if the plan has only one part, because the head then contains it.
+   */
   public List<Integer> changed() {
     return head.singlePart().isPresent()
         ? List.of()

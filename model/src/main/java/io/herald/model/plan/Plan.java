@@ -12,10 +12,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The allocator's placement of all addresses: which node announces each, and its standbys.
+ * The allocator's assignment of every layer 2 address to an owner and standbys. Every speaker has a
+ * copy.
  *
- * @param pools every range of the configured pools; speakers capture packets for these
- * @param probeTargets a few Service ports for the forwarding check
+ * @param pools the ranges of all configured pools. Speakers capture the ARP and NDP packets for
+ *     these ranges
+ * @param probeTargets a few Service ports that the forwarding check probes
  */
 public record Plan(
     PlanVersion version,
@@ -31,7 +33,7 @@ public record Plan(
     probeTargets = List.copyOf(probeTargets);
   }
 
-  /** A plan without probe targets. */
+  /** Creates a plan without targets for the forwarding check. */
   public Plan(
       PlanVersion version, SortedMap<IpAddress, Assignment> assignments, List<IpRange> pools) {
     this(version, assignments, pools, List.of());
@@ -49,8 +51,9 @@ public record Plan(
   }
 
   /**
-   * Returns a copy that reuses the equal assignments of an earlier plan. Most are equal, and
-   * comparing thousands of them is then a fast identity check.
+   * Returns an equal plan that reuses the {@link Assignment} objects of an earlier plan wherever
+   * they are equal. Most assignments do not change from one plan to the next, and comparing
+   * thousands of them is then a fast identity check.
    */
   public Plan sharing(Plan earlier) {
     TreeMap<IpAddress, Assignment> shared = new TreeMap<>(assignments);
@@ -66,7 +69,7 @@ public record Plan(
     return Optional.ofNullable(assignments.get(address));
   }
 
-  /** The nodes that announce an address or stand by for one. */
+  /** Returns the names of all nodes that are the owner or a standby of some address. */
   public Set<String> nodes() {
     return assignments.values().stream()
         .flatMap(assignment -> assignment.candidates().stream())
@@ -74,7 +77,7 @@ public record Plan(
         .collect(Collectors.toSet());
   }
 
-  /** Whether both plans are equal except for their versions. */
+  /** Returns whether both plans are equal except for their versions. */
   public boolean sameContent(Plan other) {
     return assignments.equals(other.assignments)
         && pools.equals(other.pools)

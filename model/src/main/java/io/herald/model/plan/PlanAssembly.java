@@ -12,8 +12,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reassembles a {@link PartedPlan}. The head and the parts arrive in any order, and some never do:
- * a plan whose parts are replaced before all have arrived is skipped. Not thread-safe.
+ * Reassembles a plan from the head and the parts of a {@link PartedPlan}. These arrive in any
+ * order, and some never arrive: if a newer plan replaces the head before all parts are there, the
+ * older plan is skipped. Not thread-safe.
  */
 public final class PlanAssembly {
   private final Map<Integer, Part> parts = new HashMap<>();
@@ -28,7 +29,10 @@ public final class PlanAssembly {
     parts.put(number, part.shared());
   }
 
-  /** The numbers of the parts that the newest plan still lacks; none without a head. */
+  /**
+   * Returns the indexes of the plan's parts that have not arrived in the version that the plan's
+   * head requires. The list is empty as long as no head has arrived.
+   */
   public List<Integer> missing() {
     return head == null
         ? List.of()
@@ -43,7 +47,7 @@ public final class PlanAssembly {
         && !head.parts().get(number).isAfter(part.version());
   }
 
-  /** The newest plan, if it is newer than {@code known} and complete. */
+  /** Returns the newest plan, if it is newer than {@code known} and all its parts have arrived. */
   public Optional<Plan> planAfter(PlanVersion known) {
     if (head == null || !head.version().isAfter(known) || !missing().isEmpty()) {
       return Optional.empty();
@@ -53,8 +57,9 @@ public final class PlanAssembly {
   }
 
   /**
-   * Returns the newest plan even if it is incomplete, with the last known assignments for missing
-   * parts. An allocator needs this if its predecessor died while writing a plan.
+   * Returns the newest plan if it is newer than {@code known}, even if some of its parts have not
+   * arrived. Their last known assignments are used instead. An allocator needs this if its
+   * predecessor died while writing a plan.
    */
   public Optional<Plan> partialAfter(PlanVersion known) {
     return Optional.ofNullable(head)

@@ -4,12 +4,14 @@ import java.util.Comparator;
 import java.util.Random;
 
 /**
- * Orders each {@link Plan} without a clock: by the term (period of holding the Lease) of the
- * allocator that made it, then by its number within that term. An allocator without the Lease
- * continues the term of the plan that it found.
+ * The version of a {@link Plan}, which orders plans without a clock. Versions are compared by term,
+ * and then by sequence number. A term is one allocator's period of holding the Lease. An allocator
+ * that plans without the Lease continues the term of the plan that it found. The allocator's other
+ * replicated data is versioned in the same way.
  *
- * @param term the fencing token of the allocator's Lease; grows with each new holder
- * @param sequence grows with each plan of a term, from 1
+ * @param term the number of the term, which grows with each new holder of the Lease and so acts as
+ *     a fencing token
+ * @param sequence a number that starts at 1 in each term, and grows with each plan
  */
 public record PlanVersion(long term, long sequence) implements Comparable<PlanVersion> {
 
@@ -18,7 +20,10 @@ public record PlanVersion(long term, long sequence) implements Comparable<PlanVe
   private static final Comparator<PlanVersion> ORDER =
       Comparator.comparingLong(PlanVersion::term).thenComparingLong(PlanVersion::sequence);
 
-  /** Both numbers have to fit into the 64-bit timestamp of a register. */
+  /**
+   * The upper limit for both numbers of a version. They have to fit together into the 64-bit
+   * timestamp of the Akka {@code LWWRegister} that replicates the plan.
+   */
   private static final long MAX_NUMBER = 1L << 30;
 
   public static final long LAST_TERM = MAX_NUMBER;
@@ -32,7 +37,10 @@ public record PlanVersion(long term, long sequence) implements Comparable<PlanVe
     }
   }
 
-  /** Returns the next version, which is in the same term unless the sequence overflows. */
+  /**
+   * Returns the version with the next sequence number. If the sequence number is at its limit, the
+   * result is the first version of the next term.
+   */
   public PlanVersion next() {
     return sequence < MAX_NUMBER
         ? new PlanVersion(term, sequence + 1)
@@ -40,10 +48,12 @@ public record PlanVersion(long term, long sequence) implements Comparable<PlanVe
   }
 
   /**
-   * Returns a later version for an allocator that continues another one's term. Speakers ignore a
-   * second plan with the same version, and two allocators without the Lease may continue the same
-   * plan. The random gap keeps their versions apart, and above those that the previous allocator
-   * published last.
+   * Returns a version whose sequence number is higher by a random amount between 1,000 and 100,000.
+   * An allocator without the Lease uses this for its first plan.
+   *
+   * <p>Two such allocators may continue from the same plan, and speakers ignore a second plan with
+   * the same version. The random gap keeps their versions apart. It also puts them above any
+   * versions that the previous allocator published at the last moment.
    */
   public PlanVersion nextAfterGap(Random random) {
     long skipped = sequence + MIN_GAP + random.nextInt(MAX_GAP - MIN_GAP);

@@ -6,11 +6,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A TCP port of a Service that speakers probe through each other's nodes.
+ * A TCP port of a Service to which the forwarding check sends probes through other nodes.
  *
- * @param nodes the nodes that forward it under policy Local; empty if every node does
- * @param apiServer whether it is the Service {@code default/kubernetes}. No tenant controls that
- *     one, so it alone can fail a node
+ * @param nodes the nodes that forward the port if the Service has {@code externalTrafficPolicy:
+ *     Local}; empty if every node forwards it
+ * @param apiServer whether the Service is {@code default/kubernetes}. Only this Service can make a
+ *     node fail the check, because users of the cluster could break any other
  */
 public record ProbeTarget(IpAddress address, int port, Set<String> nodes, boolean apiServer) {
 
@@ -18,7 +19,7 @@ public record ProbeTarget(IpAddress address, int port, Set<String> nodes, boolea
     nodes = Collections.unmodifiableSortedSet(new TreeSet<>(nodes));
   }
 
-  /** Creates the target for a tenant's Service. */
+  /** Creates the target for any Service other than {@code default/kubernetes}. */
   public ProbeTarget(IpAddress address, int port, Set<String> nodes) {
     this(address, port, nodes, false);
   }

@@ -10,28 +10,36 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Something that an operator should know of. The part that notices it chooses the code, and
- * docs/troubleshooting.md explains each.
+ * A problem that Herald reports to operators. The component that detects a problem chooses its
+ * code, and docs/troubleshooting.md explains every code. The names of the record's components are
+ * the JSON field names.
  *
- * @param code one word for the kind of problem
- * @param subject a node's name, an object with its kind, or {@link #CLUSTER}
+ * @param code a word that identifies the kind of problem, such as {@code WritesRefused}
+ * @param subject what has the problem: a node's name, an object with its kind, or {@link #CLUSTER}
+ * @param fix what the operator can do; may be empty
  */
 public record Problem(String code, Severity severity, String subject, String message, String fix) {
 
   public static final String CLUSTER = "cluster";
 
-  /** More problems of one kind are counted, but not listed. */
+  /**
+   * The maximum number of problems with the same code and severity that {@link #summarize} lists.
+   * Any further ones are only counted.
+   */
   private static final int MAX_LISTED = 25;
 
-  /** The severities, the worst first. One that this release does not know reads as the first. */
+  /**
+   * How serious a problem is, with the worst first. When JSON from another release is read, an
+   * unknown severity becomes {@link #ERROR}, because that is the first constant.
+   */
   public enum Severity {
-    /** Clients are affected, or would be by the next failure. */
+    /** The problem affects clients, or will do so after the next failure. */
     @SerializedName("error")
     ERROR,
     /** Something is broken, and Herald works around it. */
     @SerializedName("degraded")
     DEGRADED,
-    /** It can be intended, or ends by itself. */
+    /** The situation may be intended, or ends without any action by the operator. */
     @SerializedName("warning")
     WARNING;
 
@@ -53,7 +61,10 @@ public record Problem(String code, Severity severity, String subject, String mes
     return new Problem(code, Severity.WARNING, subject, message, fix);
   }
 
-  /** Returns this problem, but only as a warning if it is expected. */
+  /**
+   * Returns a copy with the severity {@code WARNING} if {@code expected} is true, and otherwise
+   * this problem.
+   */
   public Problem warningIf(boolean expected) {
     return expected ? warning(code, subject, message, fix) : this;
   }
@@ -68,8 +79,9 @@ public record Problem(String code, Severity severity, String subject, String mes
   }
 
   /**
-   * Returns the problems with the worst first, and replaces the end of a long run of one kind by
-   * its number.
+   * Returns the problems sorted by severity, with the worst first, and then by code and subject. If
+   * more than 25 have the same severity and code, the rest of those are replaced by one entry that
+   * gives their number.
    */
   public static List<Problem> summarize(Collection<Problem> all) {
     Map<Problem, List<Problem>> byKind =

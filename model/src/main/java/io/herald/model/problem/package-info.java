@@ -1,4 +1,7 @@
-/** What is wrong, in the one form that the commands, the page and the metrics show. */
+/**
+ * The common form in which Herald reports problems to operators: in its commands, on its status
+ * page and in its metrics.
+ */
 @NullMarked
 package io.herald.model.problem;
 

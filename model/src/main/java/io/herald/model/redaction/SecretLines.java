@@ -6,23 +6,38 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces the value after each {@link SecretName}, and drops the lines that continue it. */
+/**
+ * Redacts a text line by line. It replaces the value after each {@link SecretName}, such as {@code
+ * password}. If that value spans several lines, it drops the further lines.
+ */
 final class SecretLines {
 
-  /** Matches a reference to an object, which is not secret. */
+  /**
+   * Matches a value that only names a Kubernetes object, such as the {@code {"name": "bgp"}} after
+   * {@code passwordSecret}. Such a value is not redacted.
+   */
   private static final Pattern REFERENCE =
       Pattern.compile("[{][\"\\\\]*+name[\"\\\\]*+ ?[:=] ?[\"\\\\]*+[\\w./-]++[\"\\\\]*+}");
 
-  /** Matches a quote, with the backslashes that it has inside another string. */
+  /**
+   * Matches a quotation mark, including the backslashes that escape it if the text is nested in
+   * another string, as with JSON within JSON.
+   */
   private static final Pattern QUOTE = Pattern.compile("\\\\*+([\"'])");
 
-  /** A value that goes on after its first line. */
+  /** Describes where a secret value ends that continues beyond its first line. */
   private sealed interface Continuation {}
 
-  /** A quoted string or a private key, which ends with a line that has the delimiter. */
+  /**
+   * A secret that continues up to and including the line that contains the delimiter. This is a
+   * quoted string or a PEM private key.
+   */
   private record Until(String delimiter) implements Continuation {}
 
-  /** A YAML value, which has the lines that are indented more deeply than its key. */
+  /**
+   * A secret YAML value, which continues on all lines that are indented more deeply than its key.
+   * If it may be a list, it also includes list items at the key's own indentation.
+   */
   private record Indented(int keyIndentation, boolean mayBeList) implements Continuation {
     boolean includes(String line) {
       int depth = (int) line.chars().takeWhile(c -> c == ' ' || c == '\t').count();
@@ -74,7 +89,10 @@ final class SecretLines {
     out.append(line, done, line.length());
   }
 
-  /** Writes the replacement for the value, and returns the position after the value. */
+  /**
+   * Appends the replacement for the secret that begins at index {@code value} of the line, and
+   * returns the index after the secret.
+   */
   private int redactValue(SecretName name, int value) {
     String line = name.line();
     Matcher reference = REFERENCE.matcher(line).region(value, line.length());
@@ -99,7 +117,10 @@ final class SecretLines {
     return line.length();
   }
 
-  /** Returns the position after the closing quotes, if they are on this line. */
+  /**
+   * Returns the index after the quotation mark that closes a quoted value, if the value ends on
+   * this line.
+   */
   private static OptionalInt endOfQuotation(String line, int from, String quotes) {
     String behind = quotes.length() > 1 ? " \t,;}])&\\\"" : " \t,;}])&";
     for (int i = line.indexOf(quotes, from); i >= 0; i = line.indexOf(quotes, i + 1)) {

@@ -7,10 +7,16 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A word in a line that may be the name of a secret, such as {@code bgp-password}. */
+/**
+ * The position of a word that may be the name of a secret, such as {@code bgp-password}, in a line
+ * of text.
+ */
 record SecretName(String line, int start, int end) {
 
-  /** Matches the keywords in the names of secret values. */
+  /**
+   * Matches the keywords, such as "password" or "token", which suggest that a name is followed by a
+   * secret value.
+   */
   private static final Pattern KEYWORD =
       Pattern.compile(
           "(?i)pass(?:wor[dt]|wd|phrase|code|(?![a-z]))|(?<![a-z])(?:pwd|psk|md5)(?![a-z0-9])"
@@ -18,23 +24,38 @@ record SecretName(String line, int start, int end) {
               + "|(?:api|access|private|shared|mesh|auth|authentication|encryption|digest)[-_.]?key"
               + "|-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----");
 
-  /** Every keyword contains one of these. Most log lines have none, and skip the regex. */
+  /**
+   * Substrings of which every match of {@link #KEYWORD} contains one. Most log lines contain none,
+   * so checking for these first avoids running the slower regular expression.
+   */
   private static final List<String> KEYWORD_STEMS =
       List.of(
           "pass", "pwd", "psk", "md5", "secret", "token", "credential", "authori", "bearer", "key");
 
-  /** These keywords also occur in prose, so what follows must look like a secret. */
+  /**
+   * Matches the keywords that are also common in ordinary sentences, such as "secret" and "token".
+   * If only a space follows such a word, the next word is redacted only if it looks like a secret.
+   */
   private static final Pattern IN_PROSE =
       Pattern.compile("(?i)secret|token|credential|authori|pass(?![a-z])");
 
-  /** Matches what looks like a secret: {@code 5 $1$x}, or a mix of letters and digits. */
+  /**
+   * Matches the start of text that looks like a secret: a password with its encryption type, as in
+   * a router's {@code 5 $1$x}, or at least 12 characters that mix letters and digits.
+   */
   private static final Pattern VALUE =
       Pattern.compile("\\d{1,2} \\S|(?=[^\\s\\d]*+\\d)(?=[^\\sA-Za-z]*+[A-Za-z])[\\w.+/=$-]{12}");
 
-  /** No secret begins with these words, which continue a sentence about a password. */
+  /**
+   * Words that show that a line is a sentence about a secret, as in "the password is not valid".
+   * Text that begins with them is not redacted.
+   */
   private static final List<String> PREDICATES = List.of("is not ", "cannot be ");
 
-  /** Matches what stands between a name and its value, which may be URL- or JSON-encoded. */
+  /**
+   * Matches the separator between a secret's name and its value, such as a colon or an equals sign.
+   * The separator may be URL-encoded or JSON-encoded.
+   */
   private static final Pattern SEPARATOR =
       Pattern.compile("(?i)[\"'\\\\ \\t]*+(?:=>|:=|[:=]|%3[da]|u003[da])");
 
@@ -46,7 +67,10 @@ record SecretName(String line, int start, int end) {
     return KEYWORD_STEMS.stream().anyMatch(line.toLowerCase(Locale.ROOT)::contains);
   }
 
-  /** Returns the next word with a keyword in it. */
+  /**
+   * Returns the first word at or after index {@code from} that contains a keyword such as
+   * "password" or "token".
+   */
   static Optional<SecretName> find(String line, int from) {
     Matcher keyword = KEYWORD.matcher(line);
     if (!keyword.find(from)) {
@@ -67,7 +91,10 @@ record SecretName(String line, int start, int end) {
     return line.startsWith("-----BEGIN", start);
   }
 
-  /** Returns the indentation if the name is the first word of its line, as a YAML key is. */
+  /**
+   * Returns the indentation of this name if it is the first word of its line, as a YAML key is, and
+   * otherwise empty.
+   */
   OptionalInt keyIndentation() {
     String before = line.substring(0, start);
     return before.chars().allMatch(c -> " \t-?\"'".indexOf(c) >= 0)
@@ -75,7 +102,10 @@ record SecretName(String line, int start, int end) {
         : OptionalInt.empty();
   }
 
-  /** Returns where the secret begins, if one follows. */
+  /**
+   * Returns the index in the line at which the secret value after this name begins, or empty if no
+   * secret follows.
+   */
   OptionalInt valueStart() {
     Matcher separator = SEPARATOR.matcher(line).region(end, line.length());
     if (beginsPrivateKey()) {
@@ -91,7 +121,10 @@ record SecretName(String line, int start, int end) {
         : OptionalInt.empty();
   }
 
-  /** Tells the argument of a flag or an FRR command from the next word of a sentence. */
+  /**
+   * Returns whether the word at index {@code next} is the secret argument of a flag or an FRR
+   * command, as in {@code --token abc}, rather than the next word of a sentence.
+   */
   private boolean isArgument(int next) {
     String name = line.substring(start, end);
     return PREDICATES.stream().noneMatch(words -> line.startsWith(words, next))

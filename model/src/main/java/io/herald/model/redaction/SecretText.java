@@ -10,21 +10,24 @@ import java.util.regex.Pattern;
  * Redacts passwords, keys and tokens in any text: YAML, JSON, FRR configuration, a command line, a
  * log, or one of these nested in another. A keyword such as "password" starts a secret, which ends
  * at its closing quote, the end of the line, or the end of a multi-line YAML value. When in doubt,
- * it redacts too much rather than too little.
+ * this class redacts too much rather than too little.
  *
- * <p>The text is untrusted, so the running time is linear: patterns are anchored at the start of a
- * word and do not backtrack.
+ * <p>The text is untrusted, so the running time has to be linear. The patterns are therefore
+ * anchored at the start of a word, and do not backtrack.
  */
 public final class SecretText {
 
-  /** The replacement for a secret. */
+  /** The text that is shown in place of a secret. */
   public static final String REDACTED = "(left out)";
 
   private static final Pattern URL = Pattern.compile("://[^\\s\"'<>]++");
   private static final Pattern WEB_TOKEN =
       Pattern.compile("eyJ(?<![\\w-]eyJ)[\\w-]{10,}+\\.[\\w.-]++");
 
-  /** Shorter runs of base64 characters are treated as ordinary words. */
+  /**
+   * Matches a run of at least 16 base64 characters, which is then decoded and searched for secrets.
+   * Shorter runs are treated as ordinary words.
+   */
   private static final Pattern BASE64 = Pattern.compile("(?<![\\w+/-])([\\w+/-]{16,}+)=*+");
 
   private static final int MAX_NESTING = 2;

@@ -1,4 +1,4 @@
-/** Keeps secrets out of text that people read. */
+/** Removes passwords, keys and tokens from text before it is logged or shown. */
 @NullMarked
 package io.herald.model.redaction;
 

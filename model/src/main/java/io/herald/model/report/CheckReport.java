@@ -7,13 +7,14 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The part of a speaker's report that comes from the forwarding check.
+ * The results of the forwarding check that a speaker publishes in its {@link SpeakerReport}.
  *
- * @param result the result for the speaker's own node
- * @param servedElsewhere addresses of this node whose Services do not answer through it, each with
- *     a node through which they do
- * @param silentPaths the speaker's findings about other nodes
- * @param refused the ports of Services whose pods keep refusing this speaker's probes
+ * @param result whether the speaker's own node forwards the traffic of Services
+ * @param kubeProxy the health of kube-proxy on the speaker's own node
+ * @param servedElsewhere the addresses that this node owns but whose Services do not answer probes
+ *     through it, each with a node through which they do answer
+ * @param silentPaths the probes that this speaker sends through other nodes and that get no answer
+ * @param refused the Service ports whose pods keep answering this speaker's probes with a TCP reset
  */
 public record CheckReport(
     Result result,
@@ -25,39 +26,61 @@ public record CheckReport(
   public static final CheckReport NONE =
       new CheckReport(Result.NOT_RUN, KubeProxy.UNKNOWN, Map.of(), List.of());
 
-  /** Whether a node forwards the traffic of Services. */
+  /**
+   * The result of the forwarding check, which tests whether a node forwards the traffic of
+   * Services.
+   */
   public enum Result {
-    /** The speaker has the check turned off, or is of a release without this report. */
+    /**
+     * The forwarding check is turned off on the speaker, or the speaker runs an earlier release
+     * that does not report a result.
+     */
     NOT_RUN,
-    /** The first probes are under way. */
+    /** The forwarding check has started, but its first probes have no result yet. */
     PENDING,
-    /** The check cannot tell, so the node is treated as if there were no check. */
+    /**
+     * The forwarding check is inconclusive, for example because its probes have never been
+     * answered. The node is treated as if there were no check.
+     */
     UNKNOWN,
     WORKS,
     BROKEN;
 
-    /** The name in JSON. */
+    /** Returns the name of this result in JSON, such as {@code not-run}. */
     public String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
-  /** What the health endpoint of the node's kube-proxy says. */
+  /** The state of a node's kube-proxy, according to its health endpoint. */
   public enum KubeProxy {
     UNKNOWN,
     HEALTHY,
-    /** It is unhealthy or does not answer, which is normal in a cluster without kube-proxy. */
+    /**
+     * The node's kube-proxy reports that it is unhealthy, or does not respond. The latter is normal
+     * in a cluster without kube-proxy.
+     */
     DOWN,
 
-    /** It does not run, and Cilium replaces it. Earlier releases also report this for Calico. */
+    /**
+     * The node runs no kube-proxy, because Cilium replaces it. Earlier releases of Herald also
+     * report this state for Calico's eBPF data plane.
+     */
     ABSENT;
 
-    /** Why the features that need kube-proxy are off where it is replaced. */
+    /**
+     * The reason that operators are shown when a feature is off because it needs kube-proxy, and
+     * the cluster uses a replacement such as Cilium.
+     */
     public static final String REPLACED = "an eBPF data plane replaces kube-proxy";
 
     /**
-     * Whether a node works without kube-proxy by design. It does not while any node's kube-proxy is
-     * healthy. A speaker that has no result yet relies on the others.
+     * Returns whether a node runs a replacement for kube-proxy, such as Cilium. That is assumed if
+     * some speaker reports {@link #ABSENT}, none reports {@link #HEALTHY}, and the node's own
+     * speaker does not report {@link #DOWN}. A node whose speaker has no result yet thus follows
+     * the other nodes.
+     *
+     * @param reports the reports of all speakers, by node name
      */
     public static boolean isReplaced(String node, Map<String, SpeakerReport> reports) {
       SpeakerReport own = reports.get(node);
@@ -71,12 +94,12 @@ public record CheckReport(
       return reports.values().stream().anyMatch(report -> report.checks().kubeProxy() == this);
     }
 
-    /** Whether it is known not to work. */
+    /** Returns whether the node is known to have no working kube-proxy. */
     public boolean isMissing() {
       return this == DOWN || this == ABSENT;
     }
 
-    /** The name in JSON. */
+    /** Returns the name of this state in JSON, such as {@code healthy}. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -88,7 +111,7 @@ public record CheckReport(
     refused = List.copyOf(refused);
   }
 
-  /** Creates a report without refused probes. */
+  /** Creates a report in which no Service port refuses the probes of the forwarding check. */
   public CheckReport(
       Result result,
       KubeProxy kubeProxy,

@@ -12,18 +12,22 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a speaker reports about its nftables rules.
+ * The state of a node's nftables rules, which its speaker publishes in its {@link SpeakerReport}.
+ * The allocator uses it to decide which nodes get connections of spread addresses.
  *
  * @param problem why the node cannot spread addresses; empty if it can
- * @param settled whether its rules are loaded, and it has run long enough for the forwarding check
- *     to find a failure
- * @param installed the addresses whose rules it has, among those that list it as not verified
- * @param held the addresses of the table that are on one of the node's interfaces
- * @param paths the current results of its path probes; a path without a result is unknown
- * @param legacy whether the speaker is of release 0.1.0, which returns no path probes and searches
- *     all nodes for a connection
- * @param pods which pods answer this node's probes, for the few addresses that have a result
- * @param rings whose connections survive a move to this node; speakers before 0.5.0 report none
+ * @param settled whether the rules are loaded, and the speaker has run long enough for the
+ *     forwarding check to have found any failure
+ * @param installed the spread addresses whose rules the node has loaded, but for which the
+ *     allocator does not list the node as verified yet
+ * @param held the spread addresses that are configured on one of the node's own interfaces
+ * @param paths the results of the node's path probes, which imitate a client's packets. A path that
+ *     has no result yet is absent
+ * @param legacy whether the speaker runs release 0.1.0, which does not return other nodes' path
+ *     probes and searches all nodes for a connection
+ * @param pods which pods answer this node's probes, for the few spread addresses that have a result
+ * @param rings the other nodes whose connections survive when an address moves to this node.
+ *     Speakers before release 0.5.0 report none
  */
 public record DataPathStatus(
     String problem,
@@ -35,21 +39,37 @@ public record DataPathStatus(
     VirtualMacStatus virtualMacs,
     Map<IpAddress, PodReach> pods,
     List<RingReport> rings) {
-  /** Beyond this many paths, a node probes only those that resemble no other. */
+  /**
+   * The number of combinations of interface, IP family and port that a node probes individually.
+   * Beyond this number, it probes a further combination only if no probed one has the same
+   * interface, IP family and protocol.
+   */
   public static final int MAX_PATHS = 64;
 
-  /** The space for addresses in a speaker's report, which has to fit into one message. */
+  /**
+   * The number of bytes that the lists of spread addresses may take in a speaker's report. The
+   * whole report has to fit into one message.
+   */
   private static final int MAX_ADDRESS_BYTES = 80_000;
 
-  /** The tag and the length that precede each address there. */
+  /**
+   * The bytes that Protocol Buffers adds to each address in a list: one for the tag, and one for
+   * the length.
+   */
   private static final int FIELD_BYTES = 2;
 
   public static final DataPathStatus STARTING =
       new DataPathStatus("", false, Set.of(), Set.of(), Map.of(), false);
 
-  /** Traffic for one port that arrives on one interface. Addresses with that port share it. */
+  /**
+   * The traffic that one path probe tests: packets for one port and IP family that arrive on one
+   * interface. All spread addresses with that port share the probe's result.
+   */
   public record Path(String link, IpFamily family, ServicePort port) {
-    /** Whether the two differ at most in the port's number. */
+    /**
+     * Returns whether both paths have the same interface, IP family and protocol, so that they
+     * differ at most in the port number.
+     */
     public boolean resembles(Path other) {
       return link.equals(other.link)
           && family == other.family
@@ -65,7 +85,10 @@ public record DataPathStatus(
     rings = List.copyOf(rings);
   }
 
-  /** Creates a status without virtual MAC addresses, results for pods, and rings. */
+  /**
+   * Creates a status that says nothing about virtual MAC addresses, about probes of pods, or about
+   * the nodes to which this node can pass packets.
+   */
   public DataPathStatus(
       String problem,
       boolean settled,
@@ -86,7 +109,9 @@ public record DataPathStatus(
   }
 
   /**
-   * The result of a path or, if there are too many to probe, the best of those that resemble it.
+   * Returns the result of the probes for one interface, IP family and port. If that port is not
+   * probed because the node has reached {@link #MAX_PATHS}, this returns the best result among the
+   * ports with the same interface, IP family and protocol.
    */
   public Optional<PathResult> result(Path path) {
     if (paths.containsKey(path) || paths.size() < MAX_PATHS) {
@@ -99,8 +124,11 @@ public record DataPathStatus(
   }
 
   /**
-   * Returns as much as fits into a report. Installed addresses that are left out follow once the
-   * first are verified. A held address must not go unnoticed, so too many of those are a problem.
+   * Returns a copy whose lists of addresses fit into one message.
+   *
+   * <p>The list {@link #installed} is cut first. The addresses that are left out appear in a later
+   * report, once the allocator has verified the first ones. The allocator must know every address
+   * in {@link #held}, so if even that list is too long, the copy says that the node cannot spread.
    */
   DataPathStatus shortened() {
     int space = MAX_ADDRESS_BYTES - bytesOf(held);

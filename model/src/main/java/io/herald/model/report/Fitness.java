@@ -11,31 +11,38 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The things that a node lacks to carry the traffic of an address, other than an interface to
- * answer on. A node that answers but cannot carry traffic is worse than a dead one, since no
- * standby takes over from it.
+ * The IP connectivity that a node has for carrying the traffic of one Service address, given as
+ * what it lacks: an address in the same subnet, a route to that subnet, or a default route. A node
+ * that answers ARP or NDP but cannot carry the traffic is worse than a dead one, since no standby
+ * takes over from it.
  *
- * <p>None of these is strictly required. Nodes may have their addresses outside the pool's subnet,
- * a pool may be in no node's subnet, and a LAN may have no router: what all nodes lack is not
- * needed. So nodes are compared, and a node yields only to one that {@linkplain #isBetterThan has
- * everything that it has, and more}. Of two nodes at most one is better, so an address never flaps.
- * If all nodes lack the same things, the owner keeps announcing.
+ * <p>None of the three is strictly required. Nodes may have their addresses outside the pool's
+ * subnet, a pool may be in no node's subnet, and a LAN may have no router. So nodes are compared,
+ * and an owner yields only to a node that {@linkplain #isBetterThan has everything that it has, and
+ * more}. Of two nodes at most one is better, so an address never flaps. If all nodes lack the same
+ * things, the owner keeps announcing.
  */
 public record Fitness(Set<Need> missing) {
 
   public enum Need {
-    /** An address on that interface in the subnet of the announced address. */
+    /**
+     * The announcing interface has an IP address of its own in the subnet of the Service address.
+     */
     ADDRESS,
-    /** A route to the hosts of that subnet. */
+    /**
+     * The node has a route to the subnet of the Service address, so that it can reply to clients in
+     * that subnet.
+     */
     NEIGHBORS,
-    /** A default route, to answer clients beyond a router. */
+    /** The node has a default route, so that it can reply to clients behind a router. */
     DEFAULT_ROUTE
   }
 
   /**
-   * How long a node may lack something before its addresses move. A DHCP client or a network
-   * manager that reconfigures an interface removes addresses and routes for tens of milliseconds; a
-   * standby should answer within half a second.
+   * How long an owner may lack an interface address or a route before its Service addresses move. A
+   * DHCP client or a network manager that reconfigures an interface removes addresses and routes
+   * for tens of milliseconds, which should cause no move. After a real loss, a standby should
+   * answer within half a second.
    */
   public static final Duration TOLERATED = Duration.ofMillis(200);
 
@@ -48,7 +55,8 @@ public record Fitness(Set<Need> missing) {
   }
 
   /**
-   * The fitness of a node with these interfaces.
+   * Returns the connectivity that a node has for a Service address, on the best of the interfaces
+   * that would announce it. If the node has none of those interfaces, the result is {@link #NONE}.
    *
    * @param links all usable interfaces of the node
    * @param selection the interfaces on which the address is announced
@@ -80,7 +88,10 @@ public record Fitness(Set<Need> missing) {
     return missing.isEmpty() ? COMPLETE : new Fitness(missing);
   }
 
-  /** Whether this node lacks a strict subset of what the other one lacks. */
+  /**
+   * Returns whether this node has all the addresses and routes that the other node has for the
+   * Service address, and at least one more.
+   */
   public boolean isBetterThan(Fitness other) {
     return other.missing.size() > missing.size() && other.missing.containsAll(missing);
   }

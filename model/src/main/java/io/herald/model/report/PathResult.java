@@ -1,30 +1,44 @@
 package io.herald.model.report;
 
 /**
- * What a node does with path probes, which look like packets of a client behind a router.
+ * The result of a node's path probes, which test whether it can handle the packets of a spread
+ * address. The node sends each probe to other nodes, whose rules return it so that it looks like a
+ * packet from a client behind a router.
  *
- * @param accepted whether the kernel routes them on, which {@code rp_filter} can prevent
- * @param wayBack where a pod's reply to that client went or, if no pod replied, where the routing
- *     table would send it
+ * @param accepted whether the node's kernel forwards the probes, which {@code rp_filter} can
+ *     prevent
+ * @param wayBack the interface by which a pod's reply to that client left or, if no pod replied, by
+ *     which the routing table would send it
  */
 public record PathResult(Delivery delivery, boolean accepted, Exit wayBack) {
-  /** How far the probes get. */
+  /**
+   * How far a path probe, which imitates a client's packet, gets through the node's nftables rules.
+   */
   public enum Delivery {
-    /** They do not reach the node's rules. */
+    /** The path probes do not reach the node's nftables rules. */
     LOST,
-    /** They reach the rules, but the copy that searches other nodes does not leave. */
+    /**
+     * The path probes reach the node's nftables rules, but the node cannot send the copy with which
+     * it searches other nodes for a packet's connection. An outgoing firewall can cause this.
+     */
     SEARCH_BLOCKED,
     WORKS
   }
 
-  /** The interface by which a packet leaves, relative to the probe's. The most direct is last. */
+  /**
+   * The interface by which a reply leaves the node, compared with the one on which the path probe
+   * arrived. The constants are ordered from the worst (no route at all) to the best.
+   */
   public enum Exit {
     NONE,
     OTHER_LINK,
     SAME_LINK
   }
 
-  /** The result of probes that do not get all the way, and so say nothing about routing. */
+  /**
+   * Returns the result for path probes that are lost or blocked before the kernel routes them. Its
+   * components about routing have their worst values, since routing was not tested.
+   */
   public static PathResult failed(Delivery delivery) {
     return new PathResult(delivery, false, Exit.NONE);
   }

@@ -9,21 +9,27 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Finds the nodes that reach a Service's pods worse than another node does. A Service that fails
- * through all nodes alike counts against none.
+ * Finds the nodes through which a Service's pods answer probes worse than through another node. A
+ * Service that fails through all nodes alike counts against none of them.
  *
- * @param byNode for each node, the result of each probed address
+ * @param byNode for each node, which pods of each probed address answer through it
  */
 public record ReachComparison(SortedMap<String, Map<IpAddress, PodReach>> byNode) {
 
-  /** An address whose pods answer better through the node {@code reference}. */
+  /**
+   * A finding that the pods behind an address answer probes better through the node {@code
+   * reference} than through the node that is being judged.
+   */
   public record Deficit(IpAddress address, String reference) {}
 
   public Optional<PodReach> reach(String node, IpAddress address) {
     return Optional.ofNullable(byNode.getOrDefault(node, Map.of()).get(address));
   }
 
-  /** Compares the nodes for one address. */
+  /**
+   * Returns another node through which the pods behind this address answer probes better than
+   * through {@code node}, if there is one.
+   */
   public Optional<Deficit> deficit(String node, IpAddress address) {
     return reach(node, address)
         .filter(own -> own.isWorseThan(PodReach.REMOTE))
@@ -36,8 +42,10 @@ public record ReachComparison(SortedMap<String, Map<IpAddress, PodReach>> byNode
   }
 
   /**
-   * Evidence that a node's pod network is broken as a whole. One answer from a pod on another node
-   * refutes that, so a Service that filters its clients cannot outweigh one that works.
+   * Returns evidence that a node's pod network is broken for a whole IP family: an address whose
+   * pods answer probes better through another node. The result is empty if a pod on another node
+   * answers through this node for any address of the family. A Service that filters its clients
+   * therefore cannot outweigh one that works.
    */
   public Optional<Deficit> brokenNetwork(String node, IpFamily family) {
     Map<IpAddress, PodReach> own = byNode.getOrDefault(node, Map.of());

@@ -5,15 +5,29 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.Optional;
 
-/** Derives a {@link PodReach} from the probes of one Service through one node. Not thread-safe. */
+/**
+ * Keeps the results of the last ten probes of one Service through one node, and classifies them as
+ * a {@link PodReach}. Not thread-safe.
+ */
 public final class ReachHistory {
-  /** The number of probes that a bad result needs. */
+  /**
+   * The number of recent probes that are kept. A node is found to lose probes only after this many
+   * have been sent.
+   */
   public static final int WINDOW = 10;
 
-  /** A Service that has died stops being a reference before any node has a bad result for it. */
+  /**
+   * The number of consecutive missed probes after which a node's good result is withdrawn. It is
+   * less than {@link #WINDOW}, which a bad result needs. If a Service dies, all nodes thus lose
+   * their good results before any gets a bad one, and no node looks worse than another.
+   */
   private static final int RECENT = WINDOW / 2;
 
-  /** One miss is ordinary packet loss, so it neither begins nor ends a bad result. */
+  /**
+   * The number of missed probes among the last ten at which a node counts as losing probes. A
+   * single miss is ordinary packet loss. Once that state has begun, however, it lasts until no miss
+   * is left among the ten, or a pod on another node answers.
+   */
   private static final int MISSES_TO_BEGIN = 2;
 
   private static final int MISSES_TO_CONTINUE = 1;
@@ -24,12 +38,15 @@ public final class ReachHistory {
     REMOTE
   }
 
-  /** The latest probe comes first. */
+  /** The results of the most recent probes, with the latest first. */
   private final Deque<Probe> window = new ArrayDeque<>();
 
   private boolean lossy;
 
-  /** Records an answer, from a pod on another node or on the probed one. */
+  /**
+   * Records that a probe was answered, either by a pod on another node or by a pod on the probed
+   * node.
+   */
   public void answered(boolean fromOtherNode) {
     add(fromOtherNode ? Probe.REMOTE : Probe.LOCAL);
   }
@@ -53,7 +70,7 @@ public final class ReachHistory {
     return Collections.frequency(window, Probe.MISSED);
   }
 
-  /** The result, unless the probes are inconclusive. */
+  /** Returns which pods answer the recent probes, or empty if the probes are inconclusive. */
   public Optional<PodReach> reach() {
     if (lossy) {
       return Optional.of(misses() == WINDOW ? PodReach.SILENT : PodReach.LOCAL_ONLY);

@@ -7,17 +7,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A speaker's report about its node, from which the allocator decides which nodes are eligible.
+ * The report that a speaker replicates about its own node. The allocator uses the reports to decide
+ * which nodes may announce an address.
  *
- * @param links the node's usable interfaces, without excluded ones
- * @param leaving whether the speaker is about to stop and hands its addresses over
- * @param process the process's number in the hello, 0 if unknown. It outlives a lane, which ends
- *     with the actor system
- * @param unreachable whether the cluster does not reach the speaker; the allocator sets this itself
- * @param failure the check that this node fails, as its own speaker concludes from the findings of
- *     others
+ * @param lane the speaker's ID as a cluster member
+ * @param links the node's usable interfaces, without those that the settings exclude
+ * @param leaving whether the speaker is about to stop, and is handing its addresses over
+ * @param process the random number that identifies the speaker's process in its heartbeats, or 0 if
+ *     it is unknown. Unlike the member ID, it stays the same when the process replaces its actor
+ *     system
+ * @param unreachable whether the Akka cluster considers the speaker unreachable. This is not
+ *     replicated; the allocator sets it in its own copy
+ * @param failure the health check that the node fails, as its own speaker concludes from the other
+ *     speakers' probes
  * @param checks the other results of the forwarding check
- * @param dataPath empty unless the speaker is set up to spread addresses
+ * @param dataPath the state of the node rules; empty if they are turned off
  */
 public record SpeakerReport(
     String node,
@@ -30,7 +34,10 @@ public record SpeakerReport(
     CheckReport checks,
     Optional<DataPathStatus> dataPath) {
 
-  /** Creates a speaker's own report while all checks pass. */
+  /**
+   * Creates a report without a failed health check, results of the forwarding check, or a state of
+   * the node rules.
+   */
   public SpeakerReport(String node, Lane lane, List<Link> links, boolean leaving, long process) {
     this(
         node,
@@ -44,7 +51,10 @@ public record SpeakerReport(
         Optional.empty());
   }
 
-  /** The report of a speaker whose process is not known. */
+  /**
+   * Creates a report that does not identify the speaker's process, and has no results of health
+   * checks.
+   */
   public SpeakerReport(String node, Lane lane, List<Link> links, boolean leaving) {
     this(node, lane, links, leaving, 0);
   }
@@ -69,12 +79,19 @@ public record SpeakerReport(
         node, lane, links, leaving, process, unreachable, failure, checks, status);
   }
 
-  /** Whether the speaker follows the table of served addresses, and would write it as allocator. */
+  /**
+   * Returns whether the speaker reads the replicated table with the pods and options of all
+   * announced addresses, and would write that table if it ran the allocator. That is true of
+   * speakers that load the node rules and are newer than release 0.1.0.
+   */
   public boolean followsServedAddresses() {
     return dataPath.filter(status -> !status.legacy()).isPresent();
   }
 
-  /** Returns the rings that the speaker has verified. There are none without the node rules. */
+  /**
+   * Returns the other nodes to which this node has verified that it can pass packets, for each
+   * interface and IP family. The list is empty if the speaker does not load the node rules.
+   */
   public List<RingReport> rings() {
     return dataPath.map(DataPathStatus::rings).orElse(List.of());
   }

@@ -1,6 +1,7 @@
 /**
- * The report that each speaker publishes about its node: its interfaces, its health checks and its
- * nftables rules.
+ * The report that each speaker replicates about its node: its interfaces, the results of its health
+ * checks, and the state of its node rules. The package also has the classes that compare nodes by
+ * these reports.
  */
 @NullMarked
 package io.herald.model.report;

@@ -8,9 +8,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The BGP neighbors of all nodes.
+ * The BGP neighbors of all nodes, and the BFD profiles for their sessions.
  *
- * @param extraConfiguration raw FRR configuration for every node; may be empty
+ * @param extraConfiguration the operator's raw FRR configuration for every node; may be empty
  */
 public record Neighbors(
     List<PeerOfNodes> peers, List<BfdProfile> bfdProfiles, String extraConfiguration) {
@@ -18,9 +18,9 @@ public record Neighbors(
   public static final Neighbors NONE = new Neighbors(List.of(), List.of(), "");
 
   /**
-   * A neighbor and the nodes that have it.
+   * A BGP neighbor, and the nodes that open a session with it.
    *
-   * @param peer the neighbor, with its password instead of the name of a Secret
+   * @param peer the neighbor, with its password in place of any reference to a Secret
    */
   public record PeerOfNodes(BgpPeer peer, SortedSet<String> nodes) {
 

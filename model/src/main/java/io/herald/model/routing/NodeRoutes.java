@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Collects the routes of a node. BGP has one route for each prefix and neighbor. If several offers
- * apply to it, the route has the communities of all of them and the highest LOCAL_PREF. Not
- * thread-safe.
+ * Merges the BGP routes of one node. BGP allows only one route for each prefix and neighbor. If
+ * several advertisements ({@link Offer}) produce the same route, it gets the communities of all of
+ * them and the highest LOCAL_PREF. Not thread-safe.
  */
 final class NodeRoutes {
 

@@ -7,9 +7,10 @@ import java.util.List;
 /**
  * The complete BGP configuration of one node.
  *
- * @param peers the node's neighbors, with their passwords instead of names of Secrets
- * @param routes one for each prefix and set of attributes, sorted by prefix
- * @param extraConfiguration raw FRR configuration that is added to Herald's; may be empty
+ * @param peers the node's neighbors, with their passwords in place of any references to Secrets
+ * @param routes one route for each prefix and set of attributes, sorted by prefix
+ * @param extraConfiguration the operator's raw FRR configuration, which is added to the one that
+ *     Herald generates; may be empty
  */
 public record NodeRouting(
     List<BgpPeer> peers,

@@ -7,10 +7,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The attributes with which some nodes announce an address. Many addresses share one offer.
+ * One way of announcing an address over BGP: the route's attributes, the nodes that announce it,
+ * and the peers that receive it. It does not name the address, so that thousands of addresses can
+ * share one instance.
  *
- * @param localPref LOCAL_PREF, for internal neighbors; 0 if unset
- * @param peers names of the peers to announce to; empty for every peer of the node
+ * @param prefixLength the length to which the address is aggregated, such as 32 for an IPv4 host
+ *     route
+ * @param localPref the LOCAL_PREF attribute for internal neighbors, or 0 if it is not set
+ * @param peers the names of the peers to announce to; empty for all peers of each node
  */
 public record Offer(
     int prefixLength,

@@ -5,11 +5,11 @@ import io.herald.model.net.Cidr;
 import java.util.Set;
 
 /**
- * A prefix that a node announces.
+ * A BGP route that a node announces.
  *
- * @param prefix the network, host bits zero
- * @param localPref LOCAL_PREF, for internal neighbors; 0 if unset
- * @param peers names of the peers to announce to; never empty
+ * @param prefix the destination network, whose host bits are zero
+ * @param localPref the LOCAL_PREF attribute for internal neighbors, or 0 if it is not set
+ * @param peers the names of the peers to announce to; never empty
  */
 public record Route(Cidr prefix, long localPref, Set<BgpCommunity> communities, Set<String> peers) {
 

@@ -9,9 +9,10 @@ import java.util.Map;
 
 /**
  * An address of a Service that is announced over BGP. An address that several Services share has
- * one entry for each.
+ * one entry for each Service.
  *
- * @param offers how it is announced, at least one
+ * @param offers the route attributes and the nodes with which the address is announced, at least
+ *     one
  */
 public record RoutedAddress(IpAddress address, ServiceKey service, List<Offer> offers)
     implements AddressEntry {
@@ -21,8 +22,9 @@ public record RoutedAddress(IpAddress address, ServiceKey service, List<Offer> o
   }
 
   /**
-   * Keeps one of the Services that announce an address in the same way. The routes stay the same,
-   * since speakers only display the names.
+   * Returns the entries with only one Service for each combination of address and route attributes.
+   * This makes the replicated BGP table smaller if many Services share an address. The routes stay
+   * the same, since speakers only display the Services' names.
    */
   public static List<RoutedAddress> withoutFurtherServices(List<RoutedAddress> entries) {
     Map<Map.Entry<IpAddress, List<Offer>>, RoutedAddress> first = new LinkedHashMap<>();

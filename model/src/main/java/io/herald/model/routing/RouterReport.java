@@ -3,10 +3,12 @@ package io.herald.model.routing;
 import java.util.List;
 
 /**
- * A speaker's report about the BGP router on its node. A node without a report has no router.
+ * A speaker's report about the BGP router (FRR) on its node. A node without such a report has no
+ * router.
  *
- * @param problem the reason why the router does not apply its configuration; empty if it does
- * @param refusedExtras the lines of the extra configuration that it rejects, with the reasons
+ * @param problem why the router does not apply Herald's configuration; empty if it does
+ * @param refusedExtras the lines of the operator's raw FRR configuration that the router rejects,
+ *     with the reasons
  */
 public record RouterReport(
     String node, String problem, List<String> refusedExtras, List<SessionState> sessions) {
@@ -17,10 +19,12 @@ public record RouterReport(
   }
 
   /**
-   * A BGP session.
+   * The state of one BGP session of a node.
    *
-   * @param neighbor the neighbor's address, or the interface that leads to it
-   * @param reason the router's reason for the last reset of the session; may be empty
+   * @param peer the name of the BGPPeer
+   * @param neighbor the neighbor's address or, for an unnumbered neighbor, the interface that leads
+   *     to it
+   * @param reason the reason that FRR gives for the last reset of the session; may be empty
    */
   public record SessionState(
       String peer, String neighbor, String vrf, boolean established, String reason) {}

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Everything that the nodes announce over BGP. */
+/**
+ * The BGP neighbors of all nodes, and all addresses that are announced to them. The allocator
+ * replicates this value, and each speaker derives its own node's configuration from it.
+ */
 public record Routing(Neighbors neighbors, List<RoutedAddress> addresses) {
 
   public static final Routing NONE = new Routing(Neighbors.NONE, List.of());
@@ -27,7 +30,10 @@ public record Routing(Neighbors neighbors, List<RoutedAddress> addresses) {
     return new Table<>(neighbors, addresses);
   }
 
-  /** Returns the configuration of one node. */
+  /**
+   * Returns the BGP neighbors and routes of one node, or {@link NodeRouting#NONE} if the node has
+   * no neighbor.
+   */
   public NodeRouting of(String node) {
     List<BgpPeer> peers = neighbors.of(node);
     Set<String> profiles =

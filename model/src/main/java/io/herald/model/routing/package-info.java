@@ -1,6 +1,6 @@
 /**
- * The routes that nodes announce over BGP. The allocator computes them, and each node applies its
- * own.
+ * The BGP neighbors and routes of the nodes, and each node's report about its sessions. The
+ * allocator computes the routes for all nodes, and each speaker applies those of its own node.
  */
 @NullMarked
 package io.herald.model.routing;

@@ -8,15 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The cluster state on which the allocator bases its decisions. The first snapshot comes after
- * every watched kind has been listed, so an object that is absent does not exist.
+ * The state of the cluster's Kubernetes objects, on which the allocator bases its decisions. The
+ * first snapshot is made only after every watched kind has been listed, so an object that is absent
+ * from a snapshot does not exist.
  *
- * @param endpoints the endpoints of each Service that has any slices
- * @param configuration the active configuration, which has the last valid state of each part; empty
- *     if none was ever valid
- * @param problems the problems of the configuration that was read last; it is valid unless one of
- *     them is an error
- * @param pending the part of that configuration that is not active yet
+ * @param endpoints the endpoints of each Service that has any EndpointSlices
+ * @param configuration the active configuration, which consists of the last valid version of each
+ *     configuration object; empty if no configuration was ever valid
+ * @param problems the problems of the most recently read configuration, which is valid unless one
+ *     of them is an error
+ * @param pending the changes in the most recently read configuration that are not active yet
  */
 public record ClusterSnapshot(
     Map<ServiceKey, Service> services,

@@ -4,12 +4,13 @@ import io.herald.model.net.IpAddress;
 import java.util.Set;
 
 /**
- * A cordon that makes a node hand its addresses over.
+ * The allocator's record of a cordoned node, which hands its addresses over to other nodes.
  *
- * @param addresses the addresses that the node has announced ever since it was cordoned. An address
- *     that arrives later stays, so that a cordon moves each address at most once
- * @param overlapping the nodes that have been cordoned at the same time. They do not get these
- *     addresses, so that uncordoning a node moves nothing
+ * @param addresses the addresses to move, which are those that the node has owned without
+ *     interruption since it was cordoned. An address that comes to the node later stays there, so
+ *     that a cordon moves each address at most once
+ * @param overlapping the nodes that have been cordoned at any time during this cordon. They do not
+ *     get these addresses, so that uncordoning one of them moves nothing
  */
 public record Cordon(Set<IpAddress> addresses, Set<String> overlapping) {
   public Cordon {

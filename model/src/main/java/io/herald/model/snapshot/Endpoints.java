@@ -8,13 +8,15 @@ import java.util.TreeSet;
 
 /**
  * The nodes on which a Service has endpoints, from all of its EndpointSlices. An endpoint is ready
- * if its {@code ready} condition is absent or true. It serves if it is ready or its {@code serving}
- * condition is true; in the second case its pod is terminating.
+ * if its {@code ready} condition is absent or true. It is serving if it is ready, or if its pod is
+ * terminating and its {@code serving} condition is true.
  *
- * @param servingNodes the nodes with a serving endpoint; all nodes if no serving endpoint names one
- * @param readyNodes those of them with a ready endpoint
- * @param podCounts the number of ready endpoints on the nodes that have several, and 0 for the
- *     nodes that have only endpoints that do not serve
+ * @param servingNodes the nodes with a serving endpoint. If there are serving endpoints but none
+ *     names its node, these are all nodes
+ * @param readyNodes those of the serving nodes that have a ready endpoint
+ * @param podCounts the number of ready endpoints on each node that has several, and 0 for each node
+ *     whose endpoints are all not serving. Other nodes are left out to save memory
+ * @param readyPods the addresses of the ready endpoints, for each EndpointSlice
  */
 public record Endpoints(
     boolean anyServing,
@@ -27,14 +29,15 @@ public record Endpoints(
   public Endpoints {
     podCounts = Map.copyOf(podCounts);
     servingNodes = Collections.unmodifiableSortedSet(new TreeSet<>(servingNodes));
-    // The two sets are nearly always equal, and sharing them saves memory.
+    // Use one set for both readyNodes and servingNodes if they are equal. They nearly always are,
+    // so this saves memory.
     readyNodes =
         readyNodes.equals(servingNodes)
             ? servingNodes
             : Collections.unmodifiableSortedSet(new TreeSet<>(readyNodes));
   }
 
-  /** Endpoints whose addresses are not known. */
+  /** Creates an instance without the addresses of the pods. */
   public Endpoints(
       boolean anyServing,
       SortedSet<String> servingNodes,
@@ -43,23 +46,30 @@ public record Endpoints(
     this(anyServing, servingNodes, readyNodes, podCounts, List.of());
   }
 
-  /** Endpoints with one pod on each node. */
+  /** Creates an instance in which each of the given nodes has exactly one endpoint. */
   public Endpoints(
       boolean anyServing, SortedSet<String> servingNodes, SortedSet<String> readyNodes) {
     this(anyServing, servingNodes, readyNodes, Map.of());
   }
 
-  /** Endpoints that are all ready. */
+  /**
+   * Creates an instance in which each of the given nodes has exactly one endpoint, which is ready.
+   */
   public Endpoints(boolean anyServing, SortedSet<String> readyNodes) {
     this(anyServing, readyNodes, readyNodes);
   }
 
-  /** The number of ready endpoints on a node. A dual-stack pod counts twice. */
+  /**
+   * Returns the number of the Service's ready endpoints on a node. A dual-stack pod counts twice.
+   */
   public int readyOn(String node) {
     return readyNodes.contains(node) ? podCounts.getOrDefault(node, 1) : 0;
   }
 
-  /** Whether the node has any endpoint. Even one that is not ready may have connections. */
+  /**
+   * Returns whether the Service has any endpoint on the node. Endpoints that are not ready count
+   * too, because they may still have open connections.
+   */
   public boolean anyOn(String node) {
     return servingNodes.contains(node) || podCounts.containsKey(node);
   }

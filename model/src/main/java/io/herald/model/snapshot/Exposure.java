@@ -1,15 +1,18 @@
 package io.herald.model.snapshot;
 
 import io.herald.model.net.Cidr;
+import io.herald.model.net.Hashes;
 import java.util.List;
 import java.util.Map;
 
 /**
- * How a {@code LoadBalancer} Service is exposed to clients.
+ * The ports and the allowed client networks of a {@code LoadBalancer} Service, in the compact form
+ * that is kept for the node rules.
  *
- * @param ports its first {@link #MAX_PORTS} ports, by the {@link Hashes#name} of their names
- * @param restricted whether it has source ranges
- * @param sourceRanges the first {@link #MAX_RANGES} of them
+ * @param ports the Service's first {@link #MAX_PORTS} ports, by the {@linkplain Hashes#name hash}
+ *     of each port's name
+ * @param restricted whether the Service has {@code loadBalancerSourceRanges}
+ * @param sourceRanges the first {@link #MAX_RANGES} of those ranges
  */
 public record Exposure(Map<Long, ServicePort> ports, boolean restricted, List<Cidr> sourceRanges) {
   public static final int MAX_PORTS = 32;

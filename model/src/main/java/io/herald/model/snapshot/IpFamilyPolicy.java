@@ -2,10 +2,10 @@ package io.herald.model.snapshot;
 
 /** A Service's {@code spec.ipFamilyPolicy}. */
 public enum IpFamilyPolicy {
-  /** One family; also the meaning of an absent policy. */
+  /** The Service gets an address of one IP family. This is also the meaning of an absent policy. */
   SINGLE_STACK,
-  /** Both families if the Service can get them, else one. */
+  /** The Service gets addresses of both IP families if that is possible, and otherwise of one. */
   PREFER_DUAL_STACK,
-  /** Both families or nothing. */
+  /** The Service gets addresses of both IP families, or none at all. */
   REQUIRE_DUAL_STACK
 }

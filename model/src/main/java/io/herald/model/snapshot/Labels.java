@@ -3,22 +3,29 @@ package io.herald.model.snapshot;
 import java.util.Map;
 
 /**
- * Limits the labels that are kept for an object, since any user who may write a Service or a
- * Namespace can add labels up to the size limit of an object.
+ * Limits how many labels of an object the allocator keeps in memory. Without a limit, any user who
+ * may write Services or Namespaces could exhaust that memory, since labels can fill an object up to
+ * its maximum size.
  */
 public final class Labels {
 
   public static final int MAX_LABELS = 100;
 
-  /** The maximum total length of the keys and values. */
+  /** The maximum total length of the label keys and values that are kept for one object. */
   public static final int MAX_CHARACTERS = 4096;
 
-  /** The placeholder for labels that were dropped. No real label has a space in its name. */
+  /**
+   * The key of the placeholder label that replaces all labels of an object that has too many. It
+   * cannot clash with a real label, because label keys contain no spaces.
+   */
   private static final String UNREAD = "too many";
 
   private Labels() {}
 
-  /** Returns the labels, or a placeholder if there are too many. */
+  /**
+   * Returns the labels unchanged if they are within {@link #MAX_LABELS} and {@link
+   * #MAX_CHARACTERS}. Otherwise returns a placeholder, which {@link #areUnread} recognizes.
+   */
   public static Map<String, String> bounded(Map<String, String> labels) {
     return bounded(labels, MAX_LABELS, MAX_CHARACTERS);
   }
@@ -34,7 +41,10 @@ public final class Labels {
         : Map.of(UNREAD, "");
   }
 
-  /** Whether there were too many labels to keep, so that no selector can be applied to them. */
+  /**
+   * Returns whether this map is the placeholder for an object that had too many labels to keep.
+   * Label selectors cannot be evaluated for such an object.
+   */
   public static boolean areUnread(Map<String, String> labels) {
     return labels.containsKey(UNREAD);
   }

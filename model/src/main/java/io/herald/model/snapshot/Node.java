@@ -9,18 +9,21 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A Node.
+ * The fields of a Kubernetes Node that the allocator uses, together with what the speakers report
+ * about that node.
  *
- * @param networkUnavailable whether its condition {@code NetworkUnavailable} is true
- * @param leaving whether it has the out-of-service taint or a shutdown taint
- * @param addresses the addresses at which other nodes reach it
- * @param readyUnknown whether its condition {@code Ready} is {@code Unknown}: its kubelet has
- *     stopped reporting
- * @param unschedulable whether it is cordoned
- * @param failure the check that it fails; from the speakers, not from the API
- * @param links the interfaces that its speaker last reported, even if that speaker is gone
- * @param frozenRules present while its kube-proxy is down: the addresses that it has rules for
- * @param cordon present while it is cordoned and its connections can survive a move
+ * @param networkUnavailable whether the condition {@code NetworkUnavailable} is true
+ * @param leaving whether the Node has the out-of-service taint or a shutdown taint
+ * @param addresses the IP addresses at which other nodes reach this one
+ * @param readyUnknown whether the condition {@code Ready} is {@code Unknown}, which means that the
+ *     kubelet has stopped reporting
+ * @param unschedulable whether the Node is cordoned
+ * @param failure the health check that the node fails, according to the speakers
+ * @param links the interfaces that the node's speaker last reported, even if that speaker is gone
+ * @param frozenRules present only while the node's kube-proxy is down: the Service addresses for
+ *     which kube-proxy had installed its rules by then, and which the node therefore still forwards
+ * @param cordon present only while the Node is cordoned and the node rules let its connections
+ *     survive a move of its addresses
  */
 public record Node(
     String name,
@@ -38,7 +41,11 @@ public record Node(
   public static final String EXCLUDE_LABEL =
       "node.kubernetes.io/exclude-from-external-load-balancers";
 
-  /** A node with this label, whatever its value, keeps its clients but gets no new ones. */
+  /**
+   * The label that marks a node as being drained, whatever the label's value is. Such a node keeps
+   * the clients that have cached its MAC address, while a standby answers the ARP and NDP requests
+   * of new clients.
+   */
   public static final String RETIRING_LABEL = "herald.io/retiring";
 
   public Node {
@@ -145,7 +152,10 @@ public record Node(
         cordon);
   }
 
-  /** Returns a copy with the data from the speakers. */
+  /**
+   * Returns a copy with what the speakers report about the node: its failed health check, its
+   * interfaces and, while its kube-proxy is down, the Service addresses that it still forwards.
+   */
   public Node observed(
       Optional<NodeFailure> newFailure,
       List<Link> newLinks,

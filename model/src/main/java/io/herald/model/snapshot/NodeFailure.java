@@ -10,11 +10,11 @@ import java.util.Set;
 /**
  * A health check that a node fails although its kernel is alive.
  *
- * @param families the IP families whose addresses the node cannot serve, at least one
+ * @param families the IP families whose addresses the node cannot serve; at least one
  */
 public record NodeFailure(Check check, Set<IpFamily> families) {
 
-  /** The checks that speakers run against each other's nodes. */
+  /** The health checks that speakers run against each other's nodes. */
   public enum Check {
     FORWARDING("it does not forward connections to Services that other nodes forward"),
     KUBELET("neither its speaker nor its kubelet answers");
@@ -25,7 +25,7 @@ public record NodeFailure(Check check, Set<IpFamily> families) {
       this.meaning = meaning;
     }
 
-    /** The name in messages, metrics and JSON. */
+    /** Returns the name of this check in messages, metrics and JSON, such as {@code kubelet}. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -35,7 +35,7 @@ public record NodeFailure(Check check, Set<IpFamily> families) {
     families = Collections.unmodifiableSet(EnumSet.copyOf(families));
   }
 
-  /** A failure that affects both IP families. */
+  /** Returns a failure of this check that affects both IP families. */
   public static NodeFailure of(Check check) {
     return new NodeFailure(check, EnumSet.allOf(IpFamily.class));
   }
@@ -44,7 +44,10 @@ public record NodeFailure(Check check, Set<IpFamily> families) {
     return families.contains(address.family());
   }
 
-  /** Describes the failure, to follow a node's name: "fails the kubelet check: ...". */
+  /**
+   * Returns a description of the failure that can follow a node's name in a sentence, such as
+   * "fails the kubelet check: ...".
+   */
   public String describe() {
     String family = families.size() == 1 ? " for " + families.iterator().next() : "";
     return "fails the " + check.label() + " check" + family + ": " + check.meaning;

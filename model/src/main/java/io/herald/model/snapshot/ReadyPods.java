@@ -1,5 +1,6 @@
 package io.herald.model.snapshot;
 
+import io.herald.model.net.Hashes;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import java.util.Arrays;
@@ -13,11 +14,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ready endpoints of one EndpointSlice. They are packed into an array, and names are kept as
- * {@link Hashes#name}, because the allocator holds those of the whole cluster.
+ * The ready endpoints of one EndpointSlice. The allocator holds the endpoints of the whole cluster,
+ * so to save memory they are packed into one array, and node and port names are replaced by their
+ * {@linkplain Hashes#name hashes}.
  */
 public final class ReadyPods {
-  /** An endpoint, with the hash of its node's name. */
+  /**
+   * A ready endpoint of a Service.
+   *
+   * @param node the {@linkplain Hashes#name hash} of the name of the endpoint's node
+   */
   public record Pod(IpAddress address, long node) {}
 
   private static final int WORDS_PER_POD = 3;
@@ -28,9 +34,10 @@ public final class ReadyPods {
   private final long[] pods;
 
   /**
-   * Packs the pods, which are at least one and of one IP family.
+   * Creates the compact form of an EndpointSlice's ready endpoints.
    *
-   * @param ports the number of each port by the hash of its name
+   * @param pods at least one endpoint, all of the same IP family
+   * @param ports the pods' port numbers, by the hash of each port's name
    * @param hinted whether topology hints make kube-proxy prefer some of the pods
    */
   public ReadyPods(List<Pod> pods, Map<Long, Integer> ports, boolean hinted) {
@@ -57,7 +64,7 @@ public final class ReadyPods {
     return pods.length / WORDS_PER_POD;
   }
 
-  /** The pods' port for the Service port whose name has this hash. */
+  /** Returns the port on which the pods listen for the Service port whose name has this hash. */
   public Optional<Integer> port(long name) {
     return Optional.ofNullable(ports.get(name));
   }

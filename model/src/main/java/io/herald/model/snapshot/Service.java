@@ -11,29 +11,33 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The part of a Service that allocation and placement use. For a type other than {@code
- * LoadBalancer} only the remaining status is kept, unless the Service wants its {@code externalIPs}
- * announced.
+ * The fields of a Kubernetes Service that the allocator uses. For a type other than {@code
+ * LoadBalancer}, only the status that may have to be cleared is kept, unless the Service asks
+ * Herald to announce its {@code externalIPs}.
  *
- * @param resourceVersion the version this was read at: the optimistic lock of a status write
- * @param labels its labels, as {@link Labels#bounded} leaves them
+ * @param resourceVersion the version at which the Service was read. A status write fails if the
+ *     Service has changed since
+ * @param labels the labels, or a placeholder if there are {@linkplain Labels#bounded too many}
  * @param loadBalancer whether {@code spec.type} is {@code LoadBalancer}
  * @param localTrafficOnly whether {@code spec.externalTrafficPolicy} is {@code Local}
- * @param healthCheckNodePort 0 if unset
- * @param clusterIps without {@code None}
- * @param ports as {@link ServicePort#bounded} leaves them; empty unless it may share or spread its
- *     address
- * @param selector compared if Services share an address under policy Local; else empty
+ * @param healthCheckNodePort the port of kube-proxy's health check, or 0 if it is not set
+ * @param clusterIps the cluster IPs, without the value {@code None}
+ * @param ports the ports, or a placeholder if there are {@linkplain ServicePort#bounded too many}.
+ *     The list is empty unless the Service may share or spread its address
+ * @param selector the pod selector. It is kept only where it is needed, to check whether Services
+ *     with the policy {@code Local} may share an address
  * @param ingress the addresses in {@code status.loadBalancer.ingress}
- * @param foreignIngress whether the status also has entries that are not addresses, such as host
- *     names; the next write removes them
+ * @param foreignIngress whether that field also has entries that are not addresses, such as host
+ *     names. The next status write removes them
  * @param conditions Herald's conditions in the status, by type
  * @param prefersSameNode whether {@code spec.trafficDistribution} is {@code PreferSameNode}
- * @param externalIps empty unless the Service wants them announced
- * @param probePort its first TCP port; 0 if it has none, or if source ranges or session affinity
- *     make it unsuitable for the forwarding check
- * @param ineffective a few of its annotations and labels that have no effect, by their paths
+ * @param externalIps the {@code externalIPs} if the Service asks Herald to announce them, and
+ *     otherwise empty
+ * @param probePort the first TCP port, which the forwarding check may probe. It is 0 if there is
+ *     none, or if the Service has source ranges or session affinity
  * @param clientAffinity whether {@code spec.sessionAffinity} is {@code ClientIP}
+ * @param ineffective a few of the annotations and labels that look like requests to Herald but have
+ *     no effect, by their field paths
  */
 public record Service(
     ServiceKey key,
@@ -77,13 +81,19 @@ public record Service(
     externalIps = List.copyOf(externalIps);
   }
 
-  /** Whether its status says that its connections are spread over the nodes. */
+  /**
+   * Returns whether the Service's condition {@code Spread} is true, which means that its
+   * connections are spread over several nodes.
+   */
   public boolean isSpread() {
     ServiceCondition spread = conditions.get(ServiceCondition.SPREAD);
     return spread != null && spread.holds();
   }
 
-  /** Returns the message of a condition that is false. */
+  /**
+   * Returns the message of the Service's status condition of this type, if that condition is
+   * present and false.
+   */
   public Optional<String> failure(String type) {
     return Optional.ofNullable(conditions.get(type))
         .filter(condition -> !condition.holds())
@@ -128,8 +138,9 @@ public record Service(
   }
 
   /**
-   * Whether one of these selectors selects the Service. If it has too many labels to read, nothing
-   * changes for it: it counts as selected if it has an address, and as not selected otherwise.
+   * Returns whether one of these selectors matches the Service's labels. If the Service has too
+   * many labels for Herald to keep, the result preserves its current state: it counts as selected
+   * if it has an address, and as not selected otherwise.
    */
   public boolean isSelectedBy(List<LabelSelector> selectors) {
     return Labels.areUnread(labels)
@@ -141,7 +152,10 @@ public record Service(
     return new ObjectRef("v1", "Service", key.namespace(), key.name(), uid);
   }
 
-  /** Returns the key under which the Service shares its address, or an empty string. */
+  /**
+   * Returns the value of the annotation {@code allow-shared-ip}, or an empty string if there is
+   * none. Services with the same value may share an address.
+   */
   public String sharingKey() {
     return annotations.getOrDefault(
         "metallb.io/allow-shared-ip",
@@ -150,8 +164,9 @@ public record Service(
 
   /**
    * Returns whether the node rules can keep all flows of this Service on their pods when its
-   * address moves. They keep TCP connections, and UDP flows only if the Service is spread. The
-   * answer is false for a Service with so many ports that some may be unknown.
+   * address moves to another node. The node rules keep TCP connections, but UDP flows only if the
+   * Service is spread. The result is false for a Service with so many ports that some of them may
+   * be unknown.
    */
   public boolean keepsFlowsInAMove() {
     Set<String> kept = isSpread() ? Set.of("TCP", "UDP") : Set.of("TCP");

@@ -3,31 +3,44 @@ package io.herald.model.snapshot;
 import java.util.List;
 
 /**
- * A condition in a Service's status that Herald maintains. The writer adds the time of its last
- * transition.
+ * A condition that Herald maintains in a Service's status. Its {@code lastTransitionTime} is added
+ * when the status is written.
  *
- * @param type {@link #ALLOCATED}, {@link #ANNOUNCED} or one of {@link #OF_DATA_PATH}
+ * @param type {@link #ALLOCATED}, {@link #ANNOUNCED}, {@link #SPREAD} or {@link #VIRTUAL_MAC}
+ * @param holds whether the condition's status is {@code True}
  * @param reason a word in CamelCase
  * @param message a sentence for the operator
  */
 public record ServiceCondition(String type, boolean holds, String reason, String message) {
 
-  /** Whether the Service has its address. */
+  /** The type of the condition that says whether the Service has been given its address. */
   public static final String ALLOCATED = "Allocated";
 
-  /** Whether a node announces the Service's addresses. */
+  /** The type of the condition that says whether a node announces the Service's addresses. */
   public static final String ANNOUNCED = "Announced";
 
-  /** Whether connections are spread over the nodes. It is set only if that was requested. */
+  /**
+   * The type of the condition that says whether the Service's connections are spread over several
+   * nodes. Only Services that request spreading have it.
+   */
   public static final String SPREAD = "Spread";
 
-  /** Whether the addresses have a virtual MAC address. It is set only if that was requested. */
+  /**
+   * The type of the condition that says whether the Service's addresses are announced with virtual
+   * MAC addresses. Only Services that request these have it.
+   */
   public static final String VIRTUAL_MAC = "VirtualMAC";
 
-  /** The conditions of the features that need the speakers' rules. */
+  /**
+   * The types of the conditions for the features that need the node rules: spreading and virtual
+   * MAC addresses.
+   */
   public static final List<String> OF_DATA_PATH = List.of(SPREAD, VIRTUAL_MAC);
 
-  /** Whether a condition of this type is Herald's. Herald leaves others in a status alone. */
+  /**
+   * Returns whether Herald maintains the conditions of this type. It leaves all other conditions in
+   * a Service's status alone.
+   */
   public static boolean isOurs(String type) {
     return type.equals(ALLOCATED) || type.equals(ANNOUNCED) || OF_DATA_PATH.contains(type);
   }

@@ -3,7 +3,7 @@ package io.herald.model.snapshot;
 import io.herald.model.net.Hashes;
 import org.jspecify.annotations.Nullable;
 
-/** Namespace and name of a Service. */
+/** The namespace and name of a Service. */
 public record ServiceKey(String namespace, String name) implements Comparable<ServiceKey> {
 
   /** The Service of the API server, which every cluster has. */
@@ -22,7 +22,10 @@ public record ServiceKey(String namespace, String name) implements Comparable<Se
     return Hashes.spread(31 * namespace.hashCode() + name.hashCode());
   }
 
-  /** Compares the names first, as they differ more often. */
+  /**
+   * Returns whether both keys have the same name and namespace. The names are compared first,
+   * because they differ more often.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof ServiceKey key

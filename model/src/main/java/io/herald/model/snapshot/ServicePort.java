@@ -11,10 +11,16 @@ public record ServicePort(String protocol, int port) {
 
   public static final int MAX_PORTS = 1000;
 
-  /** The placeholder for the ports of a Service that has too many. */
+  /**
+   * The placeholder that replaces the whole list of ports if a Service has more than {@link
+   * #MAX_PORTS}.
+   */
   public static final ServicePort UNREAD = new ServicePort("", 0);
 
-  /** Returns the ports, or a placeholder if there are too many. */
+  /**
+   * Returns the ports unchanged, or only the placeholder {@link #UNREAD} if there are more than
+   * {@link #MAX_PORTS}. This limits the memory that one Service can take.
+   */
   public static List<ServicePort> bounded(List<ServicePort> ports) {
     return ports.size() <= MAX_PORTS ? ports : List.of(UNREAD);
   }

@@ -3,33 +3,51 @@ package io.herald.model.spread;
 import io.herald.model.net.IpAddress;
 
 /**
- * A node on the segment of a spread address.
+ * A node that is on the network segment of a spread address, and so could handle some of its
+ * connections.
  *
- * @param link its interface on that segment
- * @param nextHop its own address there, to which other nodes pass packets
- * @param proof what is known about the path to it
- * @param share what part of the traffic it is meant to have
+ * @param link the node's interface on that segment
+ * @param nextHop the node's own IP address on that segment, to which other nodes pass packets
+ * @param proof whether it has been verified that the node can handle packets that are passed to it
+ * @param share whether the node gets new connections, only keeps its existing ones, or has none
  */
 public record Backend(String node, String link, IpAddress nextHop, Proof proof, Share share) {
-  /** Whether packets may be passed to a node. */
+  /**
+   * Says whether it has been verified that a node can handle the packets of a spread address. The
+   * node verifies this with path probes, which imitate a client's packets.
+   */
   public enum Proof {
-    /** It is down, lacks the address's rules, or has no result of its path probes yet. */
+    /**
+     * The node is not verified yet for the spread address: it is down, has not loaded the address's
+     * nftables rules, or has no result of its path probes.
+     */
     PENDING,
-    /** Its path probes fail. */
+    /**
+     * The node's path probes, which imitate a client's packets, are lost or blocked. No packets are
+     * passed to the node.
+     */
     FAILED,
-    /** Packets reach it, but it may not be able to answer all clients. */
+    /**
+     * Packets that are passed to the node reach it, but its routing is worse than the owner's, so
+     * its replies may not reach all clients.
+     */
     ONE_WAY,
-    /** It has the address's rules, and its path probes work. */
+    /**
+     * The node has loaded the spread address's nftables rules, and its path probes, which imitate a
+     * client's packets, succeed.
+     */
     VERIFIED
   }
 
-  /** Whether a node gets connections. */
+  /** Says whether a node gets connections of a spread address. */
   public enum Share {
-    /** It has no pod that could hold a connection. */
+    /**
+     * The node gets no connections of the spread address, and has no pod that could still hold one.
+     */
     NONE,
-    /** It keeps the connections that it has, and gets no new ones. */
+    /** The node keeps its existing connections of the spread address, but gets no new ones. */
     DRAINING,
-    /** It gets new connections. */
+    /** The node gets new connections of the spread address. */
     ACTIVE
   }
 

@@ -8,17 +8,24 @@ import java.util.stream.Stream;
 /**
  * The TCP and UDP ports of a spread address.
  *
- * @param listed the ports, in ascending order
- * @param complete whether these are all of them. Otherwise every port is spread
+ * @param listed the ports, sorted by protocol and number
+ * @param complete whether {@code listed} has all ports of the address's Services. If not, the
+ *     traffic for every port number is spread
  */
 public record Ports(List<ServicePort> listed, boolean complete) {
   public static final String TCP = "TCP";
   public static final String UDP = "UDP";
 
-  /** The ports of an entry that release 0.1.0 wrote. */
+  /**
+   * The value for a spread address whose ports are unknown, so that every port is spread.
+   * Allocators of release 0.1.0 do not list ports.
+   */
   public static final Ports UNKNOWN = new Ports(List.of(), false);
 
-  /** Limits the size of a table entry. */
+  /**
+   * The maximum number of ports that are listed for one spread address. It limits the size of the
+   * allocator's replicated table of spread addresses.
+   */
   public static final int MAX_LISTED = 64;
 
   public Ports {
@@ -29,7 +36,11 @@ public record Ports(List<ServicePort> listed, boolean complete) {
             .toList();
   }
 
-  /** Selects the ports that can be spread. If there are too many, one of each protocol is kept. */
+  /**
+   * Returns the TCP and UDP ports among a Service's ports, since only these can be spread. If there
+   * are more than {@link #MAX_LISTED}, the result lists only the lowest port of each protocol and
+   * is marked as incomplete.
+   */
   public static Ports of(List<ServicePort> ports) {
     Ports all =
         new Ports(
@@ -41,7 +52,10 @@ public record Ports(List<ServicePort> listed, boolean complete) {
     return port.protocol().equals(TCP) || port.protocol().equals(UDP);
   }
 
-  /** The IP protocol number of a TCP or UDP port. The image has no /etc/protocols for nft. */
+  /**
+   * Returns the IP protocol number of a TCP or UDP port. The nftables rules use numbers, because
+   * Herald's image has no /etc/protocols in which {@code nft} could look up names.
+   */
   public static int protocolNumber(ServicePort port) {
     return port.protocol().equals(TCP) ? 6 : 17;
   }

@@ -11,16 +11,20 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * How the connections to one address are divided among nodes.
+ * The allocator's division of one spread address's connections among nodes. The node rules hash
+ * each connection into one of {@link #BUCKETS} buckets, and each bucket is assigned to a node.
  *
- * @param active if false, a new connection stays on the node where it arrives. Existing connections
- *     are passed to their nodes in either case
- * @param byClient whether all connections of a client must fall into one bucket
- * @param probePort a TCP port on which a pod may answer a path probe, or 0 if there is none
- * @param wideSearch whether a connection may be on a node that its bucket does not list
- * @param backends the nodes of the segment, by name
- * @param buckets for each bucket, the node that gets its new connections, and then the others that
- *     may have some
+ * @param active whether new connections are spread. If not, a new connection stays on the node
+ *     where it arrives. Packets of existing connections are passed to their nodes in either case
+ * @param byClient whether only the client's address is hashed, so that all its connections fall
+ *     into one bucket, as session affinity requires
+ * @param probePort a TCP port on which a pod may answer the probes that test a node, or 0 if there
+ *     is none
+ * @param wideSearch whether a connection may be on a node that its bucket does not list, so that
+ *     the node rules have to search more nodes for it
+ * @param backends the nodes on the address's network segment, sorted by name
+ * @param buckets for each bucket, the node that gets its new connections, followed by the nodes
+ *     that had the bucket earlier and may still have some of its connections
  */
 public record SpreadAddress(
     IpAddress address,
@@ -32,10 +36,16 @@ public record SpreadAddress(
     List<Backend> backends,
     List<List<String>> buckets)
     implements AddressEntry {
-  /** The number of buckets. Changing it would move every connection. */
+  /**
+   * The number of hash buckets into which the connections of a spread address are divided. Changing
+   * it would move every connection, so it must be the same in all releases.
+   */
   public static final int BUCKETS = 128;
 
-  /** The longest list of a bucket. */
+  /**
+   * The maximum number of nodes that are listed for one hash bucket: the node that gets its new
+   * connections, and former ones that may still have connections.
+   */
   public static final int MAX_LISTED = 8;
 
   public SpreadAddress {
@@ -50,13 +60,15 @@ public record SpreadAddress(
     return backends.stream().filter(backend -> backend.node().equals(node)).findFirst();
   }
 
-  /** The fraction of new connections that the node gets. */
+  /** Returns the fraction of the address's new connections that the node gets, from 0 to 1. */
   public double share(String node) {
     return (double) buckets.stream().filter(nodes -> nodes.indexOf(node) == 0).count() / BUCKETS;
   }
 
   /**
-   * The backends that may have connections, in the order in which they replace a bucket's owner.
+   * Returns the nodes that may have connections, in the order in which they get a hash bucket's new
+   * connections if those before them are dead. The nodes that the bucket lists come first, then the
+   * other nodes that get new connections, and last those that are draining.
    */
   public List<Backend> succession(int bucket) {
     List<String> listed = buckets.get(bucket);
@@ -71,7 +83,11 @@ public record SpreadAddress(
     return order;
   }
 
-  /** A number that divides the buckets of a dead owner evenly among the other nodes. */
+  /**
+   * Returns the distance by which a hash bucket rotates its list of fallback nodes. The distance
+   * varies from bucket to bucket, so that the buckets of a dead node are divided evenly among the
+   * other nodes.
+   */
   public int rotation(int bucket) {
     int active = 0;
     for (Backend backend : backends) {
@@ -85,8 +101,10 @@ public record SpreadAddress(
   }
 
   /**
-   * Halves the longest lists of the buckets. Each bucket keeps its owner and its most recent former
-   * nodes, and connections on the others are left to the wide search.
+   * Returns the entries with each hash bucket's list of nodes cut to half the length of the longest
+   * list, so that the entries fit into a message. A bucket keeps its current node and its most
+   * recent former nodes. An entry that loses a node gets {@link #wideSearch} set, so that the node
+   * rules still search for connections on unlisted nodes.
    */
   public static List<SpreadAddress> withShorterLists(List<SpreadAddress> entries) {
     int longest =

@@ -1,4 +1,7 @@
-/** Spreading an address over several nodes: the table that the allocator writes. */
+/**
+ * The entries of the allocator's table of spread addresses. Each entry says how the connections to
+ * one address are divided among nodes.
+ */
 @NullMarked
 package io.herald.model.spread;
 

@@ -8,7 +8,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** This speaker's latest {@link Plan}, speaker reports and node states. Thread-safe. */
+/**
+ * This speaker's latest copy of the {@link Plan}, of all speakers' reports, and of its view of the
+ * other nodes. It belongs to the process, so it is kept when the speaker replaces its actor system.
+ * Thread-safe.
+ */
 public final class ClusterState {
 
   private volatile Plan plan = Plan.EMPTY;
@@ -18,8 +22,9 @@ public final class ClusterState {
   private Consumer<Map<String, SpeakerReport>> speakersListener = next -> {};
 
   /**
-   * Replaces the listeners of an earlier actor system, and calls the new ones with the current
-   * values. They must not block.
+   * Sets the listeners for changes of the plan and of the speakers' reports, and calls them at once
+   * with the current values. They replace any listeners that the process's previous actor system
+   * has set. The listeners must not block.
    */
   public synchronized void listen(
       Consumer<Plan> onPlan, Consumer<Map<String, SpeakerReport>> onSpeakers) {
@@ -29,7 +34,10 @@ public final class ClusterState {
     onPlan.accept(plan);
   }
 
-  /** Stores the plan, unless the current one is newer. */
+  /**
+   * Stores the plan unless the stored one is newer, and then passes the stored plan to the
+   * listener.
+   */
   public synchronized void updatePlan(Plan next) {
     if (!plan.version().isAfter(next.version())) {
       plan = next;
@@ -46,7 +54,7 @@ public final class ClusterState {
     speakersListener.accept(next);
   }
 
-  /** The speakers' reports, by node name. */
+  /** Returns the latest report of each speaker, by node name. */
   public SortedMap<String, SpeakerReport> speakers() {
     return speakers;
   }

@@ -11,15 +11,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An entry of {@code failedNodes} in {@code /state}. The fields are strings, so that a check of a
- * newer release is shown too.
+ * A node that fails a health check, as the list {@code failedNodes} of the speaker's HTTP endpoint
+ * {@code /state} shows it. The components are strings, so that the commands can also show a check
+ * that only a newer release knows.
  *
- * @param families the IP families that the node cannot serve
+ * @param families the IP families whose addresses the node cannot serve
  */
 public record FailedNode(
     String node, String check, List<String> families, String message, String fix) {
 
-  /** The advice for a node that is down. */
+  /** The advice that operators are shown for a node that is down or fails the kubelet check. */
   public static final String CHECK_NODE =
       "check whether that node has lost power or its network, hangs, or has Kubernetes stopped";
 
@@ -46,7 +47,10 @@ public record FailedNode(
     return message + "; " + fix;
   }
 
-  /** Converts the entry for placement; returns empty if this release does not know the check. */
+  /**
+   * Converts this JSON entry back to a {@link NodeFailure}. The result is empty if this release
+   * does not know the check or any of the IP families.
+   */
   public Optional<NodeFailure> failure() {
     Set<IpFamily> affected =
         Stream.of(IpFamily.values())

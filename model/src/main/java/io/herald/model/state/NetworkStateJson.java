@@ -17,13 +17,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes and reads a {@link NetworkState}. A pool's status, {@code /state} and the replicated data
- * have this one format. Unreadable parts are skipped, since anybody may have edited a status.
+ * Converts a pool's DHCP leases and IPv6 prefix ({@link NetworkState}) to JSON and back. The same
+ * format is used in the pool's status, in the speaker's HTTP endpoint {@code /state}, and for
+ * replication. Fields and leases that cannot be read are skipped, since anybody may have edited a
+ * pool's status.
  */
 public final class NetworkStateJson {
   private NetworkStateJson() {}
 
-  /** Every field is present even if it is empty, so that a merge patch replaces the old value. */
+  /**
+   * Returns a pool's subnet, DHCP leases and IPv6 prefix as JSON. Every field is present even if it
+   * is empty, so that a merge patch of the pool's status replaces the field's old value.
+   */
   public static JsonObject write(NetworkState state) {
     return Json.object(
         field("subnet", state.subnet().map(Cidr::toString).orElse("")),
@@ -64,7 +69,10 @@ public final class NetworkStateJson {
             .filter(prefix -> prefix.prefixLength() == PoolNetwork.Prefix.LENGTH));
   }
 
-  /** Reads the field {@code leases} of an object. */
+  /**
+   * Returns the DHCP leases in the field {@code leases} of a JSON object, and skips those that
+   * cannot be read.
+   */
   public static List<DhcpLease> leases(JsonObject json) {
     return Json.objects(json, "leases").stream().flatMap(object -> lease(object).stream()).toList();
   }

@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The problems of a node's interfaces and rules. They follow from sections of {@code /state} that
- * earlier releases have too.
+ * Creates the {@link Problem}s about a node's interfaces and node rules. Most are derived from
+ * sections of the speaker's {@code /state} document that earlier releases write too, so that the
+ * commands can also derive them for speakers that do not list their own problems.
  */
 public final class NodeProblems {
 
@@ -23,7 +24,12 @@ public final class NodeProblems {
         .toList();
   }
 
-  /** Returns a warning for each interface on which no other node returns this node's probes. */
+  /**
+   * Returns a warning for each interface and IP family on which this node cannot pass packets to
+   * any other node. An address that moves there loses its open connections.
+   *
+   * @param rings the interfaces and IP families on which no other node returns this node's probes
+   */
   public static List<Problem> ofBlockedRings(String node, List<RingReport> rings) {
     return rings.stream()
         .map(
@@ -31,15 +37,21 @@ public final class NodeProblems {
                 Problem.warning(
                     "NodeRulesBlocked",
                     node,
-                    "no other node returns its %s probes on %s, so an address that moves to it loses its open connections"
+                    "the %s probes that this node sends on %s come back from no other node, so an address that moves to this node loses its open connections"
                         .formatted(ring.family(), ring.link()),
-                    "let the nodes' firewalls send to the pools from any source, including untracked packets; turn off"
-                        + " source address filters on their switch ports; and use the queue discipline fq_codel instead of fq"))
+                    "let the nodes' firewalls pass outgoing packets to the pools' addresses from any source, including untracked packets; turn off"
+                        + " source address filters on the nodes' switch ports; and use the queue discipline fq_codel instead of fq"))
         .toList();
   }
 
   /**
-   * A platform that cannot run the rules is a problem only if the operator has asked for spreading.
+   * Returns the warnings about a node's nftables rules: that it cannot spread addresses, that the
+   * rules of a feature failed to load, or that a gateway does not work. If the node cannot run the
+   * node rules at all, the failed features are reported only if the operator has asked for
+   * spreading.
+   *
+   * @param spreadProblem why the node cannot spread addresses although spreading is turned on, or
+   *     an empty string
    */
   public static List<Problem> ofRules(String node, Rules rules, Rings rings, String spreadProblem) {
     List<Problem> problems = new ArrayList<>();

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** A {@link Plan} in {@code /state}. */
+/**
+ * A {@link Plan} as the speaker's HTTP endpoint {@code /state} shows it. The components' names are
+ * the JSON field names.
+ */
 public record PlanEntry(Version version, List<Address> assignments, List<String> pools) {
 
   public record Version(long term, long sequence) {}
@@ -43,7 +46,10 @@ public record PlanEntry(Version version, List<Address> assignments, List<String>
         one.retiring());
   }
 
-  /** Returns the plan without its pools, and without entries that cannot be read. */
+  /**
+   * Converts this JSON form back to a plan. The result has no pools and no probe targets, and lacks
+   * any assignment that cannot be parsed.
+   */
   public Plan toPlan() {
     List<Assignment> readable =
         assignments.stream().flatMap(address -> assignment(address).stream()).toList();

@@ -16,7 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A {@link SpeakerReport} in {@code /state}. */
+/**
+ * A {@link SpeakerReport} as the speaker's HTTP endpoint {@code /state} shows it. The components'
+ * names are the JSON field names.
+ *
+ * @param lane the speaker's ID as a cluster member
+ * @param forwarding the result of the forwarding check
+ */
 public record ReportEntry(
     String node,
     String lane,
@@ -55,7 +61,10 @@ public record ReportEntry(
         texts(link.memberMacs()));
   }
 
-  /** Returns the report, unless it lacks its node or lane. */
+  /**
+   * Converts this JSON form back to a speaker's report. The result is empty if the node's name or a
+   * valid cluster member ID is missing.
+   */
   public Optional<SpeakerReport> toReport() {
     if (node.isEmpty() || !lane.matches(".+:\\d+#.*")) {
       return Optional.empty();
@@ -78,7 +87,10 @@ public record ReportEntry(
             .withChecks(Optional.empty(), checks()));
   }
 
-  /** Returns the results of the checks, which earlier releases do not report. */
+  /**
+   * Returns the result of the forwarding check and the state of kube-proxy. Speakers of earlier
+   * releases report neither, which gives {@code NOT_RUN} and {@code UNKNOWN}.
+   */
   public CheckReport checks() {
     return new CheckReport(
         Stream.of(Result.values())

@@ -10,22 +10,40 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A table by address. It is replicated as a head and a fixed number of independent parts, so a
- * changed entry costs one message.
+ * A list of entries about Service addresses, such as their BGP routes, that the allocator
+ * replicates to every speaker. The entries are divided by address into 16 parts, which are
+ * replicated independently, so that changing an entry costs one small message. A separate head
+ * holds the data that is not specific to an address.
  *
- * @param shared the data that applies to all entries
+ * @param shared the data that applies to all entries, such as the BGP neighbors
  */
 public record Table<S, E extends AddressEntry>(S shared, List<E> entries) {
-  /** All releases in a cluster must agree on this number. */
+  /**
+   * The number of parts into which a table's entries are divided for replication. All releases in a
+   * cluster must agree on it.
+   */
   public static final int PARTS = 16;
 
-  /** The shared data. Parts older than {@code first} belong to an earlier table. */
+  /**
+   * The separately replicated head of a table, which holds the data that applies to all entries.
+   *
+   * @param first the version at which the allocator last wrote the whole table. A part with an
+   *     older version is left over from an earlier table, and must not be combined with this head
+   */
   public record Head<S>(PlanVersion version, PlanVersion first, S shared) {}
 
-  /** The entries of one part. */
+  /**
+   * One of the 16 separately replicated parts of a table, with the entries whose addresses hash to
+   * it.
+   *
+   * @param version the version of the table that last changed this part
+   */
   public record Part<E>(PlanVersion version, List<E> entries) {}
 
-  /** The entries of each part, in order. */
+  /**
+   * Divides the entries by the hash of their addresses into {@link #PARTS} lists, one for each
+   * replicated part.
+   */
   public List<List<E>> split() {
     List<List<E>> parts =
         IntStream.range(0, PARTS).<List<E>>mapToObj(i -> new ArrayList<>()).toList();
@@ -33,7 +51,11 @@ public record Table<S, E extends AddressEntry>(S shared, List<E> entries) {
     return parts;
   }
 
-  /** Joins the pieces once all have arrived, since a missing part would look like deletions. */
+  /**
+   * Reassembles a table from its replicated head and parts. The result is empty until all parts
+   * have arrived and are recent enough for the head, because a missing part would look as if its
+   * entries had been deleted.
+   */
   public static <S, E extends AddressEntry> Optional<Table<S, E>> join(
       Head<S> head, Collection<Part<E>> parts) {
     if (parts.size() < PARTS
@@ -45,7 +67,7 @@ public record Table<S, E extends AddressEntry>(S shared, List<E> entries) {
             head.shared(), parts.stream().flatMap(part -> part.entries().stream()).toList()));
   }
 
-  /** The number of the part that holds an address. */
+  /** Returns the index of the replicated part that holds the entries for an address. */
   public static int partOf(IpAddress address) {
     return Hashes.block(address) & (PARTS - 1);
   }

@@ -5,30 +5,37 @@ import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 
 /**
- * Throttles repeated work, such as allocation passes, to a fifth of a CPU core on average. A burst
- * allowance lets a single change and its follow-up work run at once, even while the JVM is cold.
- * Work beyond the allowance is followed by a pause four times as long.
+ * Limits repeated work, such as the allocator's passes over all Services, to a fifth of a CPU core
+ * on average. A burst allowance of 500 ms lets a single change and its follow-up work run without a
+ * pause, even while the JVM is cold. Work beyond that allowance requires a pause that is four times
+ * as long as the work.
  *
- * <p>Times are from {@link System#nanoTime}. Not thread-safe.
+ * <p>Times are values of {@link System#nanoTime}. Not thread-safe.
  */
 public final class CpuThrottle {
 
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
   private static final Duration CREDIT = Duration.ofMillis(500);
 
-  /** The ratio of pause to work. */
+  /**
+   * The length of the pause that offsets one unit of CPU time. A ratio of 4 limits the work to a
+   * fifth of a core.
+   */
   private static final int PAUSE_RATIO = 4;
 
   private long lastUpdate;
 
-  /** The CPU time that has not yet been offset by pauses. */
+  /** The CPU time, in nanoseconds, that the work has used and that pauses have not offset yet. */
   private long cpuDebt;
 
   public CpuThrottle(long now) {
     lastUpdate = now;
   }
 
-  /** Records one pass, which used {@code cpu} nanoseconds of CPU time. */
+  /**
+   * Records one run of the throttled work, which lasted from {@code startedAt} until {@code now}
+   * and used {@code cpu} nanoseconds of CPU time.
+   */
   public void recordPass(long startedAt, long cpu, long now) {
     payBack(startedAt);
     cpuDebt += cpu;

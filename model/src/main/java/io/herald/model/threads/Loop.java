@@ -20,10 +20,13 @@ public final class Loop implements AutoCloseable {
   public interface Round {
 
     /**
-     * Does one iteration of the work, and may block waiting for more.
+     * Does one iteration of the loop's work. It may block while it waits for more work.
      *
-     * @param progress must be told when the iteration waits, and of successes if it never returns
-     * @throws InterruptedException to end the iteration; the loop ends only if it is closed
+     * @param progress the thread's health record. Call {@link Progress#markIdle} before a wait and
+     *     {@link Progress#markBusy} after it. An iteration that never returns must also call {@link
+     *     Progress#recordSuccess}
+     * @throws InterruptedException to end this iteration. The loop itself ends only if it has been
+     *     closed
      */
     void run(Progress progress) throws InterruptedException;
   }
@@ -35,7 +38,7 @@ public final class Loop implements AutoCloseable {
   private final long origin = System.nanoTime();
   private volatile boolean closed;
 
-  /** Creates the thread without starting it. */
+  /** Creates the loop and its daemon thread, but does not start the thread. */
   public Loop(String name, Round round) {
     this.round = round;
     thread = Threads.daemon(name, this::run);
@@ -68,7 +71,10 @@ public final class Loop implements AutoCloseable {
     }
   }
 
-  /** Unparks the thread, which also ends the backoff after a failure. */
+  /**
+   * Unparks the loop's thread. If the thread is backing off after a failure, the next iteration
+   * starts at once.
+   */
   public void wake() {
     LockSupport.unpark(thread);
   }
@@ -82,15 +88,20 @@ public final class Loop implements AutoCloseable {
   }
 
   /**
-   * Returns why the thread is unhealthy (it has ended, is stuck or keeps failing), or else "".
+   * Returns why the loop's thread is unhealthy: it has ended, is stuck, or keeps failing. The
+   * result is an empty string if the thread is healthy, has not been started, or has been closed.
    *
-   * @param limit the longest time that an iteration may take, not counting waits
+   * @param limit the longest time that an iteration may take, not counting its waits, and for which
+   *     iterations may keep failing
    */
   public String problem(Duration limit) {
     return closed || thread.getState() == Thread.State.NEW ? "" : progress.problem(limit);
   }
 
-  /** Interrupts the current iteration, which becomes the last one. */
+  /**
+   * Stops the loop after the current iteration. That iteration is interrupted, unless it has made
+   * this call itself.
+   */
   @Override
   public void close() {
     closed = true;
@@ -99,7 +110,9 @@ public final class Loop implements AutoCloseable {
     }
   }
 
-  /** Waits at most this long for the thread to end, and returns whether it has. */
+  /**
+   * Waits at most {@code timeout} for the loop's thread to end, and returns whether it has ended.
+   */
   public boolean join(Duration timeout) {
     try {
       thread.join(Math.max(1, timeout.toMillis()));

@@ -4,8 +4,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether a thread makes progress. The thread reports when it starts a step, waits or fails,
- * and other threads check its health. Thread-safe for a single worker.
+ * Tracks whether a worker thread makes progress. The worker records when it starts a step, waits or
+ * fails, and other threads check its health. Thread-safe, as long as only the worker records
+ * anything.
  */
 public final class Progress {
 
@@ -14,7 +15,7 @@ public final class Progress {
   private volatile boolean busy;
   private volatile @Nullable Failure failure;
 
-  /** The last of several failures in a row, and the time of the first. */
+  /** A series of consecutive failures, with the time of the first and the cause of the latest. */
   private record Failure(long since, Throwable cause) {}
 
   public Progress(Thread thread) {
@@ -30,12 +31,12 @@ public final class Progress {
     busy = false;
   }
 
-  /** Clears earlier failures. */
+  /** Records that a step has succeeded, so that the thread no longer counts as failing. */
   public void recordSuccess() {
     failure = null;
   }
 
-  /** Records a failure that the thread will retry. */
+  /** Records that a step has failed, and that the thread will try it again. */
   public void recordFailure(Throwable cause) {
     Failure before = failure;
     failure = new Failure(before == null ? System.nanoTime() : before.since, cause);

@@ -12,7 +12,7 @@ public final class Threads {
 
   private Threads() {}
 
-  /** Runs a task in the background. */
+  /** Runs a task on a new daemon thread with this name. */
   public static void start(String name, Runnable task) {
     daemon(name, task).start();
   }
@@ -24,9 +24,10 @@ public final class Threads {
   }
 
   /**
-   * Returns a pool whose threads end when they are idle.
+   * Returns a pool of up to {@code count} daemon threads, each of which ends after it has been idle
+   * for 5 s.
    *
-   * @param capacity how many tasks may wait; further ones are rejected
+   * @param capacity the number of tasks that may wait in the queue. Further tasks are rejected
    */
   public static ThreadPoolExecutor pool(String name, int count, int capacity) {
     AtomicInteger number = new AtomicInteger();

@@ -4,7 +4,8 @@ import org.slf4j.Logger;
 
 /**
  * Logs errors that may occur many times a second. It writes at most one line every ten seconds,
- * with the number of suppressed errors. Not thread-safe.
+ * which includes the number of errors that were suppressed since the previous line. Not
+ * thread-safe.
  */
 public final class ThrottledErrorLog {
   private static final long INTERVAL_NANOS = 10_000_000_000L;
@@ -17,7 +18,11 @@ public final class ThrottledErrorLog {
     this.log = log;
   }
 
-  /** Logs or counts the error. {@code now} is in nanoseconds since any fixed moment. */
+  /**
+   * Logs the error, or only counts it if another was logged within the last ten seconds.
+   *
+   * @param now the current time in nanoseconds since any fixed moment
+   */
   public void error(String message, Throwable cause, long now) {
     if (now < nextLogAt) {
       suppressed++;

@@ -1,9 +1,9 @@
 /**
- * Health checks for the process's threads and actors. A long-running thread is a {@link
- * io.herald.model.threads.Loop}, or reports its own {@link io.herald.model.threads.Progress}. An
- * actor whose cause of failure is needed has a {@link
- * io.herald.actors.supervision.FailureInterceptor}. The owner of a component checks it, and either
- * restarts it or reports it in {@code /ready} or {@code /alive}.
+ * Utilities for background threads: creating them, checking their health, and limiting their CPU
+ * time and their error logs. A long-running thread is a {@link io.herald.model.threads.Loop}, or
+ * records its own {@link io.herald.model.threads.Progress}. Whoever starts a component checks its
+ * threads, and either restarts it or reports its failure at the HTTP endpoints {@code /ready} or
+ * {@code /alive}.
  */
 @NullMarked
 package io.herald.model.threads;

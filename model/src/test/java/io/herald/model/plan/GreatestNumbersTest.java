@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Counters never get this high, but such a number may come from elsewhere and must still have a
- * successor.
+ * Tests the highest plan versions and epochs. Counting never reaches them, but such a number may
+ * arrive in a message, and must still have a successor.
  */
 class GreatestNumbersTest {
 

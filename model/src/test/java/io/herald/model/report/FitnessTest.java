@@ -72,7 +72,7 @@ class FitnessTest {
     assertThat(Fitness.of(links, selection, ADDRESS_V4).missing()).as(what).isEqualTo(missing);
   }
 
-  /** Otherwise an address could move back and forth between two nodes. */
+  /** If each of two nodes were better than the other, an address would move back and forth. */
   @ParameterizedTest
   @MethodSource("pairs")
   void isBetterThan_anyPair_holdsInAtMostOneDirection(Fitness one, Fitness other) {
