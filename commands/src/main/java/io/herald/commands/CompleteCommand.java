@@ -30,8 +30,6 @@ final class CompleteCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  CompleteCommand() {}
-
   @Override
   public Integer call() {
     List<String> all = spec.root().commandLine().getParseResult().originalArgs();

@@ -53,7 +53,7 @@ final class MetalLbOptions {
 
   /** Returns the flags and variables that were set but are ignored. */
   List<String> ignored(ParseResult parsed, Map<String, String> environment) {
-    var given = parsed.originalArgs().stream().map(MetalLbOptions::name).toList();
+    var given = parsed.originalArgs().stream().map(word -> word.split("=", 2)[0]).toList();
     var ignored = new ArrayList<String>();
     for (var option : parsed.matchedOptions()) {
       if (option.userObject() instanceof java.lang.reflect.Field field
@@ -64,10 +64,5 @@ final class MetalLbOptions {
     MetalLbVariables.WITHOUT_EFFECT.stream().filter(environment::containsKey).forEach(ignored::add);
     // A flag that was given twice is matched twice.
     return ignored.stream().distinct().toList();
-  }
-
-  private static String name(String argument) {
-    int equals = argument.indexOf('=');
-    return equals < 0 ? argument : argument.substring(0, equals);
   }
 }

@@ -106,8 +106,6 @@ final class SpeakerCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  SpeakerCommand() {}
-
   @Override
   public Integer call() {
     Logs.start(LogLevel.INFO);

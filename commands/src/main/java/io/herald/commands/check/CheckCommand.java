@@ -52,7 +52,7 @@ public final class CheckCommand extends Subcommand {
 
   @Override
   protected int run() throws IOException {
-    Documents documents = FileOptions.given(files, System.in, cluster.configMap(), this::printNote);
+    Documents documents = FileOptions.given(files, cluster.configMap(), this::printNote);
     String namespace = files.isEmpty() ? cluster.liveNamespace() : cluster.namespace(documents);
     cluster.assumption(documents).ifPresent(this::printNote);
     if (files.isEmpty()) {
@@ -64,15 +64,15 @@ public final class CheckCommand extends Subcommand {
     Documents checked = documents.placedIn(namespace);
     List<ConfigurationProblem> problems =
         ConfigurationChecks.of(checked, namespace, cluster.configMap(), cluster.preview());
-    if (problems.isEmpty() && output.isTable()) {
-      printLine("No problems found in " + count(checked.all().size(), "object") + ".");
-    }
+
     List<Map<String, Object>> rows =
         problems.stream().map(problem -> ConfigurationChecks.row(problem, checked)).toList();
-    if (output.isTable()) {
-      rows.forEach(this::print);
-    } else {
+    if (!output.isTable()) {
       output.print(out(), "problems", rows);
+    } else if (rows.isEmpty()) {
+      printLine("No problems found in " + count(checked.all().size(), "object") + ".");
+    } else {
+      rows.forEach(this::print);
     }
     return problems.stream().anyMatch(ConfigurationProblem::isError) ? PROBLEMS : SUCCESS;
   }

@@ -52,8 +52,6 @@ final class ClusterOptions {
               + " (herald.services.honour-exclude-label-strictly).")
   private boolean honourExcludeLabelStrictly;
 
-  ClusterOptions() {}
-
   /** Returns the namespace of the configuration, which may be inferred from {@code files}. */
   String namespace(Documents files) {
     if (namespace != null) {

@@ -51,8 +51,8 @@ final class ConfigurationChecks {
   static List<ConfigurationProblem> of(
       Documents documents, String namespace, String configMap, PreviewSettings settings)
       throws DocumentException {
-    ClusterReading.State moment = new ClusterReading(namespace, configMap).read(documents);
-    ClusterSnapshot snapshot = moment.snapshot();
+    ClusterReading.State state = new ClusterReading(namespace, configMap).read(documents);
+    ClusterSnapshot snapshot = state.snapshot();
     List<ConfigurationProblem> problems =
         ofConfiguration(documents, documents, snapshot, namespace, configMap);
     if (snapshot.problems().stream().anyMatch(ConfigurationReader::isLackOfPools)) {
@@ -63,7 +63,7 @@ final class ConfigurationChecks {
     problems.addAll(LabelChecks.of(snapshot));
     problems.addAll(SubnetChecks.of(snapshot, documents, namespace, configMap));
     problems.addAll(SpreadChecks.ofValues(snapshot));
-    AllocatorDecisions decisions = new Preview(settings, moment.announcers()).decisions(snapshot);
+    AllocatorDecisions decisions = new Preview(settings, state.announcers()).decisions(snapshot);
     Map<BgpPeer, ObjectRef> peers = peers(documents.seenBy(namespace, configMap), snapshot);
     problems.addAll(PeerLimits.of(peers, snapshot.nodes().values()));
     MessageLimits.ofBgp(documents, namespace, peers.keySet()).ifPresent(problems::add);
@@ -154,7 +154,7 @@ final class ConfigurationChecks {
   private static ConfigurationProblem withFileHint(
       ConfigurationProblem problem, Documents documents) {
     if (!ConfigurationReader.isMissingReference(problem)
-        || documents.find(problem.object()).filter(Document::asWritten).isEmpty()) {
+        || !isFromFile(problem.object(), documents)) {
       return problem;
     }
     return new ConfigurationProblem(
@@ -164,6 +164,10 @@ final class ConfigurationChecks {
             "if it is in another file, add that with -f; otherwise " + problem.fix(),
             problem.severity())
         .atLine(problem.line());
+  }
+
+  private static boolean isFromFile(ObjectRef object, Documents documents) {
+    return documents.find(object).filter(Document::asWritten).isPresent();
   }
 
   /** Finds configuration that the speakers accept, but that will not work as intended. */
@@ -211,9 +215,7 @@ final class ConfigurationChecks {
         new ClusterReading(other, configMap)
             .read(documents).snapshot().problems().stream()
                 .filter(ConfigurationProblem::isError)
-                .filter(
-                    problem ->
-                        documents.find(problem.object()).filter(Document::asWritten).isPresent())
+                .filter(problem -> isFromFile(problem.object(), documents))
                 .forEach(problems::add);
       }
     }
@@ -260,8 +262,7 @@ final class ConfigurationChecks {
                   ConfigurationProblem.warning(
                       service, "spec.ports", problem.message(), problem.fix()))
           .forEach(problems::add);
-      if (decisions.unannounced(key).isEmpty()
-          && documents.find(service).filter(Document::asWritten).isEmpty()) {
+      if (decisions.unannounced(key).isEmpty() && !isFromFile(service, documents)) {
         ofSpeakers(service, read).ifPresent(problems::add);
       }
     }
@@ -295,23 +296,16 @@ final class ConfigurationChecks {
     String field = problem.object().kind().equals("ConfigMap") ? "data.config" : problem.field();
     // A problem in a ConfigMap has a line number relative to the embedded text.
     Optional<String> exact =
-        document
-            .filter(one -> problem.line() > 0)
-            .flatMap(one -> one.positionInText(problem.line()));
-    String source = exact.or(() -> document.map(one -> one.position(field))).orElse("");
+        problem.line() > 0
+            ? document.flatMap(found -> found.positionInText(problem.line()))
+            : Optional.empty();
     String reason = exact.isPresent() ? problem.reason() : problem.message();
     return Output.row(
-        "severity",
-        problem.isError() ? "error" : "warning",
-        "object",
-        problem.object().toString(),
-        "field",
-        problem.field(),
-        "reason",
-        reason,
-        "fix",
-        problem.fix(),
-        "source",
-        source);
+        "severity", problem.isError() ? "error" : "warning",
+        "object", problem.object().toString(),
+        "field", problem.field(),
+        "reason", reason,
+        "fix", problem.fix(),
+        "source", exact.or(() -> document.map(found -> found.position(field))).orElse(""));
   }
 }

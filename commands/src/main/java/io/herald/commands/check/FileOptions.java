@@ -7,7 +7,6 @@ import io.herald.kubernetes.documents.Document;
 import io.herald.kubernetes.documents.DocumentReader;
 import io.herald.kubernetes.documents.Documents;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -38,13 +37,12 @@ final class FileOptions {
    * @param configMap the ConfigMap name to use for a file that has only the configuration text
    * @param notes receives the assumptions made about a file
    */
-  static Documents documents(
-      List<String> names, InputStream in, String configMap, Consumer<String> notes)
+  static Documents documents(List<String> names, String configMap, Consumer<String> notes)
       throws IOException {
     List<Document> documents = new ArrayList<>();
     for (String name : names) {
       if (name.equals("-")) {
-        String text = DocumentReader.decode(STDIN, in.readAllBytes());
+        String text = DocumentReader.decode(STDIN, System.in.readAllBytes());
         documents.addAll(objects(STDIN, text, DocumentReader.read(STDIN, text), configMap, notes));
       } else {
         for (Path file : files(Path.of(name), names, notes)) {
@@ -63,10 +61,9 @@ final class FileOptions {
   }
 
   /** Works like {@link #documents}, but fails if the files contain no objects. */
-  static Documents given(
-      List<String> names, InputStream in, String configMap, Consumer<String> notes)
+  static Documents given(List<String> names, String configMap, Consumer<String> notes)
       throws IOException {
-    Documents documents = documents(names, in, configMap, notes);
+    Documents documents = documents(names, configMap, notes);
     if (!names.isEmpty() && documents.all().isEmpty()) {
       throw new IOException(String.join(", ", names) + ": there are no objects in it");
     }

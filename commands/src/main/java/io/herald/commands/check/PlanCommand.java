@@ -9,7 +9,7 @@ import io.herald.kubernetes.documents.ClusterReading;
 import io.herald.kubernetes.documents.Documents;
 import io.herald.kubernetes.documents.LiveCluster;
 import io.herald.model.config.ConfigurationProblem;
-import io.herald.model.net.IpAddress;
+import io.herald.model.json.Records;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,8 +73,8 @@ public final class PlanCommand extends Subcommand {
   protected int run() throws IOException {
     Documents given =
         prune
-            ? FileOptions.documents(files, System.in, cluster.configMap(), this::printNote)
-            : FileOptions.given(files, System.in, cluster.configMap(), this::printNote);
+            ? FileOptions.documents(files, cluster.configMap(), this::printNote)
+            : FileOptions.given(files, cluster.configMap(), this::printNote);
     if (given.all().isEmpty()) {
       printNote(
           "there are no objects in %s, so --prune deletes the whole configuration"
@@ -86,7 +86,7 @@ public final class PlanCommand extends Subcommand {
               .formatted(String.join(", ", given.otherKinds())));
     }
     Documents saved =
-        FileOptions.documents(clusterFiles, System.in, cluster.configMap(), this::printNote).held();
+        FileOptions.documents(clusterFiles, cluster.configMap(), this::printNote).held();
     String namespace = cluster.namespace(given.all().isEmpty() ? saved : given);
     cluster.assumption(given).ifPresent(this::printNote);
     Documents now =
@@ -116,9 +116,7 @@ public final class PlanCommand extends Subcommand {
     boolean isInvalid = problems.stream().anyMatch(ConfigurationProblem::isInvalidating);
     Documents all = then.with(given);
     List<Map<String, Object>> found =
-        problems.stream()
-            .map(configurationProblem -> ConfigurationChecks.row(configurationProblem, all))
-            .toList();
+        problems.stream().map(problem -> ConfigurationChecks.row(problem, all)).toList();
     List<ServiceChange> changes =
         new Preview(cluster.preview(), before.announcers())
             .changes(before.snapshot(), after.snapshot());
@@ -135,16 +133,11 @@ public final class PlanCommand extends Subcommand {
             .filter(problem -> !known.contains(problem))
             .map(problem -> ConfigurationChecks.row(problem, all))
             .toList();
-    InterfacePatterns.of(given)
-        .forEach(
-            configurationProblem ->
-                printNote(
-                    "%s: %s %s; %s"
-                        .formatted(
-                            configurationProblem.object(),
-                            configurationProblem.field(),
-                            configurationProblem.message(),
-                            configurationProblem.fix())));
+    for (ConfigurationProblem problem : InterfacePatterns.of(given)) {
+      printNote(
+          "%s: %s %s; %s"
+              .formatted(problem.object(), problem.field(), problem.message(), problem.fix()));
+    }
     if (output.isTable()) {
       print(isInvalid, found, changes, after.snapshot().services().size());
       sessions.forEach(session -> PlanText.sessions(session).forEach(this::printLine));
@@ -197,8 +190,8 @@ public final class PlanCommand extends Subcommand {
   private static Map<String, Object> row(ServiceChange change) {
     return Output.row(
         "service", change.service().toString(),
-        "address", texts(change.before()),
-        "newAddress", texts(change.after()),
+        "address", Records.texts(change.before()),
+        "newAddress", Records.texts(change.after()),
         "node", change.nodeBefore(),
         "newNode", change.nodeAfter(),
         "reason", change.reason());
@@ -207,9 +200,5 @@ public final class PlanCommand extends Subcommand {
   private static Map<String, Object> sessionRow(SessionChange change) {
     return Output.row(
         "peer", change.peer(), "effect", PlanText.effect(change), "nodes", change.nodes());
-  }
-
-  private static List<String> texts(List<IpAddress> addresses) {
-    return addresses.stream().map(IpAddress::toString).toList();
   }
 }

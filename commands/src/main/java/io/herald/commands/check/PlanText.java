@@ -3,12 +3,12 @@ package io.herald.commands.check;
 import io.herald.commands.cli.Terminal;
 import io.herald.commands.preview.ServiceChange;
 import io.herald.commands.preview.SessionChange;
+import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Lays out the result of {@code plan} for a terminal of 80 columns. Pure. */
 final class PlanText {
@@ -58,9 +58,7 @@ final class PlanText {
   }
 
   private static String addresses(List<IpAddress> all) {
-    return all.isEmpty()
-        ? "none"
-        : all.stream().map(IpAddress::toString).collect(Collectors.joining(", "));
+    return all.isEmpty() ? "none" : String.join(", ", Records.texts(all));
   }
 
   private static String node(String name) {

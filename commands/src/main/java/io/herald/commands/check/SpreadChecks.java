@@ -3,7 +3,6 @@ package io.herald.commands.check;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.model.config.ConfigurationProblem;
-import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Finds mistakes in the annotations for spreading and virtual MAC addresses. Pure. */
 final class SpreadChecks {
@@ -33,7 +33,7 @@ final class SpreadChecks {
 
   private static Optional<ConfigurationProblem> checkFlag(
       Service service, String annotation, String effect) {
-    return Optional.of(value(service, annotation))
+    return Optional.of(service.annotations().getOrDefault(annotation, "false").strip())
         .filter(value -> !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false"))
         .map(
             value ->
@@ -49,19 +49,18 @@ final class SpreadChecks {
     Collection<Service> services = services(decisions.facts().snapshot());
     Map<IpAddress, Service> unwilling = new HashMap<>();
     for (Service service : services) {
-      if (!isWanted(service)) {
+      if (!Annotations.wantsSpreading(service)) {
         decisions.held(service.key()).forEach(address -> unwilling.putIfAbsent(address, service));
       }
     }
     List<ConfigurationProblem> problems = new ArrayList<>();
     for (Service service : services) {
-      if (isWanted(service)) {
+      if (Annotations.wantsSpreading(service)) {
         decisions.held(service.key()).stream()
             .flatMap(
                 address ->
-                    Optional.ofNullable(unwilling.get(address))
-                        .map(other -> shared(service, address, other))
-                        .stream())
+                    Stream.ofNullable(unwilling.get(address))
+                        .map(other -> shared(service, address, other)))
             .findFirst()
             .ifPresent(problems::add);
       }
@@ -82,20 +81,9 @@ final class SpreadChecks {
     return new TreeMap<>(snapshot.services()).values();
   }
 
-  private static boolean isWanted(Service service) {
-    return value(service, Annotations.SPREAD).equalsIgnoreCase("true");
-  }
-
-  private static String value(Service service, String annotation) {
-    return service.annotations().getOrDefault(annotation, "false").strip();
-  }
-
   private static ConfigurationProblem warning(
       Service service, String annotation, String message, String fix) {
     return ConfigurationProblem.warning(
-        new ObjectRef("v1", "Service", service.key().namespace(), service.key().name(), ""),
-        "metadata.annotations." + annotation,
-        message,
-        fix);
+        service.ref(), "metadata.annotations." + annotation, message, fix);
   }
 }

@@ -15,8 +15,6 @@ import picocli.CommandLine.TypeConversionException;
 /** Parses and formats durations as kubectl does (90s, 1h30m). A bare number means seconds. */
 public final class DurationConverter implements ITypeConverter<Duration> {
 
-  public static final String TEN_MINUTES = "10m";
-
   /** Accepts an optional value only after "=", so that the next argument is not consumed. */
   public static final class AttachedValue implements IParameterPreprocessor {
 

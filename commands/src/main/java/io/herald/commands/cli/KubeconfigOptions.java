@@ -23,8 +23,6 @@ public final class KubeconfigOptions {
       description = "Context of the kubeconfig. Default: the current one.")
   private @Nullable String context;
 
-  public KubeconfigOptions() {}
-
   public Kubeconfig kubeconfig() {
     return new Kubeconfig(Optional.ofNullable(file), Optional.ofNullable(context));
   }

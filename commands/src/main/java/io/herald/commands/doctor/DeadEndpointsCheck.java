@@ -77,25 +77,18 @@ public final class DeadEndpointsCheck {
     if (!permissions.mayPatch() || permissions.hasPolicy()) {
       return Optional.empty();
     }
-    return Optional.of(
-        Problem.warning(
-            "DeadEndpointsSetup",
-            "cluster",
-            UNRESTRICTED,
-            "kubectl delete clusterrolebinding "
-                + POLICY
-                + ", or whichever binding lets the speakers patch pods/status"));
+    return warning(
+        UNRESTRICTED,
+        "kubectl delete clusterrolebinding %s, or whichever binding lets the speakers patch pods/status"
+            .formatted(POLICY));
   }
 
   /** Checks that the permission and its policy are both installed. */
   public static Optional<Problem> finding(Permissions permissions) {
     if (permissions.policyBindings().isEmpty()) {
-      return Optional.of(
-          Problem.warning(
-              "DeadEndpointsSetup",
-              "cluster",
-              "withdrawing dead endpoints needs Kubernetes 1.30 or newer" + CONSEQUENCE,
-              "update Kubernetes, or set HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS to false"));
+      return warning(
+          "withdrawing dead endpoints needs Kubernetes 1.30 or newer" + CONSEQUENCE,
+          "update Kubernetes, or set HERALD_KUBERNETES_WITHDRAW_DEAD_ENDPOINTS to false");
     }
     boolean permitted = permissions.mayPatch();
     if (permitted && permissions.hasPolicy()) {
@@ -107,8 +100,10 @@ public final class DeadEndpointsCheck {
             : "the speakers have no permission to withdraw dead endpoints" + CONSEQUENCE;
     String folder =
         permissions.namespace().equals("metallb-system") ? "right-in-metallb-system" : "right";
-    return Optional.of(
-        Problem.warning(
-            "DeadEndpointsSetup", "cluster", reason, FOLDER + "policy && " + FOLDER + folder));
+    return warning(reason, FOLDER + "policy && " + FOLDER + folder);
+  }
+
+  private static Optional<Problem> warning(String reason, String fix) {
+    return Optional.of(Problem.warning("DeadEndpointsSetup", Problem.CLUSTER, reason, fix));
   }
 }

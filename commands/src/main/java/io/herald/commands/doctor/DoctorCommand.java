@@ -83,11 +83,12 @@ public final class DoctorCommand extends ClusterSubcommand {
         .ifPresent(findings::add);
     findings.addAll(CiliumPools.findings(client.cluster(), progress));
     if (speakers.allocator().flatMap(view -> view.document().problems()).isEmpty()) {
+      // Without the allocator's list of problems, derive those of the Services from their objects.
       findings.addAll(
           Problem.summarize(
               list(client, progress, "/api/v1/services").stream()
-                  .flatMap(
-                      one -> AllocatorProblems.ofObject(StoredCluster.service(one.json())).stream())
+                  .map(object -> StoredCluster.service(object.json()))
+                  .flatMap(service -> AllocatorProblems.ofObject(service).stream())
                   .toList()));
     }
     List<String> notes = new ArrayList<>(replies(client, progress, speakers));
@@ -110,14 +111,10 @@ public final class DoctorCommand extends ClusterSubcommand {
           out(),
           recorded.addTo(
               Output.row(
-                  "problems",
-                  findings.stream().map(ProblemOutput::row).toList(),
-                  "replies",
-                  notes,
-                  "forwardingUnknown",
-                  checks.unknown(),
-                  "notes",
-                  update.stream().toList())));
+                  "problems", findings.stream().map(ProblemOutput::row).toList(),
+                  "replies", notes,
+                  "forwardingUnknown", checks.unknown(),
+                  "notes", update.stream().toList())));
     }
     return strictness.exitStatus(findings, Problem.Severity.ERROR);
   }
@@ -189,15 +186,15 @@ public final class DoctorCommand extends ClusterSubcommand {
     // With the selector, a permission for this one ConfigMap is enough.
     Map<String, String> byName = Map.of("fieldSelector", "metadata.name=" + name);
     return list(client, progress, "/api/v1" + namespacePath + "/configmaps", byName).stream()
-        .filter(one -> one.at("metadata").text("name").equals(name))
-        .flatMap(one -> SettingsCheck.findings(daemonSet.get(), one, roles).stream())
+        .filter(configMap -> configMap.at("metadata").text("name").equals(name))
+        .flatMap(configMap -> SettingsCheck.findings(daemonSet.get(), configMap, roles).stream())
         .toList();
   }
 
   private static Optional<Tree> daemonSet(HeraldClient client, List<Tree> workloads) {
     return workloads.stream()
-        .filter(one -> one.at("metadata").text("namespace").equals(client.namespace()))
-        .filter(one -> SettingsCheck.source(one).isPresent())
+        .filter(workload -> workload.at("metadata").text("namespace").equals(client.namespace()))
+        .filter(workload -> SettingsCheck.source(workload).isPresent())
         .findFirst();
   }
 
@@ -206,7 +203,7 @@ public final class DoctorCommand extends ClusterSubcommand {
       HeraldClient client, ProgressLine progress, List<Tree> workloads) throws IOException {
     String account =
         daemonSet(client, workloads)
-            .map(one -> one.at("spec", "template", "spec").text("serviceAccountName"))
+            .map(daemonSet -> daemonSet.at("spec", "template", "spec").text("serviceAccountName"))
             .orElse("speaker");
     try {
       String roles = "/apis/rbac.authorization.k8s.io/v1/clusterrole";

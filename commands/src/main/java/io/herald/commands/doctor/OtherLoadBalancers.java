@@ -25,32 +25,22 @@ final class OtherLoadBalancers {
 
   /** Searches DaemonSets, Deployments and pods, and reports each product once. */
   static List<Problem> in(List<Tree> workloads) {
-    Map<String, String> found = new LinkedHashMap<>();
+    Map<String, Problem> found = new LinkedHashMap<>();
     for (Tree workload : workloads) {
       program(workload)
-          .ifPresent(
-              program -> {
-                Tree metadata = workload.at("metadata");
-                found.putIfAbsent(
-                    program, metadata.text("namespace") + "/" + metadata.text("name"));
-              });
+          .ifPresent(program -> found.putIfAbsent(program, warning(program, workload)));
     }
-    return found.entrySet().stream()
-        .map(
-            entry ->
-                Problem.warning(
-                    "OtherLoadBalancer",
-                    entry.getValue(),
-                    entry.getKey()
-                        + " runs as well: both would assign addresses to the same Services",
-                    fix(entry.getKey())))
-        .toList();
+    return List.copyOf(found.values());
   }
 
-  private static String fix(String program) {
-    return program.startsWith("K3s")
-        ? "start the K3s servers with --disable=servicelb"
-        : "remove it, or let one of the two serve a spec.loadBalancerClass of its own";
+  private static Problem warning(String program, Tree workload) {
+    return Problem.warning(
+        "OtherLoadBalancer",
+        workload.at("metadata").text("namespace") + "/" + workload.at("metadata").text("name"),
+        program + " runs as well: both would assign addresses to the same Services",
+        program.startsWith("K3s")
+            ? "start the K3s servers with --disable=servicelb"
+            : "remove it, or let one of the two serve a spec.loadBalancerClass of its own");
   }
 
   private static Optional<String> program(Tree workload) {

@@ -3,6 +3,7 @@ package io.herald.commands.explain;
 import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.problem.Problem;
 import io.herald.model.snapshot.Service;
@@ -137,7 +138,7 @@ public record Diagnosis(String cause, String message, String fix) {
   }
 
   static String join(List<IpAddress> addresses) {
-    return addresses.stream().map(IpAddress::toString).collect(Collectors.joining(", "));
+    return String.join(", ", Records.texts(addresses));
   }
 
   private static Diagnosis noSpeaker(String about, Speakers speakers) {

@@ -125,36 +125,21 @@ public final class ExplainCommand extends ClusterSubcommand {
           out(),
           recorded.addTo(
               Output.row(
-                  "service",
-                  key.toString(),
-                  "cause",
-                  diagnosis.cause(),
-                  "message",
-                  diagnosis.message(),
-                  "fix",
-                  diagnosis.fix(),
-                  "problems",
-                  decision.problems().stream().map(ProblemOutput::row).toList(),
-                  "hints",
-                  hints,
-                  "addresses",
-                  addresses,
-                  "nodes",
-                  nodes,
-                  "pools",
-                  pools,
-                  "leases",
-                  leases,
-                  "shares",
-                  shares,
-                  "rules",
-                  RulesStatus.explain(found, speakers),
-                  "replies",
-                  replies,
-                  "leftOut",
-                  decision.leftOut(),
-                  "notSpread",
-                  found.failure(ServiceCondition.SPREAD).orElse(""))));
+                  "service", key.toString(),
+                  "cause", diagnosis.cause(),
+                  "message", diagnosis.message(),
+                  "fix", diagnosis.fix(),
+                  "problems", decision.problems().stream().map(ProblemOutput::row).toList(),
+                  "hints", hints,
+                  "addresses", addresses,
+                  "nodes", nodes,
+                  "pools", pools,
+                  "leases", leases,
+                  "shares", shares,
+                  "rules", RulesStatus.explain(found, speakers),
+                  "replies", replies,
+                  "leftOut", decision.leftOut(),
+                  "notSpread", found.failure(ServiceCondition.SPREAD).orElse(""))));
     }
     if (diagnosis.isUnknown()) {
       return UNKNOWN;
@@ -220,22 +205,17 @@ public final class ExplainCommand extends ClusterSubcommand {
     return row;
   }
 
-  private static Map<String, Object> share(SpreadStatus.Share one) {
+  private static Map<String, Object> share(SpreadStatus.Share share) {
     return Output.row(
-        "address",
-        one.address(),
-        "spreadTo",
-        one.node(),
-        "percent",
-        one.percent(),
-        "packets",
-        one.packets(),
-        "bytes",
-        one.bytes());
+        "address", share.address(),
+        "spreadTo", share.node(),
+        "percent", share.percent(),
+        "packets", share.packets(),
+        "bytes", share.bytes());
   }
 
-  private static Map<String, Object> node(ServiceAnswer.Eligibility one) {
-    return Output.row("node", one.node(), "mayAnnounce", one.may(), "reason", one.reason());
+  private static Map<String, Object> node(ServiceAnswer.Eligibility entry) {
+    return Output.row("node", entry.node(), "mayAnnounce", entry.may(), "reason", entry.reason());
   }
 
   private static Map<String, Object> pool(ServiceAnswer.Pool verdict) {

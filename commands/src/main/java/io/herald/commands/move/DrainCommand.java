@@ -18,6 +18,7 @@ import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -72,7 +73,7 @@ public final class DrainCommand extends ClusterSubcommand {
       names = "--wait",
       arity = "0..1",
       paramLabel = "DURATION",
-      fallbackValue = DurationConverter.TEN_MINUTES,
+      fallbackValue = "10m",
       preprocessor = DurationConverter.AttachedValue.class,
       converter = DurationConverter.class,
       description =
@@ -130,7 +131,10 @@ public final class DrainCommand extends ClusterSubcommand {
     // The node's speaker may have been replaced during the wait.
     Speakers speakers = retires ? client.speakers() : before;
     patch(client, labels.drain());
-    move(moves, speakers, new Mover(client, progress, seconds));
+    for (Move move : moves) {
+      // The result is ignored, because every address that stays on the node is reported below.
+      new Mover(client, progress, seconds).move(move, speakers);
+    }
     boolean done =
         progress.await(
             "the addresses to leave " + node,
@@ -166,14 +170,12 @@ public final class DrainCommand extends ClusterSubcommand {
         "%s still announces %s%s:"
             .formatted(
                 node, count(remaining.size(), "address"), done ? "" : " after " + seconds + " s"));
-    Output.table(
-        out(),
-        remaining.stream()
-            .map(
-                at ->
-                    Output.row(
-                        "address", at, "reason", unmovable.getOrDefault(at, "it is on its way")))
-            .toList());
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (String address : remaining) {
+      String reason = unmovable.getOrDefault(address, "it is on its way");
+      rows.add(Output.row("address", address, "reason", reason));
+    }
+    Output.table(out(), rows);
     return PROBLEMS;
   }
 
@@ -348,16 +350,6 @@ public final class DrainCommand extends ClusterSubcommand {
           }
         });
     return targets;
-  }
-
-  /** Moves addresses. Those that stay are reported later, with all that the node announces. */
-  private static void move(List<Move> moves, Speakers speakers, Mover mover) throws IOException {
-    for (Move move : moves) {
-      Optional<SpeakerView> target = speakers.on(move.to()).filter(SpeakerView::answers);
-      if (target.isPresent()) {
-        mover.move(move.services(), move.addresses(), target.get().pod(), false);
-      }
-    }
   }
 
   private static String reason(Situation situation) {

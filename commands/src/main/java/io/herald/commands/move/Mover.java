@@ -4,14 +4,18 @@ import io.herald.allocator.allocation.Annotations;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.client.HeraldClient;
 import io.herald.kubernetes.access.AccessException;
+import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.speaker.status.SpeakerPod;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +24,12 @@ import org.jspecify.annotations.Nullable;
  * waits at most {@code seconds} for each move.
  */
 record Mover(HeraldClient client, ProgressLine progress, int seconds) {
+
+  /** Moves a group. */
+  boolean move(Rebalancer.Move move, Speakers speakers) throws IOException {
+    Optional<SpeakerView> target = speakers.on(move.to()).filter(SpeakerView::answers);
+    return target.isPresent() && move(move.services(), move.addresses(), target.get().pod(), false);
+  }
 
   /**
    * Moves addresses, and returns whether they have moved.
@@ -37,7 +47,7 @@ record Mover(HeraldClient client, ProgressLine progress, int seconds) {
       for (ServiceKey service : services) {
         annotate(service, to.node());
       }
-      List<String> wanted = addresses.stream().map(IpAddress::toString).toList();
+      List<String> wanted = Records.texts(addresses);
       moved =
           progress.await(
               String.join(", ", wanted) + " to be announced by " + to.node(),

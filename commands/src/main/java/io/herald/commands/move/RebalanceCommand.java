@@ -6,8 +6,8 @@ import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.move.Rebalancer.Move;
+import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
-import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -63,13 +63,10 @@ public final class RebalanceCommand extends ClusterSubcommand {
     for (Move move : moves) {
       Optional<String> obstacle = forecast.obstacle(move.addresses(), move.to());
       obstacle.ifPresent(obstacles::add);
-      boolean moved = !dryRun && move(mover, move, speakers);
+      boolean moved = !dryRun && mover.move(move, speakers);
       complete &= moved;
-      rows.add(
-          row(
-              move,
-              dryRun ? "would move" : moved ? "moved" : "did not move in time",
-              obstacle.isEmpty()));
+      String result = dryRun ? "would move" : moved ? "moved" : "did not move in time";
+      rows.add(row(move, result, obstacle.isEmpty()));
     }
     if (moves.isEmpty() && output.isTable()) {
       printLine("Nothing has to move.");
@@ -81,25 +78,13 @@ public final class RebalanceCommand extends ClusterSubcommand {
     return moves.isEmpty() || complete ? SUCCESS : PROBLEMS;
   }
 
-  private static boolean move(Mover mover, Move move, Speakers speakers) throws IOException {
-    Optional<SpeakerView> target = speakers.on(move.to()).filter(SpeakerView::answers);
-    return target.isPresent()
-        && mover.move(move.services(), move.addresses(), target.get().pod(), false);
-  }
-
   private static Map<String, Object> row(Move move, String result, boolean survive) {
     return Output.row(
-        "address",
-        move.addresses().stream().map(IpAddress::toString).toList(),
-        "service",
-        move.services().stream().map(Object::toString).toList(),
-        "from",
-        move.from(),
-        "to",
-        move.to(),
-        "result",
-        result,
-        "connections",
-        survive ? "survive" : "cut");
+        "address", Records.texts(move.addresses()),
+        "service", Records.texts(move.services()),
+        "from", move.from(),
+        "to", move.to(),
+        "result", result,
+        "connections", survive ? "survive" : "cut");
   }
 }

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -20,37 +19,39 @@ import java.util.TreeMap;
 public record SessionChange(String peer, SessionResets.Effect effect, List<String> nodes) {
   /** Compares two states of a cluster, each with the text of its ConfigMap {@code bgpextras}. */
   public static List<SessionChange> between(
-      ClusterSnapshot snapshot, String extras, ClusterSnapshot then, String nextExtras) {
-    List<Optional<Node>> nodes =
-        snapshot.nodes().isEmpty()
-            ? List.of(Optional.empty())
-            : new TreeMap<>(snapshot.nodes()).values().stream().map(Optional::of).toList();
-    Map<Map.Entry<String, SessionResets.Effect>, List<String>> names = new LinkedHashMap<>();
-    for (Optional<Node> node : nodes) {
-      for (var effect :
-          SessionResets.between(peers(snapshot, node), extras, peers(then, node), nextExtras)
-              .entrySet()) {
-        names
-            .computeIfAbsent(effect, unused -> new ArrayList<>())
-            .addAll(node.map(Node::name).stream().toList());
-      }
+      ClusterSnapshot before, String extrasBefore, ClusterSnapshot after, String extrasAfter) {
+    List<SessionChange> changes = new ArrayList<>();
+    if (before.nodes().isEmpty()) {
+      // Without Nodes, the peers' node selectors cannot be evaluated, so compare all peers.
+      SessionResets.between(peers(before), extrasBefore, peers(after), extrasAfter)
+          .forEach((peer, effect) -> changes.add(new SessionChange(peer, effect, List.of())));
+      return changes;
     }
-    return names.entrySet().stream()
-        .map(
-            entry ->
-                new SessionChange(
-                    entry.getKey().getKey(), entry.getKey().getValue(), entry.getValue()))
-        .toList();
+    record Interruption(String peer, SessionResets.Effect effect) {}
+    Map<Interruption, List<String>> affectedNodes = new LinkedHashMap<>();
+    for (Node node : new TreeMap<>(before.nodes()).values()) {
+      SessionResets.between(peersOn(node, before), extrasBefore, peersOn(node, after), extrasAfter)
+          .forEach(
+              (peer, effect) ->
+                  affectedNodes
+                      .computeIfAbsent(new Interruption(peer, effect), unused -> new ArrayList<>())
+                      .add(node.name()));
+    }
+    affectedNodes.forEach(
+        (what, nodes) -> changes.add(new SessionChange(what.peer(), what.effect(), nodes)));
+    return changes;
   }
 
-  private static List<BgpPeer> peers(ClusterSnapshot snapshot, Optional<Node> node) {
-    return snapshot.configuration().stream()
-        .flatMap(configuration -> configuration.bgp().peers().stream())
+  private static List<BgpPeer> peers(ClusterSnapshot snapshot) {
+    return snapshot.configuration().map(config -> config.bgp().peers()).orElse(List.of());
+  }
+
+  private static List<BgpPeer> peersOn(Node node, ClusterSnapshot snapshot) {
+    return peers(snapshot).stream()
         .filter(
             peer ->
-                node.isEmpty()
-                    || peer.nodeSelectors().isEmpty()
-                    || LabelSelector.anyMatches(peer.nodeSelectors(), node.get().labels()))
+                peer.nodeSelectors().isEmpty()
+                    || LabelSelector.anyMatches(peer.nodeSelectors(), node.labels()))
         .toList();
   }
 }

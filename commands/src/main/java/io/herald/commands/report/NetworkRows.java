@@ -9,7 +9,6 @@ import io.herald.model.state.AllocatorSection.PoolEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** The rows that {@code status} and {@code explain} show for pools that follow the network. */
 public final class NetworkRows {
@@ -35,7 +34,8 @@ public final class NetworkRows {
 
   private List<Map<String, Object>> leases(Predicate<Lease> wanted) {
     return pools.stream()
-        .flatMap(pool -> leasesOf(pool).filter(wanted).map(lease -> row(pool, lease)))
+        .flatMap(
+            pool -> pool.network().leases().stream().filter(wanted).map(lease -> row(pool, lease)))
         .toList();
   }
 
@@ -54,9 +54,5 @@ public final class NetworkRows {
         .filter(pool -> !pool.network().ipv6Prefix().isEmpty())
         .map(pool -> Output.row("pool", pool.pool(), "ipv6Prefix", pool.network().ipv6Prefix()))
         .toList();
-  }
-
-  private static Stream<Lease> leasesOf(PoolEntry pool) {
-    return pool.network().leases().stream();
   }
 }

@@ -32,19 +32,12 @@ public final class ProblemOutput {
    */
   public static Map<String, Object> row(Problem one) {
     return Output.row(
-        "code",
-        one.code(),
-        "severity",
-        one.isError() ? "error" : "warning",
-        "level",
-        one.severity().toString(),
-        "about",
-        one.subject(),
-        "reason",
-        one.message(),
-        "fix",
-        one.fix(),
-        "problem",
-        one.line());
+        "code", one.code(),
+        "severity", one.isError() ? "error" : "warning",
+        "level", one.severity().toString(),
+        "about", one.subject(),
+        "reason", one.message(),
+        "fix", one.fix(),
+        "problem", one.line());
   }
 }

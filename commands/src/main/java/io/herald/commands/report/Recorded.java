@@ -29,29 +29,16 @@ public record Recorded(List<Map<String, Object>> leases, List<Map<String, Object
     ApiRecords records = client.records();
     records.omissions().forEach(reason -> progress.note("not shown: " + reason));
     return new Recorded(
-        records.lease().stream()
-            .map(
-                lease ->
-                    Output.row(
-                        "lease",
-                        lease.name(),
-                        "holder",
-                        lease.holder(),
-                        "renewed",
-                        lease.renewed()))
-            .toList(),
-        records.announcements().stream()
-            .filter(wanted)
-            .map(
-                announcement ->
-                    Output.row(
-                        "service",
-                        announcement.service(),
-                        "node",
-                        announcement.node(),
-                        "source",
-                        announcement.kind()))
-            .toList());
+        records.lease().stream().map(Recorded::row).toList(),
+        records.announcements().stream().filter(wanted).map(Recorded::row).toList());
+  }
+
+  private static Map<String, Object> row(ApiRecords.Lease lease) {
+    return Output.row("lease", lease.name(), "holder", lease.holder(), "renewed", lease.renewed());
+  }
+
+  private static Map<String, Object> row(ApiRecords.Announcement entry) {
+    return Output.row("service", entry.service(), "node", entry.node(), "source", entry.kind());
   }
 
   private boolean isEmpty() {

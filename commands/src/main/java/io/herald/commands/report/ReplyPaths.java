@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Says by which way the replies from announced addresses leave the nodes. Pure. */
@@ -24,13 +23,12 @@ public final class ReplyPaths {
 
   /** Describes the way back from each of a Service's addresses, unless it is the obvious one. */
   public static List<String> explain(Service service, ServiceAnswer decision, Speakers speakers) {
-    Announcers announcers = new Announcers(speakers);
+    Map<IpAddress, SpeakerView> announcers = announcers(speakers);
     List<String> lines = new ArrayList<>();
     for (IpAddress address : service.ingress()) {
       Optional<IpAddress> gateway =
           decision.address(address).flatMap(one -> IpAddress.tryParse(one.gateway()));
-      announcers
-          .of(address)
+      Optional.ofNullable(announcers.get(address))
           .flatMap(
               view ->
                   gateway.isPresent()
@@ -44,12 +42,11 @@ public final class ReplyPaths {
   /** Returns a note for each pool without a gateway that is announced beside the default route. */
   public static List<String> notes(
       Map<IpAddress, PlacementAnswer.Situation> placement, Speakers speakers) {
-    Announcers announcers = new Announcers(speakers);
+    Map<IpAddress, SpeakerView> announcers = announcers(speakers);
     Map<String, String> notes = new TreeMap<>();
     placement.forEach(
         (address, situation) ->
-            announcers
-                .of(address)
+            Optional.ofNullable(announcers.get(address))
                 .filter(view -> situation.gateway().isEmpty())
                 .flatMap(view -> byDefaultRoute(view, address))
                 .ifPresent(
@@ -61,19 +58,14 @@ public final class ReplyPaths {
     return List.copyOf(notes.values());
   }
 
-  private record Announcers(SortedMap<IpAddress, SpeakerView> byAddress) {
-    Announcers(Speakers speakers) {
-      this(new TreeMap<>());
-      for (SpeakerView view : speakers.answering()) {
-        view.announced().stream()
-            .flatMap(text -> IpAddress.tryParse(text).stream())
-            .forEach(address -> byAddress.put(address, view));
-      }
+  private static Map<IpAddress, SpeakerView> announcers(Speakers speakers) {
+    Map<IpAddress, SpeakerView> byAddress = new TreeMap<>();
+    for (SpeakerView view : speakers.answering()) {
+      view.announced().stream()
+          .flatMap(text -> IpAddress.tryParse(text).stream())
+          .forEach(address -> byAddress.put(address, view));
     }
-
-    Optional<SpeakerView> of(IpAddress address) {
-      return Optional.ofNullable(byAddress.get(address));
-    }
+    return byAddress;
   }
 
   /** A gateway that is wrong for some of the addresses has a second entry, which comes first. */

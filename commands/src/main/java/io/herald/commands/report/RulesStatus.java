@@ -1,6 +1,6 @@
 package io.herald.commands.report;
 
-import io.herald.model.net.IpAddress;
+import io.herald.model.json.Records;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
@@ -10,8 +10,6 @@ import io.herald.speaker.status.Speakers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Reads what speakers and Services say about skipped pods, virtual MAC addresses and ping. Pure.
@@ -34,8 +32,7 @@ public final class RulesStatus {
                   : "Its MAC address may change in a failover: ")
               + mac.message());
     }
-    Set<String> addresses =
-        service.ingress().stream().map(IpAddress::toString).collect(Collectors.toSet());
+    List<String> addresses = Records.texts(service.ingress());
     for (SpeakerView view : speakers.answering()) {
       view.document().rules().skipped().stream()
           .filter(skipped -> addresses.contains(skipped.address()))

@@ -87,30 +87,19 @@ public final class StatusCommand extends ClusterSubcommand {
     } else {
       Map<String, Object> document =
           Output.row(
-              "namespace",
-              client.namespace(),
-              "allocator",
-              speakers.allocator().map(SpeakerView::node).orElse(""),
-              "addresses",
-              speakers.plan().assignments().size(),
-              "nodes",
-              nodes,
-              "pools",
-              pools,
-              "leases",
-              network.leases(),
-              "prefixes",
-              network.prefixes(),
-              "retiring",
-              retiring,
+              "namespace", client.namespace(),
+              "allocator", speakers.allocator().map(SpeakerView::node).orElse(""),
+              "addresses", speakers.plan().assignments().size(),
+              "nodes", nodes,
+              "pools", pools,
+              "leases", network.leases(),
+              "prefixes", network.prefixes(),
+              "retiring", retiring,
               "failedNodes",
-              speakers.failedNodes().values().stream().map(StatusCommand::failedNode).toList(),
-              "forwardingUnknown",
-              checks.unknown(),
-              "problems",
-              problems.stream().map(ProblemOutput::row).toList(),
-              "notes",
-              notes);
+                  speakers.failedNodes().values().stream().map(StatusCommand::failedNode).toList(),
+              "forwardingUnknown", checks.unknown(),
+              "problems", problems.stream().map(ProblemOutput::row).toList(),
+              "notes", notes);
       if (statuses.isAllUnknown()) {
         document.remove("addresses");
       }
@@ -168,20 +157,20 @@ public final class StatusCommand extends ClusterSubcommand {
     return row;
   }
 
-  private static Map<String, Object> failedNode(FailedNode one) {
+  private static Map<String, Object> failedNode(FailedNode failed) {
     return Output.row(
-        "node", one.node(),
-        "check", one.check(),
-        "families", one.families(),
-        "message", one.message(),
-        "fix", one.fix());
+        "node", failed.node(),
+        "check", failed.check(),
+        "families", failed.families(),
+        "message", failed.message(),
+        "fix", failed.fix());
   }
 
-  private static Map<String, Object> retiring(DepartingNodes.Retiring one) {
+  private static Map<String, Object> retiring(DepartingNodes.Retiring draining) {
     return Output.row(
-        "retiringNode", one.node(),
-        "addresses", one.addresses(),
-        "newClientsGoTo", String.join(", ", one.successors()));
+        "retiringNode", draining.node(),
+        "addresses", draining.addresses(),
+        "newClientsGoTo", String.join(", ", draining.successors()));
   }
 
   private static Map<String, Object> pool(AllocatorSection.PoolEntry pool) {
