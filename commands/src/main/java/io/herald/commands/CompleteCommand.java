@@ -15,12 +15,16 @@ import picocli.CommandLine.Unmatched;
 @Command(name = "__complete", hidden = true)
 final class CompleteCommand implements Callable<Integer> {
 
-  /** These directives tell cobra, kubectl's CLI library, whether to complete file names. */
+  /**
+   * The last line of the output is a directive for cobra, kubectl's CLI library: ":4" turns off the
+   * shell's completion of file names, and ":0" leaves it on.
+   */
   private static final String NO_FILES = ":4";
 
   private static final String FILES = ":0";
 
-  @SuppressWarnings("unused") // call() reads the original arguments instead
+  // These two fields only make picocli accept any words. call() reads the original arguments.
+  @SuppressWarnings("unused")
   @Parameters
   private List<String> words = new ArrayList<>();
 

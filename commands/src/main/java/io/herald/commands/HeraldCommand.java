@@ -24,7 +24,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** The root command. Without a subcommand it prints its usage. */
+/**
+ * The root command {@code herald}, which registers the subcommands. Without a subcommand, it prints
+ * its usage.
+ */
 @Command(
     name = "herald",
     mixinStandardHelpOptions = true,
@@ -33,18 +36,26 @@ import picocli.CommandLine.Spec;
     subcommands = {SpeakerCommand.class},
     footer = {
       "",
-      "Exit status: 0 success, 1 problems or changes found, or not completed, 2 invalid arguments, no answer, or input that is unreadable or (plan) invalid, 69 a port, capability or"
-          + " interface is missing, 70 internal error, 78 invalid settings."
+      "Exit status:",
+      "   0  success",
+      "   1  problems or changes were found, or the command could not finish",
+      "   2  invalid arguments, unreadable or invalid input, or no answer from the cluster",
+      "  69  the speaker lacks a port, a capability or an interface",
+      "  70  internal error",
+      "  78  the speaker's settings are invalid"
     })
 public final class HeraldCommand implements Callable<Integer> {
-  /** The system property that overrides the program's name. */
+  /**
+   * The system property that overrides the program's name in help texts and hints, for example with
+   * "kubectl herald".
+   */
   private static final String NAME = "herald.command";
 
   @Spec private CommandSpec spec;
 
   HeraldCommand() {}
 
-  /** Returns the command line with all subcommands. */
+  /** Returns the picocli parser with all subcommands. */
   public static CommandLine commandLine() {
     return speakerOnly()
         .addSubcommand(new StatusCommand())
@@ -68,14 +79,18 @@ public final class HeraldCommand implements Callable<Integer> {
         .setUsageHelpAutoWidth(true);
   }
 
-  /** Returns the command line for these arguments. A speaker does not load the other commands. */
+  /**
+   * Returns the picocli parser for these arguments. If they start with {@code speaker}, the parser
+   * has only that subcommand, so that a speaker does not load the classes of the others.
+   */
   public static CommandLine commandLine(String... arguments) {
     boolean speaker = arguments.length > 0 && arguments[0].equals("speaker");
     return speaker ? speakerOnly().setUsageHelpAutoWidth(true) : commandLine();
   }
 
   private static CommandLine speakerOnly() {
-    // Without a handler, a crash would exit with 1, which means that problems were found.
+    // Exit with 70 after an unexpected exception. Picocli's default is 1, which Herald uses to say
+    // that a command has found problems.
     return new CommandLine(new HeraldCommand())
         .setExecutionExceptionHandler(HeraldCommand::onFault);
   }

@@ -16,7 +16,8 @@ public final class Main {
           "herald: out of memory; allow more, for example with HERALD_JAVA_OPTIONS=-Xmx4g, or read"
               + " fewer objects at once");
     } catch (Throwable e) {
-      // Without System.exit, other threads could keep the process alive.
+      // Catch everything to reach System.exit below. Otherwise threads that are still running could
+      // keep the process alive.
       e.printStackTrace();
     }
     System.exit(status);

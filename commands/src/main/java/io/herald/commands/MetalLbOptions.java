@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
-/** MetalLB's flags that have no effect. They are only logged, so old manifests still work. */
+/**
+ * The flags of MetalLB's speaker that have no effect in Herald. They are accepted and logged, so
+ * that a manifest written for MetalLB still starts the speaker.
+ */
 @SuppressWarnings("unused") // Picocli sets the fields.
 final class MetalLbOptions {
   @Option(
@@ -22,8 +25,8 @@ final class MetalLbOptions {
       },
       paramLabel = "VALUE",
       description =
-          "MetalLB's gossip; accepted and ignored (the setting herald.network.mesh-port is the"
-              + " speakers' own port).")
+          "MetalLB's memberlist flags; accepted and ignored. Herald's speakers use the port in"
+              + " herald.network.mesh-port.")
   private @Nullable List<String> gossip;
 
   @Option(
@@ -31,7 +34,7 @@ final class MetalLbOptions {
       arity = "0..1",
       fallbackValue = "true",
       paramLabel = "BOOLEAN",
-      description = "MetalLB's; accepted and ignored.")
+      description = "MetalLB's flags; accepted and ignored.")
   private @Nullable List<String> switches;
 
   @Option(
@@ -48,10 +51,13 @@ final class MetalLbOptions {
         "--frrk8s-namespace"
       },
       paramLabel = "VALUE",
-      description = "MetalLB's; accepted and ignored (health checks are on the management port).")
+      description = "MetalLB's flags; accepted and ignored. Health probes use the management port.")
   private @Nullable List<String> others;
 
-  /** Returns the flags and variables that were set but are ignored. */
+  /**
+   * Returns the names of MetalLB's flags and environment variables that the user has set, but that
+   * have no effect in Herald.
+   */
   List<String> ignored(ParseResult parsed, Map<String, String> environment) {
     var given = parsed.originalArgs().stream().map(word -> word.split("=", 2)[0]).toList();
     var ignored = new ArrayList<String>();
@@ -62,7 +68,7 @@ final class MetalLbOptions {
       }
     }
     MetalLbVariables.WITHOUT_EFFECT.stream().filter(environment::containsKey).forEach(ignored::add);
-    // A flag that was given twice is matched twice.
+    // Remove duplicates, because picocli lists a flag once for each time it was given.
     return ignored.stream().distinct().toList();
   }
 }

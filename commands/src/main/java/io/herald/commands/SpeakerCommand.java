@@ -33,10 +33,9 @@ import picocli.CommandLine.Spec;
     versionProvider = Version.class,
     sortOptions = false,
     description = {
-      "Runs the speaker of one node until SIGTERM, then hands its addresses over and leaves.",
+      "Runs the speaker of one node until SIGTERM, then hands its addresses over and exits.",
       "",
-      "Every setting is also an environment variable or a key of the --settings file:"
-          + " see 'herald settings'. Flags take precedence over both."
+      "Each setting can be given as an environment variable or in the --settings file: see 'herald settings'. Flags take precedence over both."
     })
 final class SpeakerCommand implements Callable<Integer> {
   @Option(
@@ -55,7 +54,7 @@ final class SpeakerCommand implements Callable<Integer> {
       names = "--ml-bindaddr",
       paramLabel = "ADDRESS",
       description =
-          "Address of this node for the other speakers (herald.network.host,"
+          "Address at which the other speakers reach this node (herald.network.host,"
               + " METALLB_ML_BIND_ADDR).")
   private @Nullable String host;
 
@@ -99,7 +98,7 @@ final class SpeakerCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "NAME",
-      description = "Name of the v0.9 ConfigMap (herald.services.config-map).")
+      description = "Name of the ConfigMap in MetalLB's old format (herald.services.config-map).")
   private @Nullable String configMap;
 
   @Mixin private MetalLbOptions metalLb = new MetalLbOptions();
@@ -148,7 +147,11 @@ final class SpeakerCommand implements Callable<Integer> {
     }
   }
 
-  /** Runs on SIGTERM and SIGINT, and at every other exit. */
+  /**
+   * Stops the speaker, and waits until it has shut down. This shutdown hook is meant for SIGTERM
+   * and SIGINT. The JVM also runs it at a normal exit, where the speaker has already ended and it
+   * does nothing.
+   */
   private static void stop(SpeakerProcess process, CountDownLatch ended) {
     if (ended.getCount() == 0) {
       return;
@@ -159,7 +162,7 @@ final class SpeakerCommand implements Callable<Integer> {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    // Otherwise the JVM would exit with 143, which looks like a failure.
+    // Exit with 0. After SIGTERM the JVM would exit with 143, which looks like a failure.
     Runtime.getRuntime().halt(ExitCode.OK.status());
   }
 

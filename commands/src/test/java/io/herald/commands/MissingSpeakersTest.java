@@ -200,7 +200,7 @@ class MissingSpeakersTest {
     assertN1IsDown();
   }
 
-  /** The speakers forget a node after ten minutes. */
+  /** The speakers stop reporting a dead node after ten minutes. */
   @Test
   void nodeThatOnlyKubernetesReportsMissing_isReportedAsDown() throws IOException {
     cluster.put(

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what the commands report about n1 when it fails a check or its speaker is away. */
+/** Tests what the commands report about n1 when it fails a check or its speaker is down. */
 @Tag("io")
 @Tag("slow")
 class NodeChecksTest {

@@ -152,7 +152,7 @@ class PermissionsTest {
 
     assertThat(commands.out()).as(commands.err()).contains("HERALD_MISSPELT");
     assertThat(commands.err())
-        .containsOnlyOnce("not checked")
+        .containsOnlyOnce("note: skipped")
         .contains("whether another load balancer runs");
   }
 
@@ -180,7 +180,7 @@ class PermissionsTest {
 
     assertThat(commands.out()).as(commands.err()).isNotEmpty();
     assertThat(commands.out().contains("CiliumLoadBalancerIPPool lan")).isEqualTo(warning);
-    assertThat(commands.err().contains("not checked: whether Cilium")).isEqualTo(note);
+    assertThat(commands.err().contains("skipped the check of whether Cilium")).isEqualTo(note);
   }
 
   @Test

@@ -221,7 +221,7 @@ class SpeakerPodsOutputTest {
     firstSpeaker(STANDS_IN);
     daemonSet(2);
     assertThat(herald("status")).isZero();
-    assertThat(err).contains("not checked: why speaker pods are missing");
+    assertThat(err).contains("skipped the check of why speaker pods are missing");
   }
 
   @ParameterizedTest

@@ -165,8 +165,8 @@ class OperatorIT {
       var doctor = operator("doctor", alice);
       assertThat(doctor.exit()).as(doctor.output()).isLessThan(2);
       assertThat(doctor.output())
-          .containsOnlyOnce("not checked")
-          .contains("not checked: whether another load balancer runs")
+          .containsOnlyOnce("note: skipped")
+          .contains("skipped the check of whether another load balancer runs")
           .doesNotContain("403");
       assertThat(operator("token", alice).output()).isEqualTo(operator("token").output());
       assertLivePageWorks(alice);

@@ -20,17 +20,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Collects the files of a problem report. If a read fails, the file contains the error. */
+/**
+ * Collects the files that {@code herald bundle} archives for a bug report: the speakers' state,
+ * metrics and logs, and the Kubernetes objects that Herald uses. If an object or a log cannot be
+ * read, its file contains the error message instead.
+ */
 public final class Bundle {
 
-  /** The query for the tail of a log. */
+  /** The query parameters that request the last 50,000 lines of a speaker's log, up to 10 MB. */
   private static final Map<String, String> LOG_QUERY =
       Map.of("container", "speaker", "limitBytes", "10000000", "tailLines", "50000");
 
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(30);
   private static final String RESOURCES = "/apis/metallb.io/";
 
-  /** Files are limited because tenants may fill a cluster with objects. */
+  /**
+   * The size after which a file with a list of objects only counts the remaining ones. The limit is
+   * needed because the cluster's users can create any number of Services and events.
+   */
   private static final int MAX_FILE_CHARACTERS = 20_000_000;
 
   private final HeraldClient client;
@@ -41,13 +48,18 @@ public final class Bundle {
     this.client = client;
   }
 
-  /** Reads everything, and returns the redacted files by name. */
+  /**
+   * Collects all files of the bundle, and returns their redacted text by path.
+   *
+   * @param progress receives a description of each step
+   */
   public static Map<String, String> gather(HeraldClient client, Consumer<String> progress)
       throws IOException {
     Bundle bundle = new Bundle(client);
     progress.accept("reading the speakers' state");
     Map<SpeakerPod, Tree> states = new ConcurrentHashMap<>();
-    // Logs and objects are useful even without the permission to query the speakers.
+    // Continue even if the user may not query the speakers, because the logs and the Kubernetes
+    // objects are still useful.
     Speakers speakers = client.speakersEvenIfForbidden(states::put);
     bundle.speakers(speakers, states);
     progress.accept("reading objects");
@@ -122,7 +134,10 @@ public final class Bundle {
         || event.text("reportingComponent").startsWith("herald");
   }
 
-  /** Skips the copy of the cluster's CA certificate that every namespace has. */
+  /**
+   * Returns false for the ConfigMap with the cluster's CA certificate, which Kubernetes puts in
+   * every namespace, and true for all others.
+   */
   private static boolean isConfiguration(Tree configMap) {
     return !configMap.at("metadata").text("name").equals("kube-root-ca.crt");
   }
@@ -165,7 +180,10 @@ public final class Bundle {
     }
   }
 
-  /** Also reads the log of the previous container, if there was one. */
+  /**
+   * Adds a speaker's log to the bundle. If its container has restarted, also adds the log of the
+   * previous container.
+   */
   private void log(SpeakerPod pod) {
     ClusterAccess cluster = client.cluster();
     String path = "/api/v1/namespaces/%s/pods/%s/log".formatted(pod.namespace(), pod.name());
@@ -177,7 +195,8 @@ public final class Bundle {
       String before = cluster.text(path, previous, Map.of(), LOG_TIMEOUT);
       files.put(name + "-before.txt", redaction.log(before));
     } catch (AccessException e) {
-      // Usually there is no previous container.
+      // Record the error only if the current log is missing. The request for the previous log
+      // normally fails, because most containers have never restarted.
       files.putIfAbsent(name + ".txt", e.getMessage() + "\n");
     }
   }

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code herald bundle}: collects the data for a problem report in one archive. */
+/** {@code herald bundle}: collects the data for a bug report in one archive. */
 @Command(
     name = "bundle",
     description = {
       "Writes the speakers' state, metrics and logs, the objects that Herald uses, and versions"
-          + " into one archive that you can attach to a problem report.",
+          + " into one archive that you can attach to a bug report.",
       "",
       "The archive omits Secrets, passwords, values of environment variables, annotations of other"
           + " programs, e-mail addresses, and in logs the addresses of hosts that are neither nodes"
@@ -37,7 +37,7 @@ public final class BundleCommand extends ClusterSubcommand {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
-      description = "The archive. Default: herald-TIME.tar.gz.")
+      description = "The archive to write. Default: herald-TIME.tar.gz.")
   private @Nullable Path file;
 
   @Override

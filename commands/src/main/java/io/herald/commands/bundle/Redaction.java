@@ -15,9 +15,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Removes private data from a problem report: passwords and tokens, values of environment
- * variables, other programs' annotations, e-mail addresses, and in logs the addresses of hosts that
- * are neither nodes nor Services. Very long objects are truncated. Pure.
+ * Removes private data from the files of a bug report: passwords and tokens, values of environment
+ * variables, other programs' annotations and e-mail addresses. From logs, it also removes the IP
+ * addresses of hosts that are neither nodes nor Services. Objects are truncated at 100,000
+ * characters.
  */
 public final class Redaction {
 
@@ -25,10 +26,16 @@ public final class Redaction {
 
   static final int MAX_OBJECT_CHARACTERS = 100_000;
 
-  /** These fields refer to objects and files, so they are not secret. */
+  /**
+   * The fields that stay readable inside a map whose name suggests a secret. They only say where
+   * the secret is stored, as {@code passwordSecret.name} does.
+   */
   private static final Set<String> REFERENCE = Set.of("name", "namespace", "key", "kind", "path");
 
-  /** A ConfigMap with text for FRR, in which passwords cannot be recognised. */
+  /**
+   * The name of the ConfigMap with extra FRR configuration. Its text is replaced by its length,
+   * because passwords cannot be recognised reliably in it.
+   */
   private static final String EXTRAS = "bgpextras";
 
   private static final Set<String> COMMAND = Set.of("command", "args");
@@ -43,7 +50,10 @@ public final class Redaction {
 
   private final Set<IpAddress> known = new HashSet<>();
 
-  /** Records the addresses of nodes and Services in this text, so that logs keep them. */
+  /**
+   * Records every IP address in this text as one that {@link #log} leaves in logs. Callers pass the
+   * speakers' state and the Kubernetes objects, which contain the addresses of nodes and Services.
+   */
   public void learn(String text) {
     ADDRESS
         .matcher(text)
@@ -66,7 +76,7 @@ public final class Redaction {
     return copy;
   }
 
-  /** Removes passwords and e-mail addresses. */
+  /** Returns the text with passwords and e-mail addresses redacted. */
   public String text(String text) {
     return EMAIL
         .matcher(SecretText.redact(text))
@@ -77,7 +87,10 @@ public final class Redaction {
     return DOMAIN.matcher(found.substring(found.indexOf('@') + 1)).matches() ? LEFT_OUT : found;
   }
 
-  /** Also removes all IP addresses that {@link #learn} has not seen. */
+  /**
+   * Returns a log with passwords, e-mail addresses and IP addresses redacted. Wildcard and loopback
+   * addresses stay, and so do those that {@link #learn} has recorded.
+   */
   public String log(String text) {
     return ADDRESS.matcher(text(text)).replaceAll(this::host);
   }
@@ -94,7 +107,9 @@ public final class Redaction {
     return Set.of("0.0.0.0", "127.0.0.1", "::", "::1").contains(address.toString());
   }
 
-  /** Copies one object. */
+  /**
+   * Makes a redacted copy of one JSON object, and truncates it after a given number of characters.
+   */
   private final class Copy {
 
     private int remainingCharacters;
@@ -103,7 +118,12 @@ public final class Redaction {
       remainingCharacters = maxCharacters;
     }
 
-    /** Copies a map; {@code secret} means that the map's own field name indicates a secret. */
+    /**
+     * Returns a redacted copy of a map.
+     *
+     * @param secret whether the map is inside a field whose name suggests a secret, in which case
+     *     its values are redacted too
+     */
     Map<String, Object> fields(Map<?, ?> map, boolean secret) {
       Map<String, Object> fields = new LinkedHashMap<>();
       for (Map.Entry<?, ?> field : map.entrySet()) {
@@ -188,7 +208,13 @@ public final class Redaction {
       return LEFT_OUT;
     }
 
-    /** Redacts values of one-letter options and scripts, which may contain anything. */
+    /**
+     * Returns one word of a container's command line, redacted if it could contain a secret. That
+     * applies to the value of a one-letter option such as {@code -p}, to the value of an option
+     * such as {@code --password}, and to a word with white space, which may be a script.
+     *
+     * @param before the previous word
+     */
     private String argument(String before, String word) {
       boolean unknown = before.length() == 2 && before.startsWith("-") && !word.startsWith("-");
       boolean secret =

@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Writes text files into a compressed archive in the ustar format (POSIX.1-1988). A library would
- * make the image of every speaker larger.
+ * Writes text files into a gzip-compressed tar archive in the ustar format (POSIX.1-1988). Herald
+ * has its own writer because a tar library would enlarge the image that every node pulls.
  */
 public final class TarGz implements AutoCloseable {
   private static final int BLOCK = 512;

@@ -23,12 +23,12 @@ import picocli.CommandLine.Option;
       "",
       "All files are checked together, as if applied to an empty cluster. Services that cannot get an address are problems too, and, if there are Nodes, so are Services that no node would"
           + " announce. The check assumes that every Node has a speaker that reaches every address,"
-          + " and that there are endpoints everywhere if there is no EndpointSlice. For a Service"
-          + " without cluster addresses, ipFamilies and ipFamilyPolicy determine the families of"
-          + " its addresses; without these it gets IPv4, or IPv6 if the pools have nothing else.",
+          + " and, if there is no EndpointSlice, that every Service has a pod on every node. For a"
+          + " Service without a cluster IP, ipFamilies and ipFamilyPolicy determine its IP families;"
+          + " without these it gets IPv4, or IPv6 if the pools have nothing else.",
       "",
-      "Files without an IPAddressPool are checked as part of a configuration. Standard error says"
-          + " which namespace was assumed and which files and subdirectories were skipped."
+      "If the files have no IPAddressPool, references to missing objects are only warnings."
+          + " Standard error says which namespace was assumed and which files and subdirectories were skipped."
     },
     exitCodeList = {
       "0:no errors; there may be warnings",
@@ -77,7 +77,10 @@ public final class CheckCommand extends Subcommand {
     return problems.stream().anyMatch(ConfigurationProblem::isError) ? PROBLEMS : SUCCESS;
   }
 
-  /** Prints a problem as {@code ProblemOutput} does, with its position in the place of a code. */
+  /**
+   * Prints a problem and its fix in the layout that {@code status} and {@code doctor} use. The
+   * brackets at the end have the file and line where those commands show a problem code.
+   */
   private void print(Map<String, Object> row) {
     UnaryOperator<String> text = key -> String.valueOf(row.get(key));
     printLine(

@@ -29,12 +29,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Warns about the limits that Services and Nodes exceed together. A warning names the first object
- * beyond the limit. Pure.
+ * Warns about Herald's limits that the Services and Nodes of a cluster exceed in total, such as the
+ * number of spread addresses. Each warning is attached to an object that is beyond the limit.
  */
 final class ClusterLimits {
 
-  // The manual states these sizes, and nothing enforces them.
+  // Herald is designed for up to 10,000 Services, and for up to 300 spread addresses if there are
+  // more than 10 nodes. The speakers do not enforce these limits.
   private static final int MAX_SERVICES = 10_000;
   private static final int MAX_SPREAD_ADDRESSES = 300;
   private static final int FEW_NODES = 10;
@@ -45,7 +46,10 @@ final class ClusterLimits {
   private final AllocatorDecisions decisions;
   private final ClusterSnapshot snapshot;
 
-  /** Herald's Services, with the oldest first, because those win a scarce feature. */
+  /**
+   * The Services that Herald allocates or announces, oldest first. The allocator uses the same
+   * order when only some Services can get a feature, such as a virtual MAC address.
+   */
   private final List<Service> services;
 
   private final Map<IpAddress, List<Service>> users = new LinkedHashMap<>();
@@ -67,7 +71,10 @@ final class ClusterLimits {
     }
   }
 
-  /** Returns these warnings, and the {@link ServiceLimits} of each Service. */
+  /**
+   * Returns the warnings about cluster-wide limits, and those of {@link ServiceLimits} for each
+   * Service.
+   */
   static List<ConfigurationProblem> of(Documents documents, AllocatorDecisions decisions) {
     ClusterLimits limits = new ClusterLimits(decisions);
     limits.eachService(documents);
@@ -104,7 +111,8 @@ final class ClusterLimits {
 
   private void nodes(List<Document> nodes) {
     int speakers = DoctorChecks.MAX_SPEAKERS;
-    // In a running cluster, doctor counts the speakers themselves.
+    // Compare the number of Nodes with the limit on speakers only if the Nodes come from files. In
+    // a running cluster, some nodes may have no speaker, and doctor counts the real speakers.
     if (nodes.size() > speakers && nodes.get(speakers).asWritten()) {
       warn(
           nodes.get(speakers).ref(),
@@ -119,7 +127,7 @@ final class ClusterLimits {
           "there are %d nodes, and Herald supports %d nodes"
                   .formatted(nodes.size(), DoctorChecks.MAX_NODES)
               + (nodes.size() > NodeList.MAX_NODES
-                  ? "; those without a speaker are not probed"
+                  ? "; Herald cannot detect the failure of nodes without a speaker"
                   : ""),
           "watch the speakers' memory and CPU use, and raise their limits if necessary");
     }
@@ -197,7 +205,7 @@ final class ClusterLimits {
         warn(
             sharing.get(0).ref(),
             "spec.ports",
-            "the address has more than %d ports, so its closed ports are spread too"
+            "the address has more than %d ports, so traffic to all its ports is spread, even to unused ones"
                 .formatted(Ports.MAX_LISTED),
             "divide the ports among several addresses");
       }
@@ -207,7 +215,7 @@ final class ClusterLimits {
       warn(
           spread.get(MAX_SPREAD_ADDRESSES).get(0).ref(),
           SPREAD,
-          "more than %d addresses are spread, so on more than %d nodes old connections can be reset"
+          "more than %d addresses are spread, so with more than %d nodes, long-lived connections can be reset after pods move"
               .formatted(MAX_SPREAD_ADDRESSES, FEW_NODES),
           "spread only the Services that need it");
     }
@@ -219,7 +227,7 @@ final class ClusterLimits {
       warn(
           spread.get(0).ref(),
           SPREAD,
-          "no spread Service can be probed, so a node with a broken pod network keeps its share",
+          "no spread Service can be probed, so a node with a broken pod network keeps getting connections",
           "also spread a TCP Service without source ranges or session affinity");
     }
     Set<ServicePort> ports = new HashSet<>();
@@ -230,13 +238,17 @@ final class ClusterLimits {
             service.ref(),
             "spec.ports",
             "only the first %d ports of all spread Services are probed".formatted(Ports.MAX_LISTED),
-            "make sure that the firewalls of all nodes allow the others");
+            "make sure that the firewalls of all nodes allow the other ports");
         return;
       }
     }
   }
 
-  /** Fills the parts of the {@link ServedTable} as the allocator does, from the smallest entry. */
+  /**
+   * Warns about addresses whose pods and source ranges do not fit into the {@link ServedTable},
+   * from which the node rules are built. That table is replicated in parts of a limited size. Like
+   * the allocator, this method fills each part with the smallest entries first.
+   */
   private void servedTable() {
     Map<IpAddress, Integer> sizes = new HashMap<>();
     users.forEach(
@@ -252,7 +264,7 @@ final class ClusterLimits {
         warn(
             users.getOrDefault(address, List.of()).get(0).ref(),
             "",
-            "the node rules have no room left for %s, so they neither skip its dead pods nor answer ping"
+            "the node rules have no room left for %s, so they neither skip its pods on dead nodes nor answer ping"
                 .formatted(address),
             "reduce the pods, ports or source ranges of the largest Services");
       }

@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options for the cluster, and for the speakers' settings that affect allocation and placement. */
+/**
+ * The options that {@code check}, {@code plan} and {@code convert} share. They select the cluster
+ * and Herald's namespace, and state the speakers' settings that affect which address and node a
+ * Service gets.
+ */
 final class ClusterOptions {
 
   private static final String DEFAULT_NAMESPACE = "herald-system";
@@ -23,15 +27,16 @@ final class ClusterOptions {
       names = {"-n", "--namespace"},
       paramLabel = "NAME",
       description =
-          "Namespace of Herald's configuration. Default: the pod's own, else that of the"
-              + " configuration in the files or, for check without files, of the speakers, else herald-system.")
+          "Namespace of Herald's configuration. Default: inside a pod, the pod's namespace; otherwise"
+              + " the one that the files name or, for check without files, the one in which the speakers"
+              + " run; otherwise herald-system.")
   private @Nullable String namespace;
 
   @Option(
       names = "--config",
       paramLabel = "NAME",
       defaultValue = "config",
-      description = "Name of the v0.9 ConfigMap (default: ${DEFAULT-VALUE}).")
+      description = "Name of the ConfigMap in MetalLB's old format (default: ${DEFAULT-VALUE}).")
   private String configMap = "config";
 
   @Option(
@@ -48,11 +53,15 @@ final class ClusterOptions {
   @Option(
       names = "--honour-exclude-lb-strictly",
       description =
-          "Do not announce an address if only nodes with that label could"
-              + " (herald.services.honour-exclude-label-strictly).")
+          "Never announce from a node that is excluded from external load balancers, even if no other"
+              + " node can (herald.services.honour-exclude-label-strictly).")
   private boolean honourExcludeLabelStrictly;
 
-  /** Returns the namespace of the configuration, which may be inferred from {@code files}. */
+  /**
+   * Returns the namespace in which Herald is assumed to read its configuration. That is the first
+   * that is known of: {@code --namespace}, the namespace of the pod in which this command runs, the
+   * one that the {@code files} name, and {@code herald-system}.
+   */
   String namespace(Documents files) {
     if (namespace != null) {
       return namespace;
@@ -60,7 +69,10 @@ final class ClusterOptions {
     return InCluster.namespace().or(() -> files.namespace(configMap)).orElse(DEFAULT_NAMESPACE);
   }
 
-  /** Returns the namespace of the configuration in the running cluster. */
+  /**
+   * Returns Herald's namespace in the running cluster. Without {@code --namespace}, and outside a
+   * pod, it searches the cluster for the speakers.
+   */
   String liveNamespace() throws IOException {
     Optional<String> known = givenNamespace().or(InCluster::namespace);
     return known.isPresent()
@@ -68,7 +80,11 @@ final class ClusterOptions {
         : LiveCluster.speakerNamespace(kubeconfig()).orElse(DEFAULT_NAMESPACE);
   }
 
-  /** Returns a note if {@link #namespace} had to guess. */
+  /**
+   * Returns a note that tells the user which namespace {@link #namespace} has assumed for Herald.
+   * Returns empty if {@code --namespace} was given, if the files have no configuration, or if they
+   * name the default namespace.
+   */
   Optional<String> assumption(Documents files) {
     if (namespace != null || files.configuration().all().isEmpty()) {
       return Optional.empty();
@@ -82,7 +98,7 @@ final class ClusterOptions {
     return assumed.equals(InCluster.namespace().orElse(DEFAULT_NAMESPACE))
         ? Optional.empty()
         : Optional.of(
-            ("assumed that Herald runs in namespace %s, as the files say. It reads only its own"
+            ("assumed that Herald runs in namespace %s, as the files say. Herald reads only its own"
                     + " namespace, which is %s by default; give --namespace to be sure")
                 .formatted(assumed, DEFAULT_NAMESPACE));
   }

@@ -35,7 +35,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Finds the problems of a cluster that was read from documents. */
+/**
+ * Finds the errors and warnings that {@code herald check} reports for a set of Kubernetes objects,
+ * which come from files or from a running cluster.
+ */
 final class ConfigurationChecks {
 
   private static final String VARIABLE_FIX =
@@ -81,7 +84,10 @@ final class ConfigurationChecks {
     return problems;
   }
 
-  /** Returns the peers with their objects, even from files without a pool. */
+  /**
+   * Maps each BGP peer to the object that defines it. Files without a pool yield no complete
+   * configuration, so their BGPPeers are parsed one by one.
+   */
   private static Map<BgpPeer, ObjectRef> peers(Documents seen, ClusterSnapshot snapshot) {
     Map<BgpPeer, ObjectRef> peers = new LinkedHashMap<>();
     if (snapshot.configuration().isPresent()) {
@@ -98,8 +104,9 @@ final class ConfigurationChecks {
   }
 
   /**
-   * Downgrades errors to warnings for files without pools. Such files are only part of a
-   * configuration, and the objects that they refer to may be in other files.
+   * Adjusts the problems of files that contain no pool. Such files are usually only part of a
+   * configuration, so the missing pool and references to missing objects become warnings instead of
+   * errors.
    */
   private static List<ConfigurationProblem> ofPartialConfiguration(
       List<ConfigurationProblem> problems, Documents documents) {
@@ -130,7 +137,11 @@ final class ConfigurationChecks {
     return downgraded;
   }
 
-  /** The speakers' own message names a ConfigMap, which the author of the files may not know. */
+  /**
+   * Rewords the error about missing pools for files that contain neither Herald's custom resources
+   * nor a LoadBalancer Service. The original error is attached to MetalLB's old ConfigMap, which
+   * the user may never have heard of. Other problems are returned unchanged.
+   */
   private static ConfigurationProblem ofUnrelatedFiles(
       ConfigurationProblem problem, Documents documents) {
     if (!ConfigurationReader.isLackOfPools(problem)
@@ -197,7 +208,9 @@ final class ConfigurationChecks {
       throws DocumentException {
     List<ConfigurationProblem> problems =
         new ArrayList<>(DocumentProblems.of(given, namespace, configMap));
-    // Omit "there is no configuration" if a misspelt kind or a wrong name explains it.
+    // If the files have errors, drop the problems of objects that do not exist, such as "there is
+    // no configuration". A misspelt kind or a wrong name, which is already reported, is the likely
+    // cause.
     boolean isExplained = problems.stream().anyMatch(ConfigurationProblem::isError);
     snapshot.problems().stream()
         .filter(problem -> !isExplained || all.find(problem.object()).isPresent())
@@ -206,7 +219,11 @@ final class ConfigurationChecks {
     return problems;
   }
 
-  /** Returns the errors in objects that are also in the wrong namespace. */
+  /**
+   * Returns the errors in configuration objects that are outside Herald's namespace. Herald ignores
+   * those objects, but reporting their errors now saves the user a second attempt after correcting
+   * the namespace.
+   */
   private static List<ConfigurationProblem> inOtherNamespaces(
       Documents documents, String namespace, String configMap) throws DocumentException {
     List<ConfigurationProblem> problems = new ArrayList<>();
@@ -271,8 +288,9 @@ final class ConfigurationChecks {
   }
 
   /**
-   * Returns what a running cluster has recorded about the nodes' interfaces and FRR. The objects do
-   * not show either, so the check otherwise assumes that they exist.
+   * Returns a warning if a running Service's condition says that it is not announced because the
+   * nodes lack the configured interface or a BGP router. Only the speakers can detect these two
+   * causes, so the rest of the check assumes that interfaces and routers exist.
    */
   private static Optional<ConfigurationProblem> ofSpeakers(ObjectRef object, Service service) {
     Set<String> causes =
@@ -290,11 +308,15 @@ final class ConfigurationChecks {
             });
   }
 
-  /** Builds an output row, with the position of the problem in its file. */
+  /**
+   * Converts a problem to a row of the command's output. The field {@code source} has the file and
+   * line of the problem.
+   */
   static Map<String, Object> row(ConfigurationProblem problem, Documents documents) {
     Optional<Document> document = documents.find(problem.object());
     String field = problem.object().kind().equals("ConfigMap") ? "data.config" : problem.field();
-    // A problem in a ConfigMap has a line number relative to the embedded text.
+    // The line number of a problem in MetalLB's old ConfigMap counts from the start of the text
+    // under data.config. Convert it to a position in the file.
     Optional<String> exact =
         problem.line() > 0
             ? document.flatMap(found -> found.positionInText(problem.line()))

@@ -20,14 +20,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code herald convert}: converts the v0.9 ConfigMap to custom resources. */
+/** {@code herald convert}: converts the ConfigMap of MetalLB 0.9 to 0.12 to custom resources. */
 @Command(
     name = "convert",
     description = {
       "Writes the custom resources that are equivalent to MetalLB's ConfigMap of v0.9 to v0.12.",
       "",
       "The output is for 'kubectl apply -f -'. Herald uses the custom resources as soon as there is"
-          + " an IPAddressPool, and keeps every address. If a pool needs another name, standard"
+          + " an IPAddressPool, and keeps every address. If a pool has to be renamed, standard"
           + " error says so."
     },
     exitCodeList = {
@@ -48,7 +48,7 @@ public final class ConvertCommand extends Subcommand {
       names = {"-f", "--filename"},
       paramLabel = "FILE",
       description =
-          "A manifest of the ConfigMap, just the text under its key 'config', a directory, or - for"
+          "A file with the ConfigMap or with only the text of its key 'config', a directory, or - for"
               + " standard input. Default: the cluster's ConfigMap.")
   private List<String> files = new ArrayList<>();
 
@@ -107,7 +107,12 @@ public final class ConvertCommand extends Subcommand {
     return SUCCESS;
   }
 
-  /** Returns the ConfigMap that has a configuration, or else the one with the given name. */
+  /**
+   * Selects the ConfigMap to convert. If exactly one has the key {@code config}, that is the one.
+   * Otherwise it is the one with the given name.
+   *
+   * @throws IOException if several have that key and the name does not select one
+   */
   private static Optional<Document> configMap(Documents documents, String name) throws IOException {
     List<Document> all =
         documents.all().stream().filter(document -> document.kind().equals("ConfigMap")).toList();
@@ -124,7 +129,11 @@ public final class ConvertCommand extends Subcommand {
     return named.stream().findFirst();
   }
 
-  /** Reports why there is nothing to convert, as {@code check} would. */
+  /**
+   * Reports why no ConfigMap to convert was found. If the documents have errors, such as a misspelt
+   * kind, it prints them and returns the exit status. Otherwise it throws an exception with a
+   * message for the user.
+   */
   private int explain(Documents documents, String name) throws IOException {
     List<ConfigurationProblem> problems =
         DocumentProblems.of(documents, cluster.namespace(documents), name).stream()

@@ -10,11 +10,18 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The ConfigMap {@code bgpextras} among the documents of a cluster. */
+/**
+ * Reads the ConfigMap {@code bgpextras}, which holds extra FRR configuration, for the commands
+ * {@code check} and {@code plan}.
+ */
 final class ExtrasDocument {
   private ExtrasDocument() {}
 
-  /** Adds the extra FRR configuration. It may contain passwords, so not every user can read it. */
+  /**
+   * Returns the objects of a running cluster together with its ConfigMap {@code bgpextras}, if the
+   * cluster has a BGPPeer. That ConfigMap may contain passwords, so not every user may read it. It
+   * is then left out, and {@code notes} receives the reason.
+   */
   static Documents addTo(
       Documents live, ClusterOptions cluster, String namespace, Consumer<String> notes)
       throws IOException {

@@ -17,10 +17,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Reads the files that a command was given. */
+/**
+ * Reads Kubernetes objects from the files that the user names with {@code -f} or {@code --cluster}.
+ */
 final class FileOptions {
 
-  /** The key of the configuration in the values of MetalLB's old Helm charts. */
+  /** The key under which the values of MetalLB's Helm charts before 0.13 hold the configuration. */
   private static final String IN_VALUES = "configInline";
 
   private static final List<String> CONFIG_KEYS =
@@ -70,7 +72,10 @@ final class FileOptions {
     return documents;
   }
 
-  /** Detects files next to the manifests such as Helm's Chart.yaml or values.yaml. */
+  /**
+   * Returns whether a file in a directory of manifests belongs to another tool and should be
+   * skipped. Examples are Helm's Chart.yaml, and a values.yaml without MetalLB's configuration.
+   */
   private static boolean isOfAnotherTool(Path file, List<Document> found) {
     if (found.isEmpty()) {
       return false;
@@ -90,8 +95,10 @@ final class FileOptions {
   }
 
   /**
-   * Finds the configuration in Helm values. A parent chart has MetalLB's values under a key of its
-   * choice, next to those of other charts, so there the content must look like MetalLB's.
+   * Returns MetalLB's configuration from Helm values, where it is under the key {@code
+   * configInline}. The search includes nested maps, because a parent chart can put MetalLB's values
+   * under any key. Other charts may use {@code configInline} too, so a nested one counts only if it
+   * has keys such as {@code address-pools}.
    */
   private static Optional<JsonObject> inValues(JsonObject values) {
     if (values.get(IN_VALUES) instanceof JsonObject configuration) {
@@ -112,7 +119,8 @@ final class FileOptions {
     notes.accept(
         "%s has no apiVersion and kind, so it was read as the content of MetalLB's ConfigMap \"%s\""
             .formatted(name, configMap));
-    // JSON is valid YAML.
+    // Wrap the text in a ConfigMap. From Helm values, take only MetalLB's configuration, written as
+    // JSON, which the ConfigMap's YAML parser accepts.
     return List.of(
         inValues(found.get(0).content())
             .map(values -> Document.ofConfigMap(name, configMap, values.toString()).withoutLines())
@@ -152,7 +160,10 @@ final class FileOptions {
     }
   }
 
-  /** Hidden directories, such as .git, are not worth a note. */
+  /**
+   * Returns whether {@code entry} is a subdirectory that the user should be told was skipped. That
+   * excludes hidden directories such as .git, and those that the user has also named.
+   */
   private static boolean isSkippedDirectory(Path entry, List<String> given) {
     Path absolute = entry.toAbsolutePath().normalize();
     return Files.isDirectory(entry)

@@ -8,7 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Finds patterns in an L2Advertisement's interfaces, which other load balancers accept there. */
+/**
+ * Warns about wildcards and regular expressions, such as {@code eth*}, in an L2Advertisement's
+ * {@code spec.interfaces}. Some other load balancers accept them, but Herald matches interface
+ * names exactly.
+ */
 final class InterfacePatterns {
   private static final Pattern WILDCARD = Pattern.compile("[\\^$*+?|\\[\\](){}\\\\]");
 

@@ -51,7 +51,11 @@ final class LabelChecks {
             "remove some labels"));
   }
 
-  /** Returns a problem if too many labels keep a Service without an address out of a pool. */
+  /**
+   * Returns an error if a Service that has no address, or its Namespace, has so many labels that
+   * Herald ignores them all, and a pool selects by such labels. The labels are then the likely
+   * reason why the Service has no address.
+   */
   static Optional<ConfigurationProblem> unassigned(
       ObjectRef object, Service service, ClusterSnapshot snapshot) {
     boolean own = Labels.areUnread(service.labels());

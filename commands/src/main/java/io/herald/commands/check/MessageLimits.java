@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Warns about a configuration that does not fit into a message between speakers. Messages are
- * compressed, so this encodes the configuration as the allocator would.
+ * Warns about BGP settings or pools that are too large for the Akka message in which the allocator
+ * sends them to the other speakers. The limit applies after compression, so this class encodes them
+ * as the allocator would.
  */
 final class MessageLimits {
 
@@ -28,7 +29,10 @@ final class MessageLimits {
   private static final int LIMIT =
       MessageSizes.of(ConfigFactory.parseResources("herald-akka.conf")).limit();
 
-  /** The real message also has node names and passwords, which the files may lack. */
+  /**
+   * The fraction of the message size limit at which the warning starts. The margin allows for the
+   * node names and passwords that the real message has, but the checked files may lack.
+   */
   private static final double NEARLY_FULL = 0.9;
 
   private MessageLimits() {}
@@ -43,7 +47,9 @@ final class MessageLimits {
             .map(peer -> new Neighbors.PeerOfNodes(peer, new TreeSet<>()))
             .toList();
     var head = new Table.Head<>(VERSION, VERSION, new Neighbors(sent, List.of(), extras));
-    return excess("the extras and the BGPPeers", ReplicatedBytes.ROUTING_HEAD.write(head))
+    return excess(
+            "the extra FRR configuration and the BGPPeers",
+            ReplicatedBytes.ROUTING_HEAD.write(head))
         .map(
             reason ->
                 ConfigurationProblem.warning(
@@ -72,7 +78,7 @@ final class MessageLimits {
       return Optional.empty();
     }
     return Optional.of(
-        "%s compress to %d KiB, and more than %d KiB never reach the other speakers"
+        "%s compress to %d KiB, and the allocator cannot send more than %d KiB to the other speakers"
             .formatted(content, message.length / 1024, LIMIT / 1024));
   }
 }

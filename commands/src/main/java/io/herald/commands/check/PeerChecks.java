@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds peers that the API server accepts, but with which no node can have a session. */
+/** Finds BGP peers that the API server accepts, but with which no node can have a session. */
 final class PeerChecks {
 
   private PeerChecks() {}
@@ -41,7 +41,8 @@ final class PeerChecks {
             .orElse(List.of());
     List<ConfigurationProblem> problems = new ArrayList<>();
     for (BgpPeer peer : peers) {
-      // The peers of a ConfigMap are named peer1, peer2 and so on.
+      // Derive the peer's position in the ConfigMap's list from its generated name: peer1, peer2
+      // and so on.
       int index = Integer.parseInt(peer.name().substring("peer".length())) - 1;
       refusal(peer)
           .ifPresent(
@@ -57,7 +58,10 @@ final class PeerChecks {
     return field.replaceAll("([a-z])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
   }
 
-  /** An invalid name is reported with the other mistakes in the metadata. */
+  /**
+   * Returns why a field of the peer's spec prevents a session. An invalid name is left out, because
+   * the check of the object's metadata already reports it.
+   */
   private static Optional<PeerRefusal> refusal(BgpPeer peer) {
     return PeerRules.refusal(peer).filter(why -> !why.field().isEmpty());
   }

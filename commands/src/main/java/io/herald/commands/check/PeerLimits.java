@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Warns about valid peers that FRR cannot use together, or as intended. Pure. */
+/**
+ * Warns about BGP peers that are valid, but that FRR cannot use together on one node, or that
+ * combine graceful restart with BFD.
+ */
 final class PeerLimits {
 
   private PeerLimits() {}
@@ -39,14 +42,18 @@ final class PeerLimits {
                 ConfigurationProblem.warning(
                     object,
                     "spec.enableGracefulRestart",
-                    "is combined with bfdProfile, so an FRR router drops the routes when a speaker's pod returns",
+                    "is combined with bfdProfile, so an FRR router briefly drops the routes when a speaker's pod restarts",
                     "remove one of the two, or run FRR on the node"));
           }
         });
     return problems;
   }
 
-  /** Returns the sets of peers that one node has. Without Nodes, the selectors suggest them. */
+  /**
+   * Returns each combination of peers that would be configured together on a node. If no Nodes are
+   * known, peers are grouped if they have the same node selectors, and a peer without selectors is
+   * in every group.
+   */
   private static Stream<List<BgpPeer>> groups(Collection<BgpPeer> peers, Collection<Node> nodes) {
     if (nodes.isEmpty()) {
       return peers.stream()

@@ -28,10 +28,10 @@ import picocli.CommandLine.Option;
       "It compares with the running cluster, or with one in files (--cluster), such as the output"
           + " of 'kubectl get services,nodes,endpointslices,servicel2statuses -A -o yaml'. From the files given with -f it uses only the configuration, and lists the kinds that it ignores.",
       "",
-      "The present node of an address is known from ServiceL2Status objects and events. In JSON, '?' is an"
-          + " unknown node, and '-' is none. The command assumes that every Node has a speaker that"
-          + " reaches every address, that every named interface exists, and that there are endpoints everywhere if there is no"
-          + " EndpointSlice.",
+      "The current node of an address is read from ServiceL2Status objects and events. In JSON, '?'"
+          + " is an unknown node, and '-' is none. The command assumes that every Node has a speaker that"
+          + " reaches every address, that every named interface exists, and, if there is no"
+          + " EndpointSlice, that every Service has a pod on every node.",
       "",
       "If the new configuration is invalid, its problems come first, and then the changes that its valid parts would cause."
     },
@@ -48,8 +48,8 @@ public final class PlanCommand extends Subcommand {
       required = true,
       paramLabel = "FILE",
       description =
-          "The new configuration: custom resources or the v0.9 ConfigMap, in files, directories or"
-              + " - for standard input. Repeatable.")
+          "The new configuration: custom resources or MetalLB's old ConfigMap, in files, directories"
+              + " or - for standard input. Repeatable.")
   private List<String> files = new ArrayList<>();
 
   @Option(
@@ -62,7 +62,7 @@ public final class PlanCommand extends Subcommand {
       names = "--prune",
       description =
           "The files are the whole configuration: everything else is deleted. Without this option"
-              + " they are added to the present one, as with 'kubectl apply'.")
+              + " they are added to the current configuration, as with 'kubectl apply'.")
   private boolean prune;
 
   @Mixin private Output output = new Output();
@@ -98,7 +98,8 @@ public final class PlanCommand extends Subcommand {
                 this::printNote)
             : saved;
     int status = compare(namespace, now.placedIn(namespace), given.placedIn(namespace));
-    // A pipeline must not pass because its template step has produced nothing.
+    // Fail if the files are empty, even with --prune. In a CI pipeline, empty input usually means
+    // that an earlier step, such as "helm template", has failed.
     return given.all().isEmpty() ? INVALID_INPUT : status;
   }
 

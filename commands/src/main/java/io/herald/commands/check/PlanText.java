@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Lays out the result of {@code plan} for a terminal of 80 columns. Pure. */
+/** Lays out the result of {@code herald plan} for a terminal of 80 columns. */
 final class PlanText {
 
   private static final int WIDTH = 80;
@@ -44,7 +44,10 @@ final class PlanText {
     return change.effect().name().toLowerCase(Locale.ROOT);
   }
 
-  /** Lays out a {@link ConfigurationChecks#row}. */
+  /**
+   * Returns the lines for a configuration problem, given as a row from {@link
+   * ConfigurationChecks#row}.
+   */
   static List<String> problem(Map<String, Object> row) {
     List<String> lines = new ArrayList<>(List.of(String.valueOf(row.get("object"))));
     for (String key : List.of("source", "field", "reason", "fix")) {
@@ -69,7 +72,10 @@ final class PlanText {
     };
   }
 
-  /** Breaks lines only between words, so that names and paths can be copied. */
+  /**
+   * Returns a label and its text, wrapped at 80 columns. Lines break only at spaces, so that names
+   * and paths stay whole and can be copied.
+   */
   private static List<String> field(String label, String text) {
     List<String> lines = new ArrayList<>();
     for (String word : Terminal.line(text).split(" ", -1)) {

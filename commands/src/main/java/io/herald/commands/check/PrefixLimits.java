@@ -19,16 +19,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Warns about the limits of pools that follow the IPv6 prefix. Pure. */
+/**
+ * Warns about mistakes with pools that have {@code spec.ipv6Prefix}. Such a pool builds its
+ * addresses from configured suffixes and the prefix that the router currently advertises.
+ */
 final class PrefixLimits {
-  /** Pools that listen in the same place always follow the same prefix. */
+  /**
+   * Where a pool gets its IPv6 prefix: the interface that receives router advertisements, and the
+   * network that must contain the prefix. Pools with the same source always have the same prefix.
+   */
   private record Source(String link, Cidr within) {}
 
   private record Suffixes(String pool, IpRange range) {}
 
   private PrefixLimits() {}
 
-  /** Warns about Services that ask for a complete address instead of its suffix. */
+  /**
+   * Warns about Services that request a complete IPv6 address from a pool whose prefix can change.
+   * They should request only the suffix, which stays valid under a new prefix.
+   */
   static List<ConfigurationProblem> ofRequests(List<AddressPool> pools, List<Service> services) {
     List<PoolNetwork.Prefix> specs =
         pools.stream().flatMap(pool -> pool.network().prefix().stream()).toList();
@@ -59,7 +68,7 @@ final class PrefixLimits {
         .anyMatch(pool -> pool.network().prefix().isEmpty() && pool.contains(address));
   }
 
-  /** Warns about pools that list the same suffixes for the same prefix. */
+  /** Warns about pools that use the same IPv6 prefix and have overlapping suffixes. */
   static List<ConfigurationProblem> ofPools(List<AddressPool> pools, String namespace) {
     Map<Source, List<Suffixes>> bySource = new LinkedHashMap<>();
     for (AddressPool pool : pools) {

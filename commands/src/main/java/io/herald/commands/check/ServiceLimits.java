@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Warns about the limits that one Service exceeds by itself. Pure. */
+/**
+ * Warns about Herald's limits that a single Service exceeds, such as the number of its ports or
+ * source ranges.
+ */
 final class ServiceLimits {
 
   private static final String PORTS = "spec.ports";
@@ -35,12 +38,18 @@ final class ServiceLimits {
     this.snapshot = snapshot;
   }
 
-  /** Needs the whole {@code object}, because {@code service} omits what exceeds a limit. */
+  /**
+   * Returns the warnings for one Service.
+   *
+   * @param object the Service's complete JSON. It is needed because {@code service} was parsed
+   *     without the ports and source ranges that exceed a limit.
+   */
   static List<ConfigurationProblem> of(Service service, Tree object, ClusterSnapshot snapshot) {
     ServiceLimits limits = new ServiceLimits(service, object, snapshot);
     limits.ports();
     limits.sourceRanges();
-    // Under policy Local, no node sends clients to the pods of another.
+    // Check the handling of pods on dead nodes only for externalTrafficPolicy Cluster. With Local,
+    // no node forwards connections to the pods of another node.
     if (!service.localTrafficOnly()) {
       limits.skipping();
       limits.withdrawal();
@@ -48,7 +57,10 @@ final class ServiceLimits {
     return limits.problems;
   }
 
-  /** Returns the number of ready pods times the number of ports, as the allocator counts them. */
+  /**
+   * Returns the number of a Service's ready pods in one IP family, multiplied by the number of its
+   * ports. The allocator limits this product for each Service in the node rules.
+   */
   static int podPorts(Service service, IpFamily family, ClusterSnapshot snapshot) {
     return service.exposure().ports().size()
         * snapshot.endpointsOf(service.key()).readyPods().stream()
@@ -97,13 +109,13 @@ final class ServiceLimits {
         .anyMatch(family -> podPorts(service, family, snapshot) > ServedTable.MAX_PER_SERVICE)) {
       warn(
           PORTS,
-          "pods times ports is more than %d, so the node rules do not skip dead pods"
+          "the number of ready pods times the number of ports exceeds %d, so the node rules do not skip pods on dead nodes"
               .formatted(ServedTable.MAX_PER_SERVICE),
           SPLIT + ", or run fewer pods");
     } else if (portCount() > Exposure.MAX_PORTS) {
       warn(
           PORTS,
-          "has %d ports, and the node rules skip dead pods only for the first %d"
+          "has %d ports, and the node rules skip pods on dead nodes only for the first %d"
               .formatted(portCount(), Exposure.MAX_PORTS),
           SPLIT);
     }

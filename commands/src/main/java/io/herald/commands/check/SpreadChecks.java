@@ -15,12 +15,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Finds mistakes in the annotations for spreading and virtual MAC addresses. Pure. */
+/**
+ * Finds mistakes in the Service annotations {@code herald.io/spread} and {@code
+ * herald.io/virtual-mac}.
+ */
 final class SpreadChecks {
 
   private SpreadChecks() {}
 
-  /** Warns about values other than true and false. */
+  /**
+   * Warns about each annotation for spreading or a virtual MAC address whose value is neither
+   * "true" nor "false".
+   */
   static List<ConfigurationProblem> ofValues(ClusterSnapshot snapshot) {
     List<ConfigurationProblem> problems = new ArrayList<>();
     for (Service service : services(snapshot)) {
@@ -44,7 +50,10 @@ final class SpreadChecks {
                     "write \"true\" or \"false\""));
   }
 
-  /** Warns about each Service that asks for spreading, and shares with one that does not. */
+  /**
+   * Warns about each Service that asks for spreading, but shares its address with a Service that
+   * does not. An address is spread only if all its Services ask for it.
+   */
   static List<ConfigurationProblem> ofSharing(AllocatorDecisions decisions) {
     Collection<Service> services = services(decisions.facts().snapshot());
     Map<IpAddress, Service> unwilling = new HashMap<>();

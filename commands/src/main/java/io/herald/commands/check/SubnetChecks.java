@@ -11,8 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds pools that only BGP announces, although they are in the nodes' subnet. A Node does not name
- * the length of its subnet, so the usual one is assumed.
+ * Warns about pools that only BGP announces, although they are in the nodes' subnet. Hosts in that
+ * subnet use ARP or NDP instead of the router, and get no answer. A Node object has no prefix
+ * length, so /24 is assumed for IPv4 and /64 for IPv6.
  */
 final class SubnetChecks {
 

@@ -1,4 +1,8 @@
-/** The commands that read configuration files: {@code check}, {@code plan} and {@code convert}. */
+/**
+ * The commands that work on configuration in files or in a running cluster, and change nothing:
+ * {@code check}, {@code plan} and {@code convert}. The other classes read the files, or each look
+ * for one kind of mistake or exceeded limit.
+ */
 @NullMarked
 package io.herald.commands.check;
 

@@ -15,7 +15,10 @@ import picocli.CommandLine.TypeConversionException;
 /** Parses and formats durations as kubectl does (90s, 1h30m). A bare number means seconds. */
 public final class DurationConverter implements ITypeConverter<Duration> {
 
-  /** Accepts an optional value only after "=", so that the next argument is not consumed. */
+  /**
+   * Makes an option take its optional value only after "=", as in {@code --wait=5m}. Otherwise
+   * picocli would read the node in {@code drain --wait node1} as a duration.
+   */
   public static final class AttachedValue implements IParameterPreprocessor {
 
     @Override
@@ -36,12 +39,12 @@ public final class DurationConverter implements ITypeConverter<Duration> {
         return duration;
       }
     } catch (DateTimeParseException e) {
-      // The error is reported below.
+      // Fall through to the error below, which also covers negative durations.
     }
     throw new TypeConversionException("'" + text + "' is not a duration such as 90s, 10m or 1h30m");
   }
 
-  /** Formats a duration in whole seconds. */
+  /** Formats a duration as in "1h30m5s", rounded down to whole seconds. */
   public static String text(Duration duration) {
     return Duration.ofSeconds(duration.toSeconds())
         .toString()

@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** Prints results in the format that the option {@code -o} names. */
+/**
+ * The option {@code -o}, with methods that print a command's result in the format that it selects:
+ * a table, JSON or YAML.
+ */
 public final class Output {
 
   private static final int GAP = 3;
@@ -19,7 +22,7 @@ public final class Output {
     JSON,
     YAML;
 
-    /** Returns the name as users type it. */
+    /** Returns the format's name in lower case, as users type it after {@code -o}. */
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
@@ -37,7 +40,10 @@ public final class Output {
     return format == Format.TABLE;
   }
 
-  /** Prints a table, or an object with the rows in its field {@code name}. */
+  /**
+   * Prints the rows as a table, or, for JSON and YAML, as an object that has them in the field
+   * {@code name}.
+   */
   public void print(PrintWriter out, String name, List<Map<String, Object>> rows) {
     if (isTable()) {
       table(out, rows);
@@ -60,7 +66,10 @@ public final class Output {
     }
   }
 
-  /** Prints rows as a table; the keys of the first one are the headings. */
+  /**
+   * Prints rows as a table. The keys of the first row become the headings, so that {@code
+   * movedFrom} is shown as MOVED FROM.
+   */
   public static void table(PrintWriter out, List<Map<String, Object>> rows) {
     if (rows.isEmpty()) {
       return;
@@ -104,7 +113,10 @@ public final class Output {
     return text.isEmpty() ? "-" : Terminal.line(text);
   }
 
-  /** A row from pairs of key and value. */
+  /**
+   * Returns a map from alternating keys and values. It keeps their order, which becomes the order
+   * of a table's columns or of the JSON fields.
+   */
   public static Map<String, Object> row(Object... pairs) {
     Map<String, Object> row = new LinkedHashMap<>();
     for (int i = 0; i < pairs.length; i += 2) {

@@ -7,7 +7,10 @@ import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.TimeUnit;
 
-/** Shows a progress line on standard error after one second, if that is a terminal. */
+/**
+ * Shows what a command is doing in a single line on standard error, which each update overwrites.
+ * The line appears only on a terminal, and only after the command has run for one second.
+ */
 public final class ProgressLine implements AutoCloseable {
   private static final long DISPLAY_DELAY_MILLIS = 1000;
   private static final long MIN_POLL_MILLIS = 300;
@@ -19,7 +22,7 @@ public final class ProgressLine implements AutoCloseable {
   private String text = "";
   private boolean visible;
 
-  /** A condition to poll. */
+  /** A condition that {@link #await} polls. */
   @FunctionalInterface
   public interface Condition {
     boolean holds() throws IOException;
@@ -39,8 +42,11 @@ public final class ProgressLine implements AutoCloseable {
     }
   }
 
-  /** Checks standard error, or standard output if there is no /proc. */
-  @SuppressWarnings("SystemConsoleNull") // wrong only from Java 22 on, and only without /proc
+  /**
+   * Returns whether standard error is a terminal. On a system without /proc, it uses {@link
+   * System#console} instead, which tests standard input and output.
+   */
+  @SuppressWarnings("SystemConsoleNull") // System.console() is a valid test before Java 22.
   private static boolean isTerminal() {
     Path self = Path.of("/proc/self/fd/2");
     try {
@@ -52,7 +58,7 @@ public final class ProgressLine implements AutoCloseable {
     }
   }
 
-  /** Sets the text, for example "reading the log of speaker-x". */
+  /** Sets the text of the progress line, for example "reading the log of speaker-x". */
   public synchronized void update(String now) {
     text = now;
     if (visible) {
@@ -71,14 +77,14 @@ public final class ProgressLine implements AutoCloseable {
   }
 
   /**
-   * Polls the condition, and returns whether it became true in time.
+   * Polls a condition, and returns whether it became true within {@code seconds}.
    *
-   * @param what completes "waiting for" in the progress line
+   * @param what the words that follow "waiting for" in the progress line
    */
   public boolean await(String what, int seconds, Condition condition) throws IOException {
     update("waiting for " + what);
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    // A long wait polls less often.
+    // Poll less often if the timeout is long: every 300 ms for up to 100 s, and at least every 5 s.
     long pauseMillis = Math.max(MIN_POLL_MILLIS, Math.min(MAX_POLL_MILLIS, seconds * 3L));
     while (!condition.holds()) {
       if (System.nanoTime() - end > 0) {
@@ -94,7 +100,7 @@ public final class ProgressLine implements AutoCloseable {
     return true;
   }
 
-  /** Clears the progress line and prints a note. */
+  /** Clears the progress line and prints a note on standard error. */
   public synchronized void note(String text) {
     if (visible) {
       print("");
@@ -102,7 +108,7 @@ public final class ProgressLine implements AutoCloseable {
     command.printNote(text);
   }
 
-  /** Clears the line for the command's result. */
+  /** Erases the progress line and stops showing it, so that the command can print its result. */
   @Override
   public synchronized void close() {
     timer.cancel();

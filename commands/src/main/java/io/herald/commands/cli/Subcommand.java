@@ -9,7 +9,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The base class of all commands except {@code speaker}. */
+/**
+ * The base class of the commands that users run, such as {@code status} and {@code check}. It turns
+ * logging off, and reports an {@link IOException} as a one-line error with exit status 2.
+ */
 @Command(
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
@@ -17,16 +20,23 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "%nExit status:%n")
 public abstract class Subcommand implements Callable<Integer> {
 
-  /** The exit status if there are no problems or changes. */
+  /**
+   * The exit status of a command that has succeeded, and has found no problems or pending changes.
+   */
   public static final int SUCCESS = 0;
 
-  /** The exit status if there are problems or changes, or the command did not complete. */
+  /**
+   * The exit status of a command that has found problems or pending changes, or could not finish.
+   */
   public static final int PROBLEMS = 1;
 
   /** The exit status for bad arguments or files, or an unreachable cluster. */
   public static final int INVALID_INPUT = 2;
 
-  /** The exit status if no problem was found, but speakers could not be asked. */
+  /**
+   * The exit status of a command that has found no problem, but could not reach some speakers and
+   * so cannot rule one out.
+   */
   public static final int UNKNOWN = INVALID_INPUT;
 
   public static final String INTERNAL_ERROR = "70:internal error";
@@ -75,7 +85,10 @@ public abstract class Subcommand implements Callable<Integer> {
     return number + " " + (number == 1 ? noun : plural);
   }
 
-  /** Returns the program's name, for hints that mention other commands. */
+  /**
+   * Returns the name by which the user runs the program, "herald" or "kubectl herald", for hints
+   * that suggest another command.
+   */
   public String program() {
     return spec.parent().qualifiedName();
   }

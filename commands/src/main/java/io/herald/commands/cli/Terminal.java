@@ -10,20 +10,21 @@ public final class Terminal {
 
   private Terminal() {}
 
-  /** Writes UTF-8, as kubectl does, even under {@code LANG=C}. */
+  /** Returns a writer that uses UTF-8 whatever the locale, even {@code LANG=C}, as kubectl does. */
   public static PrintWriter writer(OutputStream out) {
     return new PrintWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8), true);
   }
 
   /**
-   * Escapes control characters, so that text from tenants cannot move the operator's cursor, change
-   * the window title or fake a separate line.
+   * Returns the text with control characters escaped. Much of the output comes from objects that
+   * other users of the cluster wrote, and must not be able to move the cursor, change the window
+   * title or fake a separate line.
    */
   public static String line(String text) {
     return visible(text, false);
   }
 
-  /** Works like {@link #line}, but keeps newlines and tabs. */
+  /** Escapes control characters as {@link #line} does, but keeps newlines and tabs. */
   public static String lines(String text) {
     return visible(text, true);
   }

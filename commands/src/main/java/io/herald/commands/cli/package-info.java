@@ -1,6 +1,6 @@
 /**
- * What all commands share: the base class, the options for the kubeconfig, and output to the
- * terminal.
+ * What all commands share: their base class, the parsing of common options, and output to the
+ * terminal as tables, JSON, YAML or a progress line.
  */
 @NullMarked
 package io.herald.commands.cli;

@@ -26,18 +26,26 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Asks the running allocator about its last decision, and estimates that if it does not answer. */
+/**
+ * Asks the running allocator what it has decided about addresses and nodes, and why. If the
+ * allocator does not answer, this class estimates the decisions by running the allocator's logic on
+ * the cluster's objects.
+ */
 public final class AllocatorClient {
 
-  /** The allocator may need this long to see a change that the command has already seen. */
+  /**
+   * The time between requests while the allocator has not yet processed the version of a Service
+   * that the command has read from the API server.
+   */
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   private static final int ATTEMPTS = 8;
 
   /**
-   * The result of one request.
+   * The result of one request to the allocator.
    *
-   * @param undecided whether the allocator has not seen the Service yet, or has made no decision
+   * @param undecided whether the allocator has not seen the Service yet or has made no decision
+   *     yet, so that another attempt may succeed
    */
   private record Reply<R>(Optional<R> answer, boolean undecided) {}
 
@@ -61,8 +69,11 @@ public final class AllocatorClient {
   }
 
   /**
-   * Returns the decision for a Service, if possible for one of the versions that {@code isCurrent}
-   * accepts.
+   * Returns the allocator's decision for a Service. If the allocator has not processed the
+   * Service's current version yet, this retries for about 2 s, and then returns the older decision
+   * or an estimate.
+   *
+   * @param isCurrent tests whether a {@code resourceVersion} of the Service is recent enough
    */
   public ServiceAnswer service(ServiceKey key, Predicate<String> isCurrent) throws IOException {
     String query = "namespace=" + key.namespace() + "&service=" + key.name();
@@ -79,7 +90,9 @@ public final class AllocatorClient {
   }
 
   /**
-   * Returns where the addresses would be without a node, or where they are if the name is empty.
+   * Returns which node would announce each layer 2 address if the node {@code without} were
+   * drained. An empty name gives the current placement. The result is an estimate if the allocator
+   * does not answer.
    */
   public SortedMap<IpAddress, PlacementAnswer.Situation> placement(String without)
       throws IOException {
@@ -88,7 +101,11 @@ public final class AllocatorClient {
         .byAddress();
   }
 
-  /** Works like {@link #placement}, but does not estimate. */
+  /**
+   * Asks the allocator which node would announce each address if the node {@code without} were
+   * drained. Unlike {@link #placement}, it returns empty instead of an estimate if there is no
+   * answer.
+   */
   public Optional<PlacementAnswer> reportedPlacement(String without) {
     return ask("without=" + without, PlacementAnswer.class).answer();
   }
@@ -111,7 +128,8 @@ public final class AllocatorClient {
               : Optional.empty(),
           false);
     } catch (AccessException e) {
-      // A speaker before 0.4.0 has neither the route nor the section "problems".
+      // A 404 means that the allocator has no decision yet, unless the speaker is older than 0.4.0
+      // and lacks this endpoint. Such a speaker also lacks the section "problems" in its state.
       return new Reply<>(
           Optional.empty(), e.isNotFound() && allocator.get().document().problems().isPresent());
     } catch (IllegalArgumentException e) {

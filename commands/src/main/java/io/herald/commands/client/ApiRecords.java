@@ -10,25 +10,34 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What the allocator last recorded in the API server, for when speakers cannot be asked.
+ * The Lease and the status objects that the allocator last wrote to the API server. The commands
+ * show them when speakers cannot be reached.
  *
  * @param lease empty if it cannot be read
- * @param omissions why objects could not be read
+ * @param omissions an error message for each request that failed
  */
 public record ApiRecords(
     Optional<Lease> lease, List<Announcement> announcements, List<String> omissions) {
 
   /**
-   * The allocator's Lease.
+   * The Lease that the allocator holds.
    *
    * @param holder the allocator's node; empty if the Lease was released
+   * @param renewed the time of the last renewal, in RFC 3339 format
    */
   public record Lease(String name, String holder, String renewed) {}
 
-  /** A node that announces a Service, according to an object of this kind. */
+  /**
+   * A status object's statement that a node announces a Service.
+   *
+   * @param kind "ServiceL2Status" or "ServiceBGPStatus"
+   */
   public record Announcement(String service, String node, String kind) {}
 
-  /** Skips what is missing or forbidden, because the rest is still useful. */
+  /**
+   * Reads the allocator's Lease, and the ServiceL2Status and ServiceBGPStatus objects. A failed
+   * request is recorded in {@code omissions}, because the other objects are still useful.
+   */
   static ApiRecords read(ClusterAccess cluster, String namespace, String leaseName) {
     List<String> omissions = new ArrayList<>();
     Optional<Lease> lease = Optional.empty();

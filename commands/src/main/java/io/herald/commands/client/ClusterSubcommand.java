@@ -22,7 +22,7 @@ public abstract class ClusterSubcommand extends Subcommand {
   @Option(
       names = "--herald-namespace",
       paramLabel = "NAME",
-      description = "Namespace of Herald. Default: that of its speakers.")
+      description = "Namespace of Herald. Default: the one in which its speakers are found.")
   private @Nullable String heraldNamespace;
 
   private @Nullable ProgressLine progress;
@@ -42,7 +42,7 @@ public abstract class ClusterSubcommand extends Subcommand {
   /** Runs the command and returns the exit status. */
   protected abstract int run(HeraldClient client, ProgressLine progress) throws IOException;
 
-  /** Clears the progress line before the result is printed. */
+  /** Returns standard output, after erasing the progress line so that the two do not mix. */
   @Override
   public PrintWriter out() {
     if (progress != null) {

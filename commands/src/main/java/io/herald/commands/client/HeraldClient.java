@@ -34,13 +34,22 @@ import java.util.stream.Stream;
 /** Finds Herald in a cluster, and queries its speakers and the API server. */
 public final class HeraldClient implements AutoCloseable {
 
-  /** These namespaces are searched if the user may not list the pods of all namespaces. */
+  /**
+   * The namespaces in which to search for Herald if the user may not list the pods of all
+   * namespaces.
+   */
   private static final List<String> DEFAULT_NAMESPACES = List.of("herald-system", "metallb-system");
 
-  /** Each dead speaker occupies a thread until its request is cancelled. */
+  /**
+   * The number of concurrent requests to speakers. It is generous because each speaker on a dead
+   * node blocks a thread until its request is cancelled.
+   */
   private static final int THREADS = 64;
 
-  /** This is short because users wait for the result and a dead node never responds. */
+  /**
+   * How long to keep waiting for a speaker that is probably dead, after the last response from
+   * another one. The time is short because a user is waiting, and a dead node never responds.
+   */
   private static final Duration LINGER = Duration.ofSeconds(1);
 
   private static final Pattern DIAL =
@@ -55,12 +64,15 @@ public final class HeraldClient implements AutoCloseable {
   private final ScatterGather scatterGather;
   private final String namespace;
 
-  /** The speakers' pods, if the search for the namespace has just listed them. */
+  /**
+   * The speakers' pods that were listed while searching for Herald's namespace. The first request
+   * for the speakers' state uses and clears this list, which saves listing the pods again.
+   */
   private List<SpeakerPod> discoveredPods;
 
   /**
-   * The pod that last served the page. It is asked first, so that a dead node delays one request
-   * only.
+   * The name of the pod that last served a file of the status page for {@code herald ui}. That pod
+   * is asked first, so that a dead node delays only one request.
    */
   private volatile String pagePod = "";
 
@@ -98,7 +110,12 @@ public final class HeraldClient implements AutoCloseable {
     }
   }
 
-  /** A viewer may list pods only in the namespace where Herald runs. */
+  /**
+   * Lists the speakers' pods in herald-system and metallb-system. This is the fallback for a user
+   * with the Role herald-viewer, who may list pods only in Herald's namespace.
+   *
+   * @throws IOException if the user may list neither
+   */
   private List<SpeakerPod> podsInDefaultNamespaces() throws IOException {
     List<SpeakerPod> pods = new ArrayList<>();
     List<AccessException> refusals = new ArrayList<>();
@@ -132,7 +149,11 @@ public final class HeraldClient implements AutoCloseable {
         .map(Map.Entry::getKey);
   }
 
-  /** Finds an installation that has no pods. A viewer may search only the usual namespaces. */
+  /**
+   * Returns the namespace of the speakers' DaemonSet, for an installation that has no pods. It
+   * searches the whole cluster, and then the default namespaces for users who may not do that. If
+   * it finds nothing, it returns herald-system.
+   */
   private String namespaceOfDaemonSet() {
     return Stream.concat(Stream.of(""), DEFAULT_NAMESPACES.stream())
         .flatMap(candidate -> visibleDaemonSets(candidate).stream())
@@ -145,12 +166,16 @@ public final class HeraldClient implements AutoCloseable {
     try {
       return daemonSets(where);
     } catch (AccessException e) {
-      // The caller has a default, and refusedPods() tells the user what it cannot read.
+      // Ignore the error, since the search for Herald's namespace has a default. If pods are
+      // missing, refusedPods() later tells the user that the DaemonSets cannot be read.
       return List.of();
     }
   }
 
-  /** Lists the speakers' DaemonSets in a namespace, or in all if the name is empty. */
+  /**
+   * Lists the speakers' DaemonSets in the namespace {@code where}, or in all namespaces if it is
+   * empty.
+   */
   private List<Tree> daemonSets(String where) throws AccessException {
     return cluster.list(
         "/apis/apps/v1" + (where.isEmpty() ? "" : "/namespaces/" + where) + "/daemonsets",
@@ -158,8 +183,11 @@ public final class HeraldClient implements AutoCloseable {
   }
 
   /**
-   * Returns why the DaemonSet cannot create its pods, if that is so. {@code note} is told if a
-   * speaker is missing and the reason cannot be read.
+   * Returns an error if the API server refuses to create the pods of the speakers' DaemonSet, for
+   * example because of Pod Security admission.
+   *
+   * @param note receives a message if a speaker is missing, and the DaemonSet or its events cannot
+   *     be read
    */
   public Optional<Problem> refusedPods(Speakers speakers, Consumer<String> note) {
     boolean missing =
@@ -182,7 +210,7 @@ public final class HeraldClient implements AutoCloseable {
     } catch (AccessException e) {
       if (missing) {
         note.accept(
-            "not checked: why speaker pods are missing; that needs the permission to list DaemonSets and events in namespace %s (%s)"
+            "skipped the check of why speaker pods are missing; it needs the permission to list DaemonSets and events in namespace %s (%s)"
                 .formatted(namespace, e.reason()));
       }
       return Optional.empty();
@@ -214,7 +242,8 @@ public final class HeraldClient implements AutoCloseable {
         pods();
       }
     } catch (AccessException e) {
-      // The pods are only needed for the Secret's name, which has a default.
+      // Continue if the user may not list pods. Their spec only supplies the name of the Secret
+      // with the speakers' key, and that name has a default.
       if (!e.isForbidden()) {
         throw e;
       }
@@ -227,22 +256,29 @@ public final class HeraldClient implements AutoCloseable {
   }
 
   /**
-   * Requests every speaker's state.
+   * Requests {@code /state} from every speaker in parallel. The result includes the speakers that
+   * did not respond, each with the error.
    *
-   * @throws IOException if the user lacks the permission, which must not look like an outage
+   * @throws IOException if the user lacks the permission, so that this is not reported as an outage
+   *     of the speakers
    */
   public Speakers speakers() throws IOException {
     Speakers speakers = speakersEvenIfForbidden((pod, state) -> {});
     Optional<String> refusal =
         speakers.all().stream().filter(SpeakerView::denied).map(SpeakerView::error).findFirst();
-    // A single speaker that rejects a token which the others accept is a fault of that speaker.
+    // Treat a 403 as a missing permission only if no speaker responded or there is no token. If one
+    // speaker rejects a token that the others accept, that speaker is at fault.
     if (refusal.isPresent() && (speakers.answering().isEmpty() || !client.hasToken(namespace))) {
       throw new IOException(client.explainForbidden(namespace, refusal.get()));
     }
     return speakers;
   }
 
-  /** Works like {@link #speakers}, and also reads the Nodes if one of them may be down. */
+  /**
+   * Requests every speaker's state, as {@link #speakers} does. If a speaker does not respond or a
+   * node is reported as down, it also reads the Nodes, whose Ready condition helps to tell a dead
+   * node from a failed speaker.
+   */
   public Speakers speakersAndNodes() throws IOException {
     Speakers speakers = speakers();
     if (speakers.answering().size() == speakers.all().size()
@@ -264,7 +300,8 @@ public final class HeraldClient implements AutoCloseable {
   }
 
   /**
-   * Works like {@link #speakers}, but treats a forbidden request as no response.
+   * Requests every speaker's state. Unlike {@link #speakers}, it does not throw if the user lacks
+   * the permission, but lists the speakers as not responding.
    *
    * @param onState receives each speaker's complete {@code /state}, including the fields that this
    *     release does not know. Several threads call it concurrently.
@@ -275,7 +312,8 @@ public final class HeraldClient implements AutoCloseable {
             ? pods()
             : discoveredPods.stream().filter(pod -> pod.namespace().equals(namespace)).toList();
     discoveredPods = List.of();
-    // A slow API server must not use up the time that the speakers have for their responses.
+    // Read the token from its Secret before the timeout for the speakers' responses starts, so that
+    // a slow API server does not use up that time.
     if (pods.stream().anyMatch(pod -> pod.notRunningReason().isEmpty())) {
       client.loadToken(namespace);
     }
@@ -285,8 +323,10 @@ public final class HeraldClient implements AutoCloseable {
   }
 
   /**
-   * A speaker that the others hear is slow rather than dead. This is typical of the allocator,
-   * whose state grows with the number of Services.
+   * Returns whether more speakers are likely to respond, so that the command should wait for the
+   * full timeout. That is the case if none has responded yet, or if other speakers receive
+   * heartbeats from one that has not. Such a speaker is slow rather than dead, which is typical of
+   * the one that runs the allocator, because its state grows with the number of Services.
    */
   static boolean expectsMore(List<SpeakerPod> pods, Map<SpeakerPod, SpeakerView> views) {
     Speakers known = asSpeakers(pods, views);
@@ -303,8 +343,8 @@ public final class HeraldClient implements AutoCloseable {
   }
 
   /**
-   * Returns the number of connections through a speaker's node, apart from those to the {@code
-   * ignored} addresses. It is empty if the number is unknown.
+   * Returns the number of open connections through a speaker's node, not counting those to the
+   * {@code ignored} addresses. Returns empty if the speaker does not respond or cannot count them.
    */
   public OptionalLong connections(SpeakerPod pod, Set<String> ignored) {
     try {
@@ -334,7 +374,10 @@ public final class HeraldClient implements AutoCloseable {
     }
   }
 
-  /** Extracts the cause from the API server's dial error. */
+  /**
+   * Shortens the API server's "dial tcp" error to a message that names the speaker's address and
+   * the cause. Other errors are returned unchanged.
+   */
   static String describeError(String reason) {
     Matcher dial = DIAL.matcher(reason);
     return dial.find()
@@ -365,7 +408,8 @@ public final class HeraldClient implements AutoCloseable {
                 return Optional.<T>empty();
               }
             },
-            // All of these speakers have just responded.
+            // Always wait for the full timeout, because all of these speakers have just responded
+            // to another request.
             unused -> true)
         .forEach((pod, answer) -> answer.ifPresent(one -> byNode.put(pod.node(), one)));
     return byNode;
@@ -401,12 +445,18 @@ public final class HeraldClient implements AutoCloseable {
     }
   }
 
-  /** A file of the page, or the reason why a pod did not serve it. */
+  /**
+   * The result of asking one speaker's pod for a file of the status page.
+   *
+   * @param text the file if {@code served} is true, and otherwise the error message
+   * @param denied whether the request failed with 403
+   */
   private record PageReply(String pod, boolean served, String text, boolean denied) {}
 
   /**
-   * Returns what answers questions about the allocator's decisions. {@code note} is told if they
-   * are only estimated.
+   * Returns a client that queries the allocator's decisions.
+   *
+   * @param note receives a message if the allocator does not answer and its decisions are estimated
    */
   public AllocatorClient allocator(Speakers speakers, Consumer<String> note) {
     return new AllocatorClient(client, speakers, kubeconfig, namespace, note);

@@ -4,7 +4,10 @@ import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import java.io.IOException;
 
-/** Finds the Secret with the speakers' key from the spec of a speaker's pod. */
+/**
+ * Finds the name of the Secret with the key that the speakers share, from the spec of a speaker's
+ * pod. The commands derive their token for the speakers' management port from that key.
+ */
 final class KeySecret {
 
   static final String DEFAULT = "herald-speakers";
@@ -12,7 +15,8 @@ final class KeySecret {
   private KeySecret() {}
 
   /**
-   * Returns the Secret's name, or the default if the pod does not set one.
+   * Returns the name of the Secret with the speakers' key, or "herald-speakers" if the pod does not
+   * configure one.
    *
    * @throws IOException if the key is in a folder that is not mounted from a Secret
    */

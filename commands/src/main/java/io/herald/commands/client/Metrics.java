@@ -6,12 +6,12 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A speaker's metrics in the Prometheus text format. */
+/** The response of a speaker's {@code /metrics} endpoint, in the Prometheus text format. */
 public record Metrics(String text) {
 
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"((?:[^\"\\\\]|\\\\.)*)\"");
 
-  /** The value of one series. */
+  /** The labels and the value of one time series. */
   public record Sample(Map<String, String> labels, double value) {
 
     public String label(String name) {

@@ -13,26 +13,37 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Explains missing speaker pods from the events of their DaemonSet. Pure. */
+/**
+ * Finds out from the events of the speakers' DaemonSet why the API server refuses to create its
+ * pods. It does no I/O.
+ */
 final class RefusedPods {
 
   private static final String REFUSED = "FailedCreate";
 
   /**
-   * The DaemonSet controller tries again after 17 minutes at most, and each attempt is an event.
+   * The age after which a FailedCreate event is ignored. The DaemonSet controller retries at least
+   * every 17 minutes, so a failure that persists has a more recent event.
    */
   private static final Duration MAX_AGE = Duration.ofMinutes(30);
 
   private RefusedPods() {}
 
-  /** Older controllers do not write the status while they cannot create a pod. */
+  /**
+   * Returns whether the DaemonSet may have fewer pods than it should. An outdated {@code
+   * observedGeneration} counts too, because older DaemonSet controllers do not update the status
+   * while they cannot create a pod.
+   */
   static boolean mayLackPods(Tree daemonSet, Speakers speakers) {
     Tree status = daemonSet.at("status");
     return status.number("desiredNumberScheduled") > speakers.all().size()
         || status.number("observedGeneration") < daemonSet.at("metadata").number("generation");
   }
 
-  /** Quotes the last refusal, unless it is old or a pod has been created since. */
+  /**
+   * Returns an error that quotes the DaemonSet's latest FailedCreate event. Returns empty if there
+   * is none, if it is older than 30 minutes, or if a pod has been created since.
+   */
   static Optional<Problem> finding(
       Tree daemonSet, List<Tree> events, Speakers speakers, Instant now) {
     Tree metadata = daemonSet.at("metadata");
@@ -55,7 +66,10 @@ final class RefusedPods {
     return events.stream().filter(event -> event.text("reason").equals(reason));
   }
 
-  /** The two APIs for events use different fields. */
+  /**
+   * Returns when an event last occurred. It takes the latest of three fields, because the core API
+   * and events.k8s.io record that time differently.
+   */
   private static Instant time(Tree event) {
     return Collections.max(
         List.of(

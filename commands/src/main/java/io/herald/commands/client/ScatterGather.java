@@ -16,18 +16,25 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Runs requests in parallel, so that a slow speaker causes no timeout and a dead node causes little
- * delay. It waits {@code timeout} for a response that is expected, and {@code linger} for others.
+ * Sends requests to several speakers in parallel. It waits long enough for a slow speaker, without
+ * making the user wait as long for a dead node.
+ *
+ * @param timeout how long to wait in total while another response is expected
+ * @param linger how long to wait after the last response if no more are expected
  */
 record ScatterGather(ExecutorService threads, Duration timeout, Duration linger) {
 
-  /** More open requests for the same answer would only congest a slow network. */
+  /**
+   * The most requests that {@link #askInTurn} has open at once. They all ask for the same data, so
+   * more would only congest a slow network.
+   */
   private static final int MAX_IN_TURN = 3;
 
   /**
-   * Sends all requests, and returns the results that arrived in time.
+   * Sends a request to every target at once, and returns the results that arrived in time.
    *
-   * @param expectsMore tells from the results so far whether another response is expected
+   * @param expectsMore tests, given the results so far, whether another response is likely and
+   *     worth waiting for
    */
   <A, B> Map<A, B> ask(
       Collection<A> targets, Function<A, B> request, Predicate<Map<A, B>> expectsMore)
@@ -60,8 +67,9 @@ record ScatterGather(ExecutorService threads, Duration timeout, Duration linger)
   }
 
   /**
-   * Returns the first answer, or else the last error. The targets are asked in order, and the next
-   * one is asked after an error or after {@code linger}. Each request must have its own timeout.
+   * Asks the targets one after another, and returns the first result that {@code isAnswer} accepts,
+   * or else the last result. The next target is asked when a request fails, or after {@code linger}
+   * without a response. Each request must have its own timeout.
    *
    * @param targets at least one
    */

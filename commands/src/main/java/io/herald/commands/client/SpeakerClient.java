@@ -20,12 +20,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Queries speakers through the API server's proxy, so that users need no access to the nodes. They
- * need the permission to {@code get pods/proxy}.
+ * Sends HTTP requests to the speakers' management port through the API server's pod proxy. Users
+ * therefore need no network access to the nodes, but they need the permission to {@code get
+ * pods/proxy}.
  */
 final class SpeakerClient {
 
-  /** This suits a slow network; {@link ScatterGather} gives up on a dead node sooner. */
+  /**
+   * The timeout of one request to a speaker, which allows for a slow network. {@link ScatterGather}
+   * stops waiting sooner for a speaker that is probably dead.
+   */
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String ACCEPTED = "application/json, text/*";
@@ -34,14 +38,20 @@ final class SpeakerClient {
   private final Map<String, Token> tokens = new ConcurrentHashMap<>();
   private final Map<String, Tree> podOfNamespace = new ConcurrentHashMap<>();
 
-  /** A token, or the reason why there is none. */
+  /**
+   * The token for the speakers' management port. If it could not be read, {@code value} is empty
+   * and {@code problem} says why.
+   */
   private record Token(String value, String problem) {}
 
   SpeakerClient(ClusterAccess cluster) {
     this.cluster = cluster;
   }
 
-  /** Caches a speaker's pod, whose spec names the key's Secret. */
+  /**
+   * Caches one speaker pod for each namespace. Its spec supplies the names of the allocator's Lease
+   * and of the Secret with the speakers' key.
+   */
   void remember(Tree pod) {
     podOfNamespace.putIfAbsent(pod.at("metadata").text("namespace"), pod);
   }
@@ -59,8 +69,9 @@ final class SpeakerClient {
   }
 
   /**
-   * Returns the number of connections through the node, or empty if it cannot count them. A speaker
-   * before 0.5.0 reports only the total, which then includes the {@code ignored} addresses.
+   * Returns the number of connections through a speaker's node, not counting those to the {@code
+   * ignored} addresses, or empty if the speaker cannot count them. A speaker before 0.5.0 reports
+   * only the total, which includes the {@code ignored} addresses.
    */
   OptionalLong connections(SpeakerPod pod, Set<String> ignored) throws AccessException {
     Tree answer = Tree.parse(get(pod, "/state?section=connectionsByAddress"));
@@ -83,7 +94,12 @@ final class SpeakerClient {
     return Tree.parse(get(pod, "/cluster/members"));
   }
 
-  /** Asks the allocator about its last decision. */
+  /**
+   * Requests the allocator's last decision from the speaker that runs it.
+   *
+   * @param query selects a Service ({@code namespace=default&service=web}) or the placement of all
+   *     addresses after draining a node ({@code without=node1})
+   */
   Tree decision(SpeakerPod pod, String query) throws AccessException {
     return Tree.parse(get(pod, "/herald/decision?" + query));
   }
@@ -107,7 +123,10 @@ final class SpeakerClient {
     return cluster.text(pod.proxyPath() + path, Map.of(), headers, REQUEST_TIMEOUT);
   }
 
-  /** Speakers without a key need no token. */
+  /**
+   * Returns the token for the speakers' management port, which is read once and cached. Failing to
+   * read it is not an error yet, because speakers that run without a key require no token.
+   */
   private Token token(String namespace) {
     return tokens.computeIfAbsent(
         namespace,
@@ -120,7 +139,10 @@ final class SpeakerClient {
         });
   }
 
-  /** Reads the token now instead of during the first request. */
+  /**
+   * Reads and caches the token for the speakers' management port, which would otherwise happen
+   * during the first request.
+   */
   void loadToken(String namespace) {
     token(namespace);
   }
@@ -129,9 +151,13 @@ final class SpeakerClient {
     return !token(namespace).value().isEmpty();
   }
 
-  /** Explains a 403 response and how to fix it. */
+  /**
+   * Returns a message that tells the user why a request to a speaker failed with 403, and how to
+   * fix that.
+   */
   String explainForbidden(String namespace, String reason) {
-    // The API server and the speaker use the same status, so only the body tells who refused.
+    // Tell from the response body who refused the request, because the API server's proxy and the
+    // speaker both respond with 403.
     if (reason.contains("pods/proxy")) {
       return "you lack the permission to get pods/proxy in namespace %s; ask for the Role herald-viewer"
           .formatted(namespace);
@@ -144,8 +170,10 @@ final class SpeakerClient {
   }
 
   /**
-   * Reads the token for the management port. The speakers' key is tried first, because the
-   * published token is missing or stale while an older release runs.
+   * Reads the token for the speakers' management port. It derives the token from the speakers' key
+   * if the user may read that. Otherwise it uses the Secret in which the speakers publish the token
+   * for read-only users. That Secret is the second choice because it is missing or stale while an
+   * older release runs.
    */
   String readToken(String namespace) throws IOException {
     try {
@@ -159,7 +187,8 @@ final class SpeakerClient {
     String path = "/api/v1/namespaces/" + namespace + "/secrets/" + TokenSecret.NAME;
     try {
       byte[] token = Base64.getDecoder().decode(cluster.get(path).at("data").text(TokenSecret.KEY));
-      // It goes into a header, and anyone who may write Secrets can have edited it.
+      // Accept only hexadecimal digits, because the token goes into an HTTP header, and anyone who
+      // may write Secrets could have edited it.
       return Optional.of(new String(token, StandardCharsets.US_ASCII))
           .filter(text -> text.matches("\\p{XDigit}+"));
     } catch (AccessException e) {
@@ -178,7 +207,8 @@ final class SpeakerClient {
       for (String file : data.fields().keySet()) {
         files.put(file, Base64.getDecoder().decode(data.text(file)));
       }
-      // Speakers that have not loaded the newest key yet also know the current one.
+      // Use the key that is currently in force rather than the newest. During a key rotation, some
+      // speakers have not loaded the newest key yet, but all accept the current one.
       return Keyring.read(files).current(Instant.now()).token();
     } catch (IOException | IllegalArgumentException e) {
       throw new IOException("Secret " + namespace + "/" + secret + ": " + e.getMessage(), e);

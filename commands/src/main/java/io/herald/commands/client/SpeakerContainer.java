@@ -13,7 +13,11 @@ record SpeakerContainer(ClusterAccess cluster, Tree pod) {
     return named(pod.at("spec").objects("containers"), "speaker").orElse(Tree.EMPTY);
   }
 
-  /** Resolves a variable like the kubelet: {@code env} first, then the last {@code envFrom}. */
+  /**
+   * Returns the value of an environment variable of the speaker's container, or an empty string. As
+   * in the kubelet, {@code env} takes precedence over the ConfigMaps in {@code envFrom}, and the
+   * last of those wins.
+   */
   String variable(String name) {
     Optional<Tree> own = named(spec().objects("env"), name);
     if (own.isPresent()) {
@@ -33,7 +37,8 @@ record SpeakerContainer(ClusterAccess cluster, Tree pod) {
     try {
       return cluster.get("/api/v1/namespaces/" + namespace + "/configmaps/" + configMap).at("data");
     } catch (AccessException e) {
-      // The ConfigMap is optional, and the default name may still be right.
+      // Treat a missing or unreadable ConfigMap as empty. It is optional, and callers fall back to
+      // the default of the variable that they look up.
       return Tree.EMPTY;
     }
   }

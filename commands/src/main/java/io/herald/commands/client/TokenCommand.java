@@ -9,13 +9,13 @@ import picocli.CommandLine.Command;
 @Command(
     name = "token",
     description = {
-      "Prints the token for requests to a speaker's management port. Send it in the header Herald-Token to read anything other than probes and metrics. It changes with the speakers' key.",
+      "Prints the token for requests to a speaker's management port. Send it in the header Herald-Token to read anything other than probes and metrics. The token changes when the speakers' key does.",
       "",
-      "You need the Role herald-viewer, or the permission to get the speakers' own Secret."
+      "You need the Role herald-viewer, or the permission to get the Secret with the speakers' key."
     },
     exitCodeList = {
       "0:printed",
-      "2:invalid arguments, no answer from the cluster, or there is no key",
+      "2:invalid arguments, no answer from the cluster, or the speakers have no key",
       Subcommand.INTERNAL_ERROR
     })
 public final class TokenCommand extends ClusterSubcommand {

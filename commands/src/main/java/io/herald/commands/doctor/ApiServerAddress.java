@@ -7,7 +7,11 @@ import io.herald.model.problem.Problem;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Finds a kube-proxy that reaches the API server at one of Herald's addresses. Pure. */
+/**
+ * Checks whether kube-proxy reaches the API server through an address that Herald announces. That
+ * address works only while kube-proxy and Herald run, so such a cluster cannot start after a power
+ * cut.
+ */
 public final class ApiServerAddress {
 
   /** The API path of the ConfigMap in which kubeadm keeps kube-proxy's kubeconfig. */
@@ -19,7 +23,10 @@ public final class ApiServerAddress {
 
   private ApiServerAddress() {}
 
-  /** Returns a warning if the ConfigMap names an address of the plan as the API server. */
+  /**
+   * Returns a warning if the API server's URL in kube-proxy's ConfigMap has an address from
+   * Herald's plan.
+   */
   public static Optional<Problem> finding(Tree configMap, Plan plan) {
     Tree data = configMap.at("data");
     return data.fields().keySet().stream()

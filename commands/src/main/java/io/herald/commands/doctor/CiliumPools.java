@@ -6,14 +6,20 @@ import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.model.problem.Problem;
 import java.util.List;
 
-/** Looks for Cilium's address pools. Its allocator acts on every Service as soon as one exists. */
+/**
+ * Checks whether Cilium assigns addresses to Services too. Cilium starts to do so for every
+ * LoadBalancer Service as soon as one CiliumLoadBalancerIPPool exists.
+ */
 final class CiliumPools {
   private static final String GROUP = "/apis/cilium.io";
   private static final List<String> VERSIONS = List.of("v2", "v2alpha1");
 
   private CiliumPools() {}
 
-  /** Returns a warning for the first pool. A cluster without their CRD has none. */
+  /**
+   * Returns one warning if a CiliumLoadBalancerIPPool exists, and none if there is no such pool or
+   * its CRD is not installed. If the user may not list the pools, it prints a note instead.
+   */
   static List<Problem> findings(ClusterAccess cluster, ProgressLine progress)
       throws AccessException {
     for (String version : VERSIONS) {
@@ -26,7 +32,7 @@ final class CiliumPools {
         if (e.isForbidden()) {
           if (mayBeInstalled(cluster)) {
             progress.note(
-                "not checked: whether Cilium assigns addresses; that needs the permission to list CiliumLoadBalancerIPPools");
+                "skipped the check of whether Cilium assigns addresses; it needs the permission to list CiliumLoadBalancerIPPools");
           }
           return List.of();
         } else if (!e.isNotFound()) {
@@ -37,7 +43,11 @@ final class CiliumPools {
     return List.of();
   }
 
-  /** The API server also forbids resources that do not exist, but everybody may discover them. */
+  /**
+   * Returns false if the API group cilium.io does not exist. A 403 for a list of Cilium's pools
+   * cannot show that, because the API server checks permissions before existence. This method uses
+   * API discovery, which every user may read.
+   */
   private static boolean mayBeInstalled(ClusterAccess cluster) {
     try {
       cluster.get(GROUP);

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Checks whether the speakers are allowed to mark a dead node's pods as not ready. Pure. */
+/**
+ * Checks the RBAC permission with which the speakers mark the pods of a dead node as not ready, and
+ * the admission policy that restricts that permission. It does no I/O.
+ */
 public final class DeadEndpointsCheck {
 
   private static final String POLICY = "herald-dead-endpoints";
@@ -66,13 +69,17 @@ public final class DeadEndpointsCheck {
     }
   }
 
-  /** Returns whether the feature is enabled on any speaker. */
+  /** Returns whether any speaker is configured to mark the pods of dead nodes as not ready. */
   public static boolean isEnabled(Speakers speakers) {
     return speakers.answering().stream()
         .anyMatch(view -> view.document().speaker().withdrawDeadEndpoints());
   }
 
-  /** Checks that disabling the feature has not left the permission without its policy. */
+  /**
+   * Checks a cluster in which marking the pods of dead nodes is turned off. Returns a warning if
+   * the speakers still have the permission to patch {@code pods/status}, and the admission policy
+   * that restricts it is missing.
+   */
   public static Optional<Problem> leftover(Permissions permissions) {
     if (!permissions.mayPatch() || permissions.hasPolicy()) {
       return Optional.empty();
@@ -83,7 +90,11 @@ public final class DeadEndpointsCheck {
             .formatted(POLICY));
   }
 
-  /** Checks that the permission and its policy are both installed. */
+  /**
+   * Checks a cluster in which marking the pods of dead nodes is turned on. Returns a warning unless
+   * the speakers have the permission to patch {@code pods/status}, and the admission policy that
+   * restricts it is installed.
+   */
   public static Optional<Problem> finding(Permissions permissions) {
     if (permissions.policyBindings().isEmpty()) {
       return warning(

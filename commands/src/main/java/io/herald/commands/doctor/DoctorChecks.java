@@ -24,19 +24,27 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Adds the checks that need the speakers' metrics or the API server to the list of problems. Pure.
+ * Finds problems for {@code herald doctor}: those that {@code status} shows too, and more from the
+ * speakers' metrics, the Nodes and the cluster's workloads. It does no I/O.
  */
 public final class DoctorChecks {
 
-  /** A node on a LAN receives more frames than this within minutes. */
+  /**
+   * The number of ARP and NDP frames that another node in the subnet must have received before an
+   * interface that has received none is reported. A node on a LAN receives that many within
+   * minutes.
+   */
   private static final int MIN_FRAMES = 20;
 
-  /** The supported size, as docs/limits.md states it. */
+  /** The number of speakers that Herald supports, as stated in docs/limits.md. */
   public static final int MAX_SPEAKERS = 24;
 
   public static final int MAX_NODES = 100;
 
-  /** A rolling update that creates no pod for this long is stuck. */
+  /**
+   * How long a rolling update of the speakers may go without creating a pod. After that, it counts
+   * as stuck, and speakers of different versions are reported.
+   */
   private static final Duration UPDATE_STEP = Duration.ofMinutes(3);
 
   private final Evidence evidence;
@@ -46,7 +54,7 @@ public final class DoctorChecks {
   private final List<Problem> findings = new ArrayList<>();
 
   /**
-   * The input of the checks.
+   * The data that {@code doctor} has read from the cluster for these checks.
    *
    * @param nodes the names of all nodes
    * @param metrics each speaker's metrics, by node
@@ -62,7 +70,7 @@ public final class DoctorChecks {
     rollout = new SpeakerUpdate(speakers);
   }
 
-  /** Runs all checks. */
+  /** Runs all checks, and returns the problems without duplicates. */
   public static List<Problem> findings(Evidence evidence) {
     DoctorChecks checkup = new DoctorChecks(evidence);
     checkup.findings.addAll(ClusterProblems.of(evidence.speakers()));
@@ -142,7 +150,10 @@ public final class DoctorChecks {
     }
   }
 
-  /** Finds interfaces that receive no ARP although another node in the subnet does. */
+  /**
+   * Reports each interface that has received no ARP or NDP frames, although another node in the
+   * same subnet has.
+   */
   private void interfaces() {
     for (SpeakerReport report : speakers.reports()) {
       for (Link link : report.links()) {
@@ -157,7 +168,7 @@ public final class DoctorChecks {
                           Problem.error(
                               "InterfaceProblem",
                               report.node(),
-                              "its interface %s has received no ARP or NDP, unlike that of %s"
+                              "its interface %s has received no ARP or NDP, although %s in the same subnet has"
                                   .formatted(link.name(), other.node()),
                               "check the switch, the VLAN and the hypervisor's port security; if that"
                                   + " drops broadcasts, set HERALD_NETWORK_PROMISCUOUS=true in the ConfigMap herald-settings")));
@@ -167,8 +178,9 @@ public final class DoctorChecks {
   }
 
   /**
-   * Every interface has a link-local subnet, and a private bridge has the same address on every
-   * node, so neither shows that two interfaces are connected.
+   * Returns whether interfaces of two different nodes are in the same subnet. Link-local subnets
+   * are ignored, because every interface has one. So is an address that both interfaces have,
+   * because it indicates a bridge such as docker0 that is private to each node.
    */
   private static boolean isSameNetwork(Link own, Link theirs) {
     return theirs.subnets().stream()
@@ -220,14 +232,16 @@ public final class DoctorChecks {
               "AddressConflict",
               node,
               "%s answers for %s as well".formatted(speaker.get(), address),
-              "if that lasts, the speakers do not hear each other, so allow TCP and UDP %s between the two nodes in the firewalls"
+              "if that lasts, the two speakers receive no heartbeats from each other, so allow TCP and UDP %s between the two nodes in the firewalls"
                   .formatted(speakers.meshPort())));
     }
   }
 
   /**
-   * The metric remembers the short overlap of every move, so only the other speaker's present state
-   * counts. Two nodes answer on purpose while a drain waits.
+   * Returns whether {@code node}, which another speaker has seen answering for an address, still
+   * announces it when it should not. The metric {@code herald_address_conflict} is not enough to
+   * tell, because it stays set after the short overlap of every move. While {@code drain --wait}
+   * runs, two nodes answer for the address on purpose.
    */
   private boolean isCompetitor(String node, String address) {
     return speakers.announcers().getOrDefault(address, Set.of()).contains(node)

@@ -48,7 +48,7 @@ public final class DoctorCommand extends ClusterSubcommand {
 
   private static final String DAEMON_SETS = "/apis/apps/v1/daemonsets";
 
-  /** The API paths in which to search for other load balancers. */
+  /** The API paths of the workloads whose images are searched for other load balancers. */
   private static final List<String> WORKLOADS =
       List.of(DAEMON_SETS, "/apis/apps/v1/deployments", "/api/v1/namespaces/kube-system/pods");
 
@@ -70,7 +70,8 @@ public final class DoctorCommand extends ClusterSubcommand {
     findings.addAll(
         DoctorChecks.findings(
             new DoctorChecks.Evidence(speakers, nodes, client.metrics(speakers), workloads)));
-    // A refusal explains why nodes have no speaker.
+    // If the API server refuses to create the speakers' pods, drop the warning about nodes without
+    // a speaker, which is only a consequence.
     findings.removeIf(
         problem -> refusal.isPresent() && problem.code().equals("NodeWithoutSpeaker"));
     Optional<String> update =
@@ -119,7 +120,11 @@ public final class DoctorCommand extends ClusterSubcommand {
     return strictness.exitStatus(findings, Problem.Severity.ERROR);
   }
 
-  /** The other checks are still useful if the configuration cannot be read. */
+  /**
+   * Returns a note for each pool whose replies leave a node on another interface than the one on
+   * which the requests arrive. If the necessary data cannot be read, it tells the user and returns
+   * none, so that the other checks still run.
+   */
   private static List<String> replies(
       HeraldClient client, ProgressLine progress, Speakers speakers) {
     if (speakers.answering().isEmpty()) {
@@ -128,12 +133,15 @@ public final class DoctorCommand extends ClusterSubcommand {
     try {
       return ReplyPaths.notes(client.allocator(speakers, progress::note).placement(""), speakers);
     } catch (IOException e) {
-      progress.note("not checked: the return paths of the replies; " + e.getMessage());
+      progress.note("skipped the check of return paths: " + e.getMessage());
       return List.of();
     }
   }
 
-  /** Returns an empty tree if there is no such ConfigMap, or if the user may not read it. */
+  /**
+   * Returns kube-proxy's ConfigMap, or an empty tree if it does not exist or the user may not read
+   * it.
+   */
   private static Tree kubeProxyConfig(HeraldClient client) throws AccessException {
     try {
       return client.cluster().get(ApiServerAddress.KUBE_PROXY_CONFIG);
@@ -145,7 +153,11 @@ public final class DoctorCommand extends ClusterSubcommand {
     }
   }
 
-  /** Lists the workloads that the user may see. A viewer sees only Herald's own DaemonSets. */
+  /**
+   * Lists all DaemonSets and Deployments, and the pods in kube-system, as far as the user may. For
+   * a user with read-only access to Herald, the result has only the DaemonSets in Herald's
+   * namespace.
+   */
   private static List<Tree> workloads(HeraldClient client, ProgressLine progress)
       throws IOException {
     List<Tree> workloads = new ArrayList<>();
@@ -162,7 +174,7 @@ public final class DoctorCommand extends ClusterSubcommand {
     }
     if (!forbidden.isEmpty()) {
       progress.note(
-          "not checked: whether another load balancer runs; that needs the permission to list"
+          "skipped the check of whether another load balancer runs; it needs the permission to list"
               + " DaemonSets and Deployments in all namespaces, and pods in kube-system");
     }
     if (forbidden.contains(DAEMON_SETS)) {
@@ -183,7 +195,7 @@ public final class DoctorCommand extends ClusterSubcommand {
     String name = SettingsCheck.source(daemonSet.get()).orElseThrow();
     List<Tree> roles =
         list(client, progress, "/apis/rbac.authorization.k8s.io/v1" + namespacePath + "/roles");
-    // With the selector, a permission for this one ConfigMap is enough.
+    // Select the ConfigMap by name, so that an RBAC rule for just this ConfigMap allows the list.
     Map<String, String> byName = Map.of("fieldSelector", "metadata.name=" + name);
     return list(client, progress, "/api/v1" + namespacePath + "/configmaps", byName).stream()
         .filter(configMap -> configMap.at("metadata").text("name").equals(name))
@@ -198,7 +210,11 @@ public final class DoctorCommand extends ClusterSubcommand {
         .findFirst();
   }
 
-  /** Reads the RBAC objects and policy bindings; returns empty if that is forbidden. */
+  /**
+   * Reads the ClusterRoles, ClusterRoleBindings and admission policy bindings that decide whether
+   * the speakers may mark a dead node's pods as not ready. If the user may not read them, it prints
+   * a note and returns empty.
+   */
   private static Optional<DeadEndpointsCheck.Permissions> deadEndpointPermissions(
       HeraldClient client, ProgressLine progress, List<Tree> workloads) throws IOException {
     String account =
@@ -218,12 +234,15 @@ public final class DoctorCommand extends ClusterSubcommand {
       if (!e.isForbidden()) {
         throw e;
       }
-      progress.note("not checked: " + e.getMessage());
+      progress.note("skipped a check: " + e.getMessage());
       return Optional.empty();
     }
   }
 
-  /** Returns empty if the API server does not support admission policies. */
+  /**
+   * Lists the ValidatingAdmissionPolicyBindings, or returns empty if the API server is too old to
+   * have them.
+   */
   private static Optional<List<Tree>> policyBindings(HeraldClient client) throws AccessException {
     String path = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings";
     try {
@@ -241,7 +260,10 @@ public final class DoctorCommand extends ClusterSubcommand {
     return list(client, progress, path, Map.of());
   }
 
-  /** Skips a forbidden list with a note, because the other checks are still useful. */
+  /**
+   * Lists the objects at an API path. If the user lacks the permission, it prints a note and
+   * returns an empty list, so that the other checks still run.
+   */
   private static List<Tree> list(
       HeraldClient client, ProgressLine progress, String path, Map<String, String> query)
       throws IOException {
@@ -251,7 +273,7 @@ public final class DoctorCommand extends ClusterSubcommand {
       if (!e.isForbidden()) {
         throw e;
       }
-      progress.note("not checked: " + e.getMessage());
+      progress.note("skipped a check: " + e.getMessage());
       return List.of();
     }
   }

@@ -8,10 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Recognises other load balancers by the images of their containers. Pure. */
+/**
+ * Checks whether another load balancer, such as MetalLB or kube-vip, runs in the cluster. It
+ * recognises them by the names of their container images.
+ */
 final class OtherLoadBalancers {
 
-  /** Maps a part of an image name to the product. */
+  /** Maps a substring of a container image's name to the name of the load balancer. */
   private static final Map<String, String> IMAGES =
       Map.of(
           "metallb", "MetalLB",
@@ -23,7 +26,10 @@ final class OtherLoadBalancers {
 
   private OtherLoadBalancers() {}
 
-  /** Searches DaemonSets, Deployments and pods, and reports each product once. */
+  /**
+   * Returns one warning for each other load balancer that runs in these DaemonSets, Deployments and
+   * pods.
+   */
   static List<Problem> in(List<Tree> workloads) {
     Map<String, Problem> found = new LinkedHashMap<>();
     for (Tree workload : workloads) {
@@ -61,7 +67,10 @@ final class OtherLoadBalancers {
         workload.at("spec", "template", "spec").objects("containers").stream());
   }
 
-  /** kube-vip may run only for the control plane's address. */
+  /**
+   * Returns whether a kube-vip container is configured to serve Services. Many clusters run
+   * kube-vip only for the control plane's address, which does not conflict with Herald.
+   */
   private static boolean servesServices(Tree container) {
     return container.texts("args").contains("--services")
         || container.objects("env").stream()

@@ -19,12 +19,18 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
-/** Finds announcing nodes whose pod network is broken, from the forwarding check's probes. Pure. */
+/**
+ * Finds nodes that announce addresses, but cannot reach the pods on other nodes. It compares the
+ * results of the forwarding check's probes through each node.
+ */
 final class PodNetworkCheck {
 
   private PodNetworkCheck() {}
 
-  /** These are warnings, because a NetworkPolicy can have the same effect on the probes. */
+  /**
+   * Returns a warning for each announcing node whose pod network seems broken. It is not an error,
+   * because a NetworkPolicy can block the probes in the same way.
+   */
   static List<Problem> findings(Speakers speakers) {
     ReachComparison comparison = compare(speakers);
     return speakers.answering().stream()
@@ -38,13 +44,17 @@ final class PodNetworkCheck {
         .toList();
   }
 
-  /** The best result of a node's probers counts. */
+  /**
+   * Collects which pods answer the probes through each node, for each probed address. If several
+   * speakers probe the same node, the best result counts.
+   */
   private static ReachComparison compare(Speakers speakers) {
     ReportedChecks checks = new ReportedChecks(speakers);
     SortedMap<String, Map<IpAddress, PodReach>> byNode = new TreeMap<>();
     for (SpeakerView view : speakers.answering()) {
       for (PodProbe probe : view.document().podProbes()) {
-        // Unless the check works, a firewall or kube-proxy explains a silence just as well.
+        // Count probes that no pod answered only if the node passes the forwarding check. Otherwise
+        // a firewall or kube-proxy is as likely a cause as the pod network.
         Stream.of(PodReach.values())
             .filter(reach -> reach.label().equals(probe.reach()))
             .filter(reach -> reach != PodReach.SILENT || checks.has(probe.node(), Result.WORKS))
@@ -65,7 +75,7 @@ final class PodNetworkCheck {
     return Problem.warning(
         "PodNetworkBroken",
         node,
-        "its pod network seems broken: probes for %s reach no pod on another node, and do better through %s"
+        "its pod network seems broken: probes for %s that are sent through it reach no pod on another node, and get more answers through %s"
             .formatted(deficit.address(), deficit.reference()),
         "check the network plugin, the routes and the firewall on that node, and the Service's"
             + " NetworkPolicies; \"kubectl herald drain\" moves the node's addresses");

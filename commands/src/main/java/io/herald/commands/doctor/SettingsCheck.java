@@ -15,18 +15,28 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds settings that are invalid, have no effect, or need a change of the manifests. Pure. */
+/**
+ * Checks the variables in the ConfigMap with the speakers' settings. It finds those that are
+ * invalid, have no effect, or also need a change to the DaemonSet or the speakers' Role. It does no
+ * I/O.
+ */
 public final class SettingsCheck {
 
   private static final String PORT = "HERALD_NETWORK_MANAGEMENT_PORT";
 
-  /** Maps settings that name an object to its resource type. The Role must name the object too. */
+  /**
+   * Maps each setting whose value is the name of a Kubernetes object to that object's resource
+   * type. The speakers' Role grants access by name, so it has to list the configured name too.
+   */
   private static final Map<String, String> OBJECTS =
       Map.of(
           "HERALD_ALLOCATOR_LEASE_NAME", "leases",
           "HERALD_SERVICES_CONFIG_MAP", "configmaps");
 
-  /** Placeholders for the variables that each pod sets, which the loader requires. */
+  /**
+   * Placeholder values for the required variables that the DaemonSet sets for each pod. Without
+   * them, the ConfigMap's settings could not be loaded for validation.
+   */
   private static final Map<String, String> POD_VARIABLES =
       Map.of("HERALD_NODE_NAME", "node", "HERALD_NETWORK_HOST", "192.0.2.1");
 
@@ -44,7 +54,10 @@ public final class SettingsCheck {
     about = "ConfigMap " + configMap.at("metadata").text("name");
   }
 
-  /** Checks the speakers' DaemonSet against its settings ConfigMap and the namespace's Roles. */
+  /**
+   * Returns the problems of the settings in {@code configMap}, given the speakers' DaemonSet and
+   * the Roles in Herald's namespace.
+   */
   public static List<Problem> findings(Tree daemonSet, Tree configMap, List<Tree> roles) {
     SettingsCheck check = new SettingsCheck(daemonSet, configMap, roles);
     check.names();
@@ -66,7 +79,10 @@ public final class SettingsCheck {
         .orElse(Tree.EMPTY);
   }
 
-  /** Returns the name of the ConfigMap that a DaemonSet's speakers take variables from. */
+  /**
+   * Returns the name of the first ConfigMap in the {@code envFrom} of the DaemonSet's speaker
+   * container.
+   */
   public static Optional<String> source(Tree daemonSet) {
     return container(daemonSet).objects("envFrom").stream()
         .map(from -> from.at("configMapRef").text("name"))
@@ -88,7 +104,7 @@ public final class SettingsCheck {
                     Problem.warning(
                         "InvalidSetting",
                         about,
-                        name + " is MetalLB's, and has no effect here",
+                        name + " is a setting of MetalLB, and has no effect in Herald",
                         "remove it; docs/settings.md lists the settings")));
     settings.keySet().stream()
         .filter(name -> !MetalLbVariables.WITHOUT_EFFECT.contains(name))
@@ -120,7 +136,7 @@ public final class SettingsCheck {
             name ->
                 error(
                     name + " has no effect: the DaemonSet sets it as well, which takes precedence",
-                    "change it there, and remove it here"));
+                    "change it in the DaemonSet, and remove it from the ConfigMap"));
   }
 
   private void port() {

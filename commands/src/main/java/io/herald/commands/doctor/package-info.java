@@ -1,4 +1,7 @@
-/** The command {@code doctor}, and its checks of the installation. */
+/**
+ * The command {@code doctor}, and its checks of the speakers' settings and permissions, the
+ * network, and other load balancers in the cluster.
+ */
 @NullMarked
 package io.herald.commands.doctor;
 

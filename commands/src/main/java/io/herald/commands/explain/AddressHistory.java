@@ -10,16 +10,20 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * The last move of an address. Unknown fields are empty.
+ * When and why an address last moved to the node that announces it. Unknown fields are empty.
  *
- * @param since when the current node began to announce it, in RFC 3339 format
+ * @param since when the current node began to announce the address, in RFC 3339 format
  * @param from the previous node
  */
 public record AddressHistory(String since, String from, String reason) {
 
   private static final AddressHistory UNKNOWN = new AddressHistory("", "", "");
 
-  /** Uses the allocator's record of moves, or else the age of the Service's status object. */
+  /**
+   * Returns the last move of an address as the allocator reports it. If the allocator reports none,
+   * only {@code since} is filled in, with the creation time of the Service's newest ServiceL2Status
+   * object.
+   */
   public static AddressHistory of(
       String address, ServiceKey service, HeraldClient client, Speakers speakers)
       throws AccessException {

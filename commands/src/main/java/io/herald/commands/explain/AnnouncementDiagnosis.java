@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds out whether a Service that has addresses is announced, and why not. Pure. */
+/** Finds out whether a Service that has addresses is announced, and if not, why. It does no I/O. */
 final class AnnouncementDiagnosis {
 
   private final Service service;
@@ -30,10 +30,13 @@ final class AnnouncementDiagnosis {
   private final Plan plan;
   private final Optional<Diagnosis> refusal;
 
-  /** The owners for which other speakers stand in, each with a description. */
+  /**
+   * The owners of the Service's addresses whose speaker is down, but for which stand-ins answer ARP
+   * and NDP. Each node's name maps to a description for the user.
+   */
   private final SortedMap<String, String> absentOwners = new TreeMap<>();
 
-  /** The addresses for which neither their owner nor a stand-in answers. */
+  /** The Service's addresses for which neither the owner nor a stand-in answers ARP or NDP. */
   private final List<IpAddress> unanswered = new ArrayList<>();
 
   AnnouncementDiagnosis(Service service, String about, ServiceAnswer decision, Speakers speakers) {
@@ -57,7 +60,10 @@ final class AnnouncementDiagnosis {
                         () -> unanswered.add(address)));
   }
 
-  /** Returns the first explanation that applies. */
+  /**
+   * Returns the first reason that applies for why the Service is not announced, or may not be. If
+   * none applies, the diagnosis says that it is announced.
+   */
   Diagnosis diagnose() {
     return unknownOwner()
         .or(() -> refusal.filter(why -> !decision.unannouncedByNodes()))
@@ -94,13 +100,21 @@ final class AnnouncementDiagnosis {
         .map(address -> checkFailed(address, failedServers(address)));
   }
 
-  /** The reports of the nodes that cannot be reached come from the allocator. */
+  /**
+   * Returns the diagnosis "unknown" if no node is known to announce an address, and the allocator
+   * may be on a speaker that cannot be reached. Only the allocator could then say which of the
+   * unreachable nodes are eligible.
+   */
   private Optional<Diagnosis> unknownAllocator() {
     boolean needsReports = !unanswered.isEmpty() && (refusal.isPresent() || !decision.routed());
     return needsReports ? Diagnosis.unknownAllocator(service, speakers) : Optional.empty();
   }
 
-  /** An owner whose speaker is down may have no report, and then only appears ineligible. */
+  /**
+   * Returns the allocator's reason why no node may announce the Service, unless stand-ins answer
+   * for all its addresses that lack an announcer. In that case the owner merely looks ineligible,
+   * because its speaker is down and does not report the node's interfaces.
+   */
   private Optional<Diagnosis> noEligibleNode() {
     boolean standInsAnswerAll = !absentOwners.isEmpty() && unanswered.isEmpty();
     return standInsAnswerAll ? Optional.empty() : refusal;
@@ -114,12 +128,12 @@ final class AnnouncementDiagnosis {
         speakers.allocator().isEmpty()
             ? new Diagnosis(
                 "NoAllocator",
-                about + "no speaker's allocator is active, so no node is chosen",
-                "see in the speakers' logs whether they reach the API server")
+                about + "no speaker runs the allocator, so no node is chosen to announce it",
+                "check in the speakers' logs whether they reach the API server")
             : new Diagnosis(
                 "NobodyAnswers",
                 about + "no speaker answers for " + Diagnosis.join(unanswered),
-                "if that lasts longer than a few seconds, \"doctor\" finds the reason"));
+                "if that lasts longer than a few seconds, run \"doctor\" to find the reason"));
   }
 
   private Diagnosis announced() {
@@ -129,7 +143,10 @@ final class AnnouncementDiagnosis {
     return new Diagnosis(Diagnosis.ANNOUNCED, message.toString(), "");
   }
 
-  /** Returns the nodes that serve the address if all of them fail a check, or else none. */
+  /**
+   * Returns the nodes that announce the address or could do so, if every one of them fails a health
+   * check. If at least one is healthy, it returns an empty list.
+   */
   private List<FailedNode> failedServers(IpAddress address) {
     Set<String> servers = servers(address);
     List<FailedNode> failed =
@@ -139,7 +156,11 @@ final class AnnouncementDiagnosis {
     return failed.size() == servers.size() ? failed : List.of();
   }
 
-  /** Returns the nodes that announce an address, or else the nodes that could. */
+  /**
+   * Returns the nodes that traffic for an address can use: its owner, the nodes that announce it,
+   * and with BGP the nodes that have a router. If a layer 2 address has no owner or announcer, it
+   * returns the nodes that would be eligible if they were healthy.
+   */
   private Set<String> servers(IpAddress address) {
     Set<String> servers =
         new TreeSet<>(speakers.announcers().getOrDefault(address.toString(), Set.of()));
@@ -150,7 +171,9 @@ final class AnnouncementDiagnosis {
     } else if (servers.isEmpty()) {
       speakers.reports().forEach(report -> possible.add(report.node()));
       possible.removeIf(node -> decision.refusal(address, node).isPresent());
-      // A failed node is rejected because of the failure itself, or has no report.
+      // Add the nodes that fail a health check, unless no L2Advertisement selects them. They are
+      // missing so far because the allocator rejects them for that very failure, or because their
+      // speaker does not report.
       speakers.failedNodes().keySet().stream()
           .filter(
               node ->

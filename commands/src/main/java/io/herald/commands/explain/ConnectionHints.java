@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Names the settings of a Service that may keep clients out. Herald cannot tell whether they are
- * mistakes, so only {@code explain} mentions them.
+ * Points out the parts of a Service's spec that may keep clients from connecting: a {@code
+ * targetPort} that its pods do not declare, and source ranges. Both can be intended, so they are
+ * hints in {@code herald explain} and not problems.
  */
 public final class ConnectionHints {
 
@@ -25,7 +26,10 @@ public final class ConnectionHints {
 
   private ConnectionHints() {}
 
-  /** Reads the Service's pods, and returns the hints. */
+  /**
+   * Lists the pods that a Service selects, and returns hints about why clients may be unable to
+   * connect.
+   */
   public static List<String> read(ClusterAccess cluster, Tree service) {
     Tree selector = service.at("spec", "selector");
     List<Tree> pods = List.of();
@@ -40,7 +44,8 @@ public final class ConnectionHints {
                         .map(key -> key + "=" + selector.text(key))
                         .collect(Collectors.joining(","))));
       } catch (AccessException e) {
-        // A user who may not list the pods still gets the other hints.
+        // Continue without the pods if they cannot be listed. The hint about source ranges does not
+        // need them.
       }
     }
     return of(service, pods);
@@ -63,14 +68,18 @@ public final class ConnectionHints {
     return hints;
   }
 
-  /** A port of a container or of one of its probes. The name may be empty. */
+  /**
+   * A port that a container declares, or that one of its readiness, liveness or startup probes
+   * uses. The name may be empty.
+   */
   private record Declared(String protocol, String number, String name) {}
 
   private static Optional<String> ofPort(Tree port, String field, Set<Declared> all) {
     String target = port.has("targetPort") ? port.text("targetPort") : port.text("port");
     List<Declared> declared =
         all.stream().filter(other -> other.protocol().equals(protocol(port))).toList();
-    // If the pods declare nothing, only a targetPort that differs from the port is worth a hint.
+    // Give no hint if the pods declare the target port. Pods need not declare any ports, so if they
+    // have none of this protocol, give a hint only if targetPort differs from port.
     if (declared.isEmpty()
         ? target.equals(port.text("port"))
         : declared.stream()

@@ -16,10 +16,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * States whether a Service is announced, and why not. Pure.
+ * The first line of {@code herald explain}, which says whether a Service is announced, and if not,
+ * why.
  *
- * @param cause a one-word code
- * @param fix may be empty
+ * @param cause a code for scripts, such as "Announced" or "NoAllocator"
+ * @param fix what the user should do; may be empty
  */
 public record Diagnosis(String cause, String message, String fix) {
 
@@ -27,7 +28,10 @@ public record Diagnosis(String cause, String message, String fix) {
 
   private static final String UNKNOWN = "Unknown";
 
-  /** Returns whether the answer depends on a speaker that cannot be reached. */
+  /**
+   * Returns whether the Service's state could not be determined, because a speaker cannot be
+   * reached.
+   */
   public boolean isUnknown() {
     return cause.equals(UNKNOWN);
   }
@@ -43,7 +47,9 @@ public record Diagnosis(String cause, String message, String fix) {
 
   public static Diagnosis of(Service service, ServiceAnswer decision, Speakers speakers) {
     SpeakerStatuses statuses = speakers.statuses();
-    // Without any answer, not even the class that Herald serves is known.
+    // If no speaker can be reached, the result is unknown for every Service that Herald might
+    // announce. Even its loadBalancerClass cannot rule that out, since only the speakers know which
+    // class they serve.
     if (statuses.isAllUnknown() && (service.loadBalancer() || !decision.foreign().isEmpty())) {
       return unknown(
           decision.asAnnounced(service), "no speaker can be reached", statuses.unknown().get(0));
@@ -110,9 +116,9 @@ public record Diagnosis(String cause, String message, String fix) {
                 service.key(),
                 own,
                 served.map(text -> "\"" + text + "\"").orElse("Services without one")),
-        "delete it and create it with the right class, which cannot be changed, or set"
-            + " herald.services.load-balancer-class; if another controller gives it an address of a"
-            + " pool, Herald announces that with the annotation "
+        "delete it and create it with the right class, since that field is immutable, or set"
+            + " herald.services.load-balancer-class; to have Herald announce an address of its pools"
+            + " that another controller assigns, add the annotation "
             + Annotations.ANNOUNCE_FOREIGN
             + ": \"true\"");
   }
@@ -129,7 +135,10 @@ public record Diagnosis(String cause, String message, String fix) {
         SpeakerStatuses.advice(example));
   }
 
-  /** Returns a result if the allocator may be among the speakers that cannot be reached. */
+  /**
+   * Returns the diagnosis "unknown" if no responding speaker runs the allocator, and it may be
+   * running on one that cannot be reached.
+   */
   static Optional<Diagnosis> unknownAllocator(Service service, Speakers speakers) {
     return speakers.statuses().unknown().stream()
         .findFirst()
@@ -173,7 +182,7 @@ public record Diagnosis(String cause, String message, String fix) {
           refusal
               .map(Problem::fix)
               .orElse(
-                  "if that lasts longer than 20 s, see in the speakers' logs whether they can write to the API server"));
+                  "if that lasts longer than 20 s, check in the speakers' logs whether they can write to the API server"));
     }
     if (decision.unassigned().exists()) {
       return because(about, decision.unassigned());
@@ -193,7 +202,7 @@ public record Diagnosis(String cause, String message, String fix) {
         ? new Diagnosis(
             "Pending",
             about + "allocation is pending",
-            "it gets one within a second; if not, its events say what the API server refuses")
+            "the Service should get an address within a second; if not, its events say what the API server refuses")
         : new Diagnosis(
             "NoAllocator",
             about + "the allocator cannot reach the API server",

@@ -36,7 +36,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code herald explain}: shows whether a Service is announced, and why not. */
+/** {@code herald explain}: shows whether a Service is announced, and if not, why. */
 @Command(
     name = "explain",
     description = {
@@ -47,8 +47,8 @@ import picocli.CommandLine.Parameters;
           + " pools with the reason why each cannot serve it."
     },
     exitCodeList = {
-      "0:it is announced",
-      "1:it is not, or none of its ports leads to a pod",
+      "0:the Service is announced",
+      "1:the Service is not announced, or none of its ports leads to a pod",
       ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
@@ -184,7 +184,8 @@ public final class ExplainCommand extends ClusterSubcommand {
             .toList();
     List<String> down =
         candidates.stream().filter(speakers.statuses().down()::containsKey).toList();
-    // Scripts get plain names, and the field "down".
+    // Append "(down)" to the names of dead nodes only in the table. JSON and YAML keep the plain
+    // names for scripts, and list the dead nodes in the field "down".
     List<String> names =
         candidates.stream()
             .map(node -> output.isTable() && down.contains(node) ? node + " (down)" : node)

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Adds the state of the speakers to the allocator's answer about which nodes may announce a
- * Service. Pure.
+ * Builds the table in {@code herald explain} that says whether each node may announce a Service. It
+ * starts from the allocator's answer, and overrides it for nodes that are down, fail a health check
+ * or lack a working speaker.
  */
 public final class NodeEligibility {
 
@@ -33,7 +34,7 @@ public final class NodeEligibility {
       boolean mayWork = view.answers() || statuses.isUnknown(view.node());
       problems.put(view.node(), mayWork ? "" : "its speaker does not answer");
       if (view.answers() && !reporting.contains(view.node())) {
-        problems.put(view.node(), "its speaker has not joined the others");
+        problems.put(view.node(), "its speaker has not joined the other speakers");
       }
     }
     problems.putAll(DepartingNodes.describeStandIns(speakers));

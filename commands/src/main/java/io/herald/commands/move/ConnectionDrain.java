@@ -5,21 +5,34 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Detects when the connections through a node have closed. Some data planes bypass conntrack, so a
- * count of zero is trusted only after a higher count was seen.
+ * Decides when {@code drain --wait} can stop waiting because the connections through a node have
+ * closed. Some data planes bypass conntrack and always show zero connections, so zero is trusted
+ * only after a higher count was seen.
  */
 final class ConnectionDrain {
   private boolean sawConnections;
 
-  /** Takes the current number of connections, which is empty if unknown. */
+  /**
+   * Records the current number of open connections, and returns whether it has dropped to zero from
+   * a higher number.
+   *
+   * @param open the number of connections, or empty if it is unknown
+   */
   boolean isComplete(OptionalLong open) {
     sawConnections |= open.orElse(0) > 0;
     return sawConnections && open.isPresent() && open.getAsLong() == 0;
   }
 
   /**
-   * Also considers connections to spread addresses, which outlast the node's announcements and are
-   * always tracked. {@code announcesNothing} means that no movable address is announced.
+   * Records the current number of open connections, and returns whether the wait can end. Without
+   * spread addresses, it ends when the connections have closed or the node announces nothing.
+   *
+   * <p>A node can have connections to a spread address without announcing it. The node must then
+   * get no new ones, and its count must be zero. Those connections are always tracked, so zero is
+   * trusted at once if the node announces nothing.
+   *
+   * @param shares the node's shares of spread addresses
+   * @param announcesNothing whether the node announces no address that could move to another node
    */
   boolean isComplete(OptionalLong open, List<SpreadStatus.Share> shares, boolean announcesNothing) {
     boolean ended = isComplete(open);

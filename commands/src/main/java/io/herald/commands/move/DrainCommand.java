@@ -50,7 +50,8 @@ import picocli.CommandLine.Parameters;
       "kubeadm and Talos put that label on control plane nodes. If only such nodes are left, the"
           + " addresses are moved to them. --undo leaves a label that was there before.",
       "",
-      "With the node rules, open TCP connections survive the move, but still pass through the node. --wait then waits for them to end.",
+      "With the node rules (Herald's nftables rules), open TCP connections survive the move, but"
+          + " still pass through the node. --wait then waits for them to end.",
       "",
       "Without the node rules, a move cuts the connections of an address. With --wait they can finish first: the node keeps its current clients, and another node gets the new ones. After Ctrl-C the node stays in that state until this"
           + " command runs again without --wait or with --undo."
@@ -63,7 +64,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class DrainCommand extends ClusterSubcommand {
 
-  @Parameters(paramLabel = "NODE", description = "The node.")
+  @Parameters(paramLabel = "NODE", description = "The node to drain.")
   private String node = "";
 
   @Option(names = "--undo", description = "Let the node announce addresses again.")
@@ -114,7 +115,7 @@ public final class DrainCommand extends ClusterSubcommand {
     Speakers before = client.speakers();
     if (before.settings().ignoreExcludeLabel()) {
       printLine(
-          "The label has no effect in this cluster: herald.services.ignore-exclude-label is set."
+          "The label that drain sets has no effect in this cluster: herald.services.ignore-exclude-label is set."
               + " Cordon the node and delete its speaker's pod instead: the speaker then hands its addresses over.");
       return PROBLEMS;
     }
@@ -128,7 +129,8 @@ public final class DrainCommand extends ClusterSubcommand {
       patch(client, labels.retire());
       retire(client, before, unmovable.keySet(), retireTimeout, progress);
     }
-    // The node's speaker may have been replaced during the wait.
+    // Read the speakers again after waiting for connections, because the node's speaker pod may
+    // have been replaced in the meantime.
     Speakers speakers = retires ? client.speakers() : before;
     patch(client, labels.drain());
     for (Move move : moves) {
@@ -172,7 +174,7 @@ public final class DrainCommand extends ClusterSubcommand {
                 node, count(remaining.size(), "address"), done ? "" : " after " + seconds + " s"));
     List<Map<String, Object>> rows = new ArrayList<>();
     for (String address : remaining) {
-      String reason = unmovable.getOrDefault(address, "it is on its way");
+      String reason = unmovable.getOrDefault(address, "it has not moved yet");
       rows.add(Output.row("address", address, "reason", reason));
     }
     Output.table(out(), rows);
@@ -180,8 +182,9 @@ public final class DrainCommand extends ClusterSubcommand {
   }
 
   /**
-   * Says what happens to the open connections, and returns whether all outlast the node's
-   * announcements.
+   * Prints whether the open connections survive the move of the node's addresses, and returns
+   * whether the addresses can move before the wait for connections. That requires that the
+   * connections survive, that the node rules work on this node, and that it has no BGP routes.
    */
   private boolean forecast(
       Speakers speakers,
@@ -216,8 +219,9 @@ public final class DrainCommand extends ClusterSubcommand {
   }
 
   /**
-   * Waits for the connections that other nodes still pass to this one. Those of an address that
-   * stays would be replaced by new ones, so they do not count.
+   * Waits, after the addresses have moved, for the end of the old connections that the new owners
+   * still forward to the drained node. Connections to the {@code unmovable} addresses are not
+   * counted, because new ones keep arriving.
    */
   private void awaitConnections(
       HeraldClient client,
@@ -253,7 +257,11 @@ public final class DrainCommand extends ClusterSubcommand {
     }
   }
 
-  /** Waits for connections to close, unless no address can leave the node. */
+  /**
+   * Waits, before the addresses move, for the node's connections to close. The node has the label
+   * {@code herald.io/retiring} by then, so it keeps its current clients while new ones go to
+   * another node. The wait ends early if no address is left that could move.
+   */
   private void retire(
       HeraldClient client,
       Speakers speakers,
@@ -291,8 +299,10 @@ public final class DrainCommand extends ClusterSubcommand {
   }
 
   /**
-   * Returns what the node announces at layer 2 and over BGP, or empty if its speaker runs but does
-   * not respond. If no speaker runs there, the plan is used, because others stand in for the node.
+   * Returns the layer 2 addresses and BGP routes that the drained node still announces, or empty if
+   * that is unknown because its speaker does not respond. If no speaker runs on the node, it
+   * returns the addresses that the node owns in the plan, since stand-ins still direct their
+   * traffic to it.
    */
   private Optional<List<String>> remaining(HeraldClient client, Speakers speakers)
       throws IOException {
@@ -314,7 +324,10 @@ public final class DrainCommand extends ClusterSubcommand {
         : Optional.empty();
   }
 
-  /** Returns the addresses that no other node may announce, with the reason. */
+  /**
+   * Returns the addresses that would stay on the drained node despite the exclude label, each with
+   * the reason.
+   */
   private Map<String, String> unmovableAddresses(Map<IpAddress, Situation> without) {
     Map<String, String> unmovable = new HashMap<>();
     without.forEach(
@@ -327,8 +340,10 @@ public final class DrainCommand extends ClusterSubcommand {
   }
 
   /**
-   * Returns target nodes for the addresses that the label does not move because the other nodes
-   * have it too. Only control plane nodes qualify, because a drained node is about to go down.
+   * Returns possible new owners for the addresses that would stay on the drained node because all
+   * other eligible nodes have the exclude label too. Only control plane nodes that were labelled by
+   * the installer, such as kubeadm, qualify. Any other node with the label is probably being
+   * drained itself.
    */
   private Map<IpAddress, Set<String>> targets(
       Map<IpAddress, Situation> without, Map<String, DrainLabels> nodes) {
@@ -342,7 +357,8 @@ public final class DrainCommand extends ClusterSubcommand {
     Map<IpAddress, Set<String>> targets = new HashMap<>();
     without.forEach(
         (address, situation) -> {
-          // A move would overwrite the annotation with which a user chose a node.
+          // Skip an address whose Service has the annotation herald.io/preferred-node, because
+          // moving it would overwrite the user's choice.
           if (situation.owner().equals(node) && !situation.pinned()) {
             targets.put(
                 address,
@@ -354,11 +370,11 @@ public final class DrainCommand extends ClusterSubcommand {
 
   private static String reason(Situation situation) {
     if (situation.pinned()) {
-      return "no other node is better, and its Service has the annotation "
+      return "no other node is better suited, and its Service has the annotation "
           + Annotations.PREFERRED_NODE;
     }
     String why = situation.refusals();
-    return "no other node is better" + (why.isEmpty() ? "" : ": " + why);
+    return "no other node is better suited" + (why.isEmpty() ? "" : ": " + why);
   }
 
   private void patch(HeraldClient client, Map<String, ?> change) throws IOException {

@@ -7,8 +7,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The labels and the annotation that {@code drain} puts on a Node. kubeadm and Talos put the
- * exclude label on control plane nodes themselves, so the annotation records who added it. Pure.
+ * Builds the patches with which {@code drain} changes a Node's labels. kubeadm and Talos also put
+ * {@code node.kubernetes.io/exclude-from-external-load-balancers} on control plane nodes. The
+ * annotation {@code herald.io/drained} therefore records whether {@code drain} added that label,
+ * and so whether {@code --undo} should remove it.
  */
 final class DrainLabels {
 
@@ -26,23 +28,36 @@ final class DrainLabels {
     drainAnnotation = node.at("metadata", "annotations").text(ANNOTATION);
   }
 
-  /** Returns whether the node is an undrained control plane node with the exclude label. */
+  /**
+   * Returns whether this is a control plane node that has the exclude label without having been
+   * drained, as kubeadm and Talos set it up.
+   */
   boolean isExcludedByPlatform() {
     return drainAnnotation.isEmpty() && labels.has(Node.EXCLUDE_LABEL) && labels.has(CONTROL_PLANE);
   }
 
-  /** Returns whether {@link #undo} keeps the label. Earlier versions wrote no annotation. */
+  /**
+   * Returns whether {@link #undo} leaves the exclude label on the node, because it was there before
+   * the drain. Earlier versions of {@code drain} did not record that, so without the annotation the
+   * label stays only on control plane nodes.
+   */
   boolean keepsLabel() {
     return labels.has(Node.EXCLUDE_LABEL)
         && (drainAnnotation.equals(KEPT) || isExcludedByPlatform());
   }
 
-  /** Returns the merge patch after which the node keeps its clients but gets no new ones. */
+  /**
+   * Returns the merge patch that adds the label {@code herald.io/retiring}, with which the node
+   * keeps its current clients but gets no new ones.
+   */
   Map<String, ?> retire() {
     return patch(Map.of(Node.RETIRING_LABEL, ""), ownership());
   }
 
-  /** Returns the merge patch that excludes the node. */
+  /**
+   * Returns the merge patch that adds the exclude label, which moves the addresses off the node,
+   * and removes the label {@code herald.io/retiring}.
+   */
   Map<String, ?> drain() {
     Map<String, Object> change = new HashMap<>();
     change.put(Node.RETIRING_LABEL, null);

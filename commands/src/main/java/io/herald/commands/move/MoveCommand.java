@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     },
     exitCodeList = {
       "0:the node announces the address",
-      "1:the node may not announce it, or did not in time",
+      "1:the node may not announce the address, or did not start to in time",
       ClusterSubcommand.NO_ANSWER,
       Subcommand.INTERNAL_ERROR
     })
@@ -40,7 +40,11 @@ public final class MoveCommand extends ClusterSubcommand {
   @Parameters(paramLabel = "ADDRESS", description = "The address of a Service.")
   private String address = "";
 
-  @Option(names = "--to", required = true, paramLabel = "NODE", description = "The new node.")
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "NODE",
+      description = "The node to move the address to.")
   private String node = "";
 
   @Option(
@@ -53,7 +57,7 @@ public final class MoveCommand extends ClusterSubcommand {
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "30",
-      description = "How long to wait (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait for the move (default: ${DEFAULT-VALUE}).")
   private int seconds = 30;
 
   @Override

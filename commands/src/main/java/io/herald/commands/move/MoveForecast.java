@@ -13,7 +13,11 @@ import io.herald.speaker.status.Speakers;
 import java.util.List;
 import java.util.Optional;
 
-/** Says whether the open TCP connections of addresses survive a move, from the speakers' probes. */
+/**
+ * Predicts whether open TCP connections survive when an address moves. They do if the new owner has
+ * verified that it can forward their packets to the old one, or if the address is spread over both
+ * nodes.
+ */
 public final class MoveForecast {
 
   private final Speakers speakers;
@@ -24,14 +28,20 @@ public final class MoveForecast {
     plan = speakers.plan();
   }
 
-  /** Returns the sentence that a command prints for the result of {@link #obstacle}. */
+  /**
+   * Returns the sentence that tells the user whether connections survive a move, given the result
+   * of {@link #obstacle}.
+   */
   public static String describe(Optional<String> obstacle) {
     return obstacle
         .map(why -> "Moving cuts the open connections: " + why + ".")
         .orElse("Open TCP connections survive the move.");
   }
 
-  /** Returns why moving these addresses to a node cuts connections, if it does. */
+  /**
+   * Returns why moving these addresses to the node {@code to} would break their open connections,
+   * or empty if the connections survive.
+   */
   public Optional<String> obstacle(List<IpAddress> addresses, String to) {
     return addresses.stream()
         .flatMap(address -> plan.assignment(address).stream())
@@ -51,7 +61,7 @@ public final class MoveForecast {
         problem(to)
             .or(() -> problem(from))
             .orElse(
-                "%s has not verified that it can pass packets to %s (docs/failover.md)"
+                "%s has not verified that it can forward packets to %s (docs/failover.md)"
                     .formatted(to, from)));
   }
 

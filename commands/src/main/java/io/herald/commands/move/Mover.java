@@ -19,23 +19,30 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves addresses by setting the preferred-node annotation. They stay on the new node without it,
- * so the annotation is removed afterwards, even if the command is interrupted. Creates a mover that
- * waits at most {@code seconds} for each move.
+ * Moves addresses to another node by setting {@code herald.io/preferred-node} on their Services.
+ * The addresses stay on the new node without that annotation, so it is removed afterwards, even if
+ * the user presses Ctrl-C.
+ *
+ * @param seconds how long to wait for each move
  */
 record Mover(HeraldClient client, ProgressLine progress, int seconds) {
 
-  /** Moves a group. */
+  /**
+   * Carries out a move that {@code drain} or {@code rebalance} has planned, and returns whether it
+   * completed in time. It is not attempted if the speaker on the target node does not respond.
+   */
   boolean move(Rebalancer.Move move, Speakers speakers) throws IOException {
     Optional<SpeakerView> target = speakers.on(move.to()).filter(SpeakerView::answers);
     return target.isPresent() && move(move.services(), move.addresses(), target.get().pod(), false);
   }
 
   /**
-   * Moves addresses, and returns whether they have moved.
+   * Moves addresses to the node of the speaker {@code to}, and returns whether it announces them in
+   * time.
    *
    * @param services all Services that use the addresses
-   * @param keep whether the annotation stays after the move
+   * @param keep whether to leave the annotation {@code herald.io/preferred-node} on the Services
+   *     after a successful move
    */
   boolean move(
       Collection<ServiceKey> services, List<IpAddress> addresses, SpeakerPod to, boolean keep)

@@ -20,21 +20,25 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Computes the moves that distribute addresses evenly over the nodes. Pure. */
+/** Computes the moves that distribute addresses evenly over the nodes. It does no I/O. */
 public final class Rebalancer {
 
   private Rebalancer() {}
 
-  /** A move of addresses that belong together because they have Services in common. */
+  /**
+   * A move of addresses from one node to another. Addresses that have a Service in common, such as
+   * the IPv4 and IPv6 address of a dual-stack Service, are always in the same move.
+   */
   public record Move(List<IpAddress> addresses, Set<ServiceKey> services, String from, String to) {}
 
   private record Group(
       Set<IpAddress> addresses, Set<ServiceKey> services, String owner, Set<String> nodes) {}
 
   /**
-   * Returns the moves that even out the load.
+   * Returns the moves that even out the number of addresses on each node.
    *
-   * @param bestRanked the best-ranked nodes for each address
+   * @param bestRanked for each address, the nodes that the allocator considers best suited to own
+   *     it
    */
   public static List<Move> moves(Plan plan, SortedMap<IpAddress, Set<String>> bestRanked) {
     List<Group> groups = new ArrayList<>(groups(plan.assignments().values(), bestRanked));
@@ -51,7 +55,8 @@ public final class Rebalancer {
   }
 
   /**
-   * Returns whether a node has so many addresses that another, eligible or not, should get some.
+   * Returns whether one of these nodes owns at least two addresses, and more than twice as many as
+   * another. This quick test ignores whether the other node is eligible for any of them.
    */
   public static boolean looksUneven(Plan plan, Collection<String> nodes) {
     Map<String, Integer> load = load(plan);
@@ -60,7 +65,10 @@ public final class Rebalancer {
     return !nodes.isEmpty() && isVeryUneven(range.getMax(), range.getMin());
   }
 
-  /** Returns a hint if one of the {@link #moves} is between very unevenly loaded nodes. */
+  /**
+   * Returns a note that suggests {@code rebalance}, if that would move an address to a node with
+   * less than half as many addresses as its current owner.
+   */
   public static Optional<String> hint(Plan plan, SortedMap<IpAddress, Set<String>> bestRanked) {
     Map<String, Integer> load = load(plan);
     return moves(plan, bestRanked).stream()
@@ -78,7 +86,10 @@ public final class Rebalancer {
                         load.getOrDefault(move.to(), 0)));
   }
 
-  /** Returns the best-ranked nodes for each address. */
+  /**
+   * Extracts from the allocator's answer, for each address, the nodes that are best suited to own
+   * it.
+   */
   public static SortedMap<IpAddress, Set<String>> bestRanked(
       Map<IpAddress, PlacementAnswer.Situation> placement) {
     SortedMap<IpAddress, Set<String>> bestRanked = new TreeMap<>();
@@ -91,7 +102,9 @@ public final class Rebalancer {
     return most > 1 && most > 2 * fewest;
   }
 
-  /** Returns the number of addresses of each node that has any. */
+  /**
+   * Returns how many addresses each node owns. Nodes without an address are missing from the map.
+   */
   private static Map<String, Integer> load(Plan plan) {
     Map<String, Integer> load = new HashMap<>();
     plan.assignments().values().stream()
@@ -101,9 +114,10 @@ public final class Rebalancer {
   }
 
   /**
-   * Distributes the addresses of a node over the others, with one move per new owner.
+   * Returns moves that take addresses off a node, each to the possible target that owns the fewest.
+   * All addresses with the same target form one move.
    *
-   * @param targets the eligible nodes for each address that has to move
+   * @param targets the possible new owners of each address; an address without any stays
    */
   public static List<Move> movesOffNode(
       String node, Plan plan, Map<IpAddress, Set<String>> targets) {
@@ -115,7 +129,7 @@ public final class Rebalancer {
     SortedMap<String, Move> byTarget = new TreeMap<>();
     for (Group group : groups(owned, targets)) {
       Optional<String> target =
-          group.nodes().stream().min(Comparator.comparing(one -> load.getOrDefault(one, 0)));
+          group.nodes().stream().min(Comparator.comparing(name -> load.getOrDefault(name, 0)));
       if (target.isPresent()) {
         load.merge(target.get(), group.addresses().size(), Integer::sum);
         Move move =
@@ -128,7 +142,10 @@ public final class Rebalancer {
     return List.copyOf(byTarget.values());
   }
 
-  /** Returns the move that most reduces the difference between two nodes. */
+  /**
+   * Returns the move between the two nodes whose numbers of addresses differ most, allowing for the
+   * size of the group that moves. Returns empty if no move would reduce a difference.
+   */
   private static Optional<Move> next(List<Group> groups, Map<String, Integer> load) {
     Optional<Move> best = Optional.empty();
     int gained = 0;
@@ -147,7 +164,11 @@ public final class Rebalancer {
     return best;
   }
 
-  /** Groups addresses that move together. A group with several owners is left out. */
+  /**
+   * Groups the addresses that have to move together because they have Services in common. Each
+   * group lists the nodes that suit all its addresses. A group is left out unless all its addresses
+   * have the same owner.
+   */
   private static List<Group> groups(
       Collection<Assignment> assignments, Map<IpAddress, Set<String>> bestRanked) {
     List<Assignment> left = new ArrayList<>(assignments);

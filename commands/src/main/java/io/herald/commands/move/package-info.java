@@ -1,6 +1,6 @@
 /**
  * The commands that move addresses between nodes: {@code move}, {@code drain} and {@code
- * rebalance}.
+ * rebalance}. They do so by annotating Services and labelling Nodes, to which the allocator reacts.
  */
 @NullMarked
 package io.herald.commands.move;

@@ -43,7 +43,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An estimate of the allocator's decisions, with its own functions but without its memory. Pure.
+ * An estimate of what the allocator decides for a given state of the cluster. It runs the
+ * allocator's own code for allocation, placement and routing, but lacks the state that a running
+ * allocator keeps between allocation passes. It does no I/O.
  */
 public final class AllocatorDecisions {
 
@@ -62,10 +64,10 @@ public final class AllocatorDecisions {
   private final Map<ServiceKey, List<Event>> events;
 
   /**
-   * The known state of the cluster.
+   * The state of the cluster from which the allocator's decisions are estimated.
    *
-   * @param speakers the reports of the live speakers
-   * @param plan the active plan
+   * @param speakers what each live speaker reports about its node, such as its interfaces
+   * @param plan the current plan
    * @param quarantined the addresses that other hosts on the network use
    * @param routers the nodes that have a BGP router; empty if that is unknown
    */
@@ -77,7 +79,11 @@ public final class AllocatorDecisions {
       Optional<Set<String>> routers,
       PreviewSettings settings) {
 
-    /** Adds the leased addresses and the prefixes that the statuses record to the pools. */
+    /**
+     * Completes the pools that get their addresses from DHCP or an IPv6 prefix. Their leased
+     * addresses and current prefixes are taken from the status that the allocator has recorded in
+     * the cluster.
+     */
     public Facts {
       ClusterSnapshot read = snapshot;
       PoolTracker tracker = new PoolTracker();
@@ -94,7 +100,10 @@ public final class AllocatorDecisions {
     }
   }
 
-  /** Runs allocation, placement and routing once. */
+  /**
+   * Computes the decisions: it allocates addresses to the Services, chooses their owners for layer
+   * 2, and chooses the nodes that advertise them over BGP.
+   */
   public AllocatorDecisions(Facts facts) {
     this.facts = facts;
     PreviewSettings settings = facts.settings();
@@ -137,7 +146,10 @@ public final class AllocatorDecisions {
     return facts;
   }
 
-  /** Returns the decisions in the form in which a running allocator has them. */
+  /**
+   * Returns the estimated decisions as a {@link DecisionPass}, so that the code that explains a
+   * running allocator's decisions can explain these too.
+   */
   public DecisionPass pass() {
     return new DecisionPass(
         allocationSettings,
@@ -171,7 +183,9 @@ public final class AllocatorDecisions {
   }
 
   /**
-   * Returns what those events say, without the parts that repeat the Service or its new addresses.
+   * Returns the reasons why a Service's addresses would change. They are short forms of the
+   * allocator's event messages, without the Service's name and its new addresses, which {@code
+   * plan} prints anyway.
    */
   List<String> causes(ServiceKey service) {
     return events(service)
@@ -190,7 +204,7 @@ public final class AllocatorDecisions {
         .toList();
   }
 
-  /** Returns warnings about requests of the Service that are only partly met. */
+  /** Returns a warning for each request of the Service that the allocator can meet only in part. */
   public List<ConfigurationProblem> unmet(ServiceKey service) {
     return allocation.remarks().unmet().getOrDefault(service, List.of());
   }
@@ -228,7 +242,10 @@ public final class AllocatorDecisions {
     return Optional.ofNullable(placement.explanations().get(address));
   }
 
-  /** Adds the nodes' failed checks to the snapshot, as the allocator does. */
+  /**
+   * Returns the snapshot with what the speakers report about their nodes, such as failed health
+   * checks, added as the allocator does.
+   */
   private static ClusterSnapshot observed(Facts facts) {
     Map<String, NodeFailure> failures = new HashMap<>();
     Map<String, List<Link>> links = new HashMap<>();

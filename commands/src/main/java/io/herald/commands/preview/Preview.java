@@ -29,9 +29,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Predicts the allocator's decisions without querying the speakers. It assumes that every Node has
- * a live speaker whose interfaces reach every address, and that a cluster without any EndpointSlice
- * has endpoints everywhere. Pure.
+ * Predicts the allocator's decisions from Kubernetes objects alone, without querying the speakers.
+ * It assumes that every Node has a live speaker whose interfaces reach every address. If there is
+ * no EndpointSlice at all, it also assumes that every Service has a ready pod on every node. It
+ * does no I/O.
  */
 public final class Preview {
 
@@ -41,7 +42,11 @@ public final class Preview {
   private final PreviewSettings settings;
   private final Map<ServiceKey, String> announcers;
 
-  /** Takes the node that currently announces each Service, where that is known. */
+  /**
+   * Creates a preview.
+   *
+   * @param announcers the node that currently announces each Service, where that is known
+   */
   public Preview(PreviewSettings settings, Map<ServiceKey, String> announcers) {
     this.settings = settings;
     this.announcers = announcers;
@@ -87,7 +92,11 @@ public final class Preview {
     return snapshot.withEndpoints(endpoints);
   }
 
-  /** An address stays with its owner if it can, so the known announcers count as owners. */
+  /**
+   * Reconstructs the current plan, with the node that announces each Service as the owner of its
+   * addresses. The prediction needs it because the allocator leaves an address with its owner if it
+   * can.
+   */
   private Plan presentPlan(ClusterSnapshot snapshot) {
     Map<IpAddress, Assignment> assignments = new TreeMap<>();
     new TreeMap<>(announcers)
@@ -109,7 +118,10 @@ public final class Preview {
     return Plan.of(new PlanVersion(1, 1), assignments.values(), List.of());
   }
 
-  /** Returns the changes to Services between two snapshots, sorted by name. */
+  /**
+   * Returns the Services whose addresses or node would change if the cluster changed from the first
+   * snapshot to the second, sorted by name.
+   */
   public List<ServiceChange> changes(ClusterSnapshot snapshot, ClusterSnapshot then) {
     AllocatorDecisions present = decisions(snapshot);
     AllocatorDecisions future = decisions(then);

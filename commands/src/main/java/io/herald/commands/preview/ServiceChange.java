@@ -5,11 +5,11 @@ import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 
 /**
- * The predicted change of one Service's addresses and node.
+ * The change of one Service's addresses and announcing node that {@code herald plan} predicts.
  *
  * @param nodeBefore a node name, {@link #NO_NODE}, {@link #NODES_WITH_BGP} or {@link #UNKNOWN_NODE}
- * @param reason the explanation that the events would give
- * @param shortReason the same without the Service's name and its new addresses
+ * @param reason why the Service changes, in the words of the allocator's events
+ * @param shortReason the reason without the Service's name and its new addresses
  */
 public record ServiceChange(
     ServiceKey service,
@@ -20,13 +20,13 @@ public record ServiceChange(
     String reason,
     String shortReason) {
 
-  /** No node announces the Service. */
+  /** Stands for a node's name if no node announces the Service. */
   public static final String NO_NODE = "-";
 
-  /** The node is unknown. */
+  /** Stands for a node's name if it is not known which node announces the Service. */
   public static final String UNKNOWN_NODE = "?";
 
-  /** All eligible nodes announce the Service over BGP. */
+  /** Stands for a node's name if all eligible nodes announce the Service over BGP. */
   public static final String NODES_WITH_BGP = "BGP";
 
   boolean isChange() {

@@ -12,12 +12,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The sessions with one BGPPeer that a new configuration interrupts.
+ * The BGP sessions with one BGPPeer that a new configuration would reset or close.
  *
- * @param nodes the nodes whose sessions these are; empty if the cluster's nodes are unknown
+ * @param nodes the nodes that have these sessions; empty if the cluster's nodes are unknown
  */
 public record SessionChange(String peer, SessionResets.Effect effect, List<String> nodes) {
-  /** Compares two states of a cluster, each with the text of its ConfigMap {@code bgpextras}. */
+  /**
+   * Returns the BGP sessions that would be reset or closed if the cluster changed from {@code
+   * before} to {@code after}, with one entry for each peer and effect.
+   *
+   * @param extrasBefore the extra FRR configuration in the ConfigMap {@code bgpextras} before the
+   *     change
+   */
   public static List<SessionChange> between(
       ClusterSnapshot before, String extrasBefore, ClusterSnapshot after, String extrasAfter) {
     List<SessionChange> changes = new ArrayList<>();

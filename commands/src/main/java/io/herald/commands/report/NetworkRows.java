@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The rows that {@code status} and {@code explain} show for pools that follow the network. */
+/**
+ * Builds the table rows in which {@code status} and {@code explain} show the DHCP leases and the
+ * IPv6 prefixes of pools that get their addresses from the network.
+ */
 public final class NetworkRows {
   private final List<PoolEntry> pools;
 
-  /** Reads the pools from the allocator's section of {@code /state}. */
   public NetworkRows(AllocatorSection allocator) {
     pools = allocator.pools();
   }
@@ -23,7 +25,7 @@ public final class NetworkRows {
     return leases(lease -> true);
   }
 
-  /** Returns the leases that a Service uses or waits for. */
+  /** Returns a row for each DHCP lease that a Service uses or waits for. */
   public List<Map<String, Object>> leases(Service service) {
     List<String> addresses = Records.texts(service.ingress());
     return leases(

@@ -7,12 +7,15 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 
-/** Shows problems in the same way for {@code status} and {@code doctor}. */
+/** Formats problems in the same way for {@code status}, {@code doctor} and {@code explain}. */
 public final class ProblemOutput {
 
   private ProblemOutput() {}
 
-  /** A table of whole sentences would be wider than any terminal. */
+  /**
+   * Prints each problem on one line, and its fix on the next. It uses no table, because columns of
+   * whole sentences would be wider than any terminal.
+   */
   public static void print(PrintWriter out, List<Problem> problems) {
     for (Problem one : problems) {
       out.println(
@@ -27,8 +30,9 @@ public final class ProblemOutput {
   }
 
   /**
-   * Returns a problem for JSON and YAML. Scripts expect one of two values in {@code severity}, so
-   * {@code level} has the severity that the text and the metric show.
+   * Returns the fields of a problem for JSON and YAML. The field {@code level} is "error",
+   * "degraded" or "warning". The field {@code severity} shows "degraded" as "warning", because
+   * existing scripts expect only two values there.
    */
   public static Map<String, Object> row(Problem one) {
     return Output.row(

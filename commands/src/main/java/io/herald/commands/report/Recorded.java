@@ -10,12 +10,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The {@link ApiRecords} that a command shows in place of the speakers' answers. */
+/**
+ * Shows the allocator's Lease and the status objects of Services from the API server ({@link
+ * ApiRecords}). The commands print them as a substitute when speakers cannot be reached.
+ */
 public record Recorded(List<Map<String, Object>> leases, List<Map<String, Object>> announcements) {
 
   public static final Recorded NONE = new Recorded(List.of(), List.of());
 
-  /** Reads the records about the speakers whose state is unknown, if there are any. */
+  /**
+   * Reads the allocator's Lease, and the status objects that name a node whose speaker cannot be
+   * reached. If the state of every speaker is known, it reads nothing and returns {@link #NONE}.
+   */
   public static Recorded read(
       HeraldClient client, ProgressLine progress, SpeakerStatuses statuses) {
     boolean all = statuses.isAllUnknown();
@@ -54,7 +60,10 @@ public record Recorded(List<Map<String, Object>> leases, List<Map<String, Object
     }
   }
 
-  /** Adds the field {@code recorded} to a document of JSON or YAML, if there are records. */
+  /**
+   * Adds the Lease and the status objects to a command's JSON or YAML output as the field {@code
+   * recorded}, unless there are none. Returns the same map.
+   */
   public Map<String, Object> addTo(Map<String, Object> document) {
     if (!isEmpty()) {
       document.put("recorded", Output.row("leases", leases, "announcements", announcements));

@@ -16,12 +16,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Says by which way the replies from announced addresses leave the nodes. Pure. */
+/**
+ * Describes the route by which replies from announced addresses leave the nodes. A stateful
+ * firewall may drop replies that take another path than the requests did.
+ */
 public final class ReplyPaths {
 
   private ReplyPaths() {}
 
-  /** Describes the way back from each of a Service's addresses, unless it is the obvious one. */
+  /**
+   * Returns a sentence for each of a Service's addresses whose replies are meant to use the pool's
+   * gateway, or leave on another interface than the one on which the requests arrive.
+   */
   public static List<String> explain(Service service, ServiceAnswer decision, Speakers speakers) {
     Map<IpAddress, SpeakerView> announcers = announcers(speakers);
     List<String> lines = new ArrayList<>();
@@ -39,7 +45,10 @@ public final class ReplyPaths {
     return lines;
   }
 
-  /** Returns a note for each pool without a gateway that is announced beside the default route. */
+  /**
+   * Returns a note for each pool without a gateway whose requests arrive on another interface than
+   * that of the node's default route, by which the replies leave.
+   */
   public static List<String> notes(
       Map<IpAddress, PlacementAnswer.Situation> placement, Speakers speakers) {
     Map<IpAddress, SpeakerView> announcers = announcers(speakers);
@@ -68,7 +77,11 @@ public final class ReplyPaths {
     return byAddress;
   }
 
-  /** A gateway that is wrong for some of the addresses has a second entry, which comes first. */
+  /**
+   * Returns what a speaker reports about sending replies through a gateway. If the gateway works
+   * for only some addresses, the speaker reports an active and an inactive entry. The inactive one
+   * is returned, because it describes the problem.
+   */
   private static Optional<GatewayStatus> status(SpeakerView view, IpAddress gateway) {
     return view.document().rules().gateways().stream()
         .filter(status -> status.gateway().equals(gateway.toString()))
@@ -80,7 +93,11 @@ public final class ReplyPaths {
         status(view, gateway)
             .orElse(
                 new GatewayStatus(
-                    "", "", false, "its speaker has no rules for it", "turn on the node rules"));
+                    "",
+                    "",
+                    false,
+                    "its speaker has loaded no nftables rules for that gateway",
+                    "turn on the node rules"));
     String problem =
         status.problem().isEmpty() ? "" : ": " + status.problem() + "; " + status.fix();
     return status.active()
@@ -90,7 +107,10 @@ public final class ReplyPaths {
             .formatted(view.node(), gateway, problem.isEmpty() ? " yet" : problem);
   }
 
-  /** Returns a description if the address's subnet is not on the interface of the default route. */
+  /**
+   * Describes the asymmetric path if the address is in the subnet of one interface of the node, and
+   * the default route uses another. Returns empty otherwise.
+   */
   private static Optional<String> byDefaultRoute(SpeakerView view, IpAddress address) {
     List<String> arrival =
         view.document().speakers().stream()
@@ -106,7 +126,7 @@ public final class ReplyPaths {
         .findFirst()
         .map(
             route ->
-                ("leave %s by its default route on %s, although the requests arrive on %s. If a firewall discards them, give the pool the annotation %s")
+                ("leave %s by its default route on %s, although the requests arrive on %s. If a firewall discards the replies, give the pool the annotation %s")
                     .formatted(view.node(), route.link(), arrival.get(0), AddressPool.GATEWAY));
   }
 }

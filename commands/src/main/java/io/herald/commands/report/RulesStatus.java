@@ -12,16 +12,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads what speakers and Services say about skipped pods, virtual MAC addresses and ping. Pure.
+ * Describes the effects of the node rules in sentences for {@code explain} and {@code doctor}:
+ * skipping the pods of dead nodes, virtual MAC addresses, answering ping, and keeping connections
+ * when an address moves.
  */
 public final class RulesStatus {
   private static final String RULES_ARE_OFF =
-      "Note: the node rules are off, so every move of an address cuts its connections, even after a short silence."
+      "Note: the node rules are off, so every move of an address cuts its connections, even if its node was only briefly unreachable."
           + " Turn them on with bin/install --node-rules, or the Helm value speaker.nodeRules.enabled.";
 
   private RulesStatus() {}
 
-  /** Describes in sentences what applies to a Service. */
+  /**
+   * Returns sentences that say whether a Service has a virtual MAC address, how many of its pods
+   * are skipped because their nodes are dead, and whether its addresses answer ping.
+   */
   public static List<String> explain(Service service, Speakers speakers) {
     List<String> lines = new ArrayList<>(withoutKubeProxy(speakers));
     ServiceCondition mac = service.conditions().get(ServiceCondition.VIRTUAL_MAC);
@@ -54,7 +59,10 @@ public final class RulesStatus {
     return lines;
   }
 
-  /** Returns a note if the node rules are off, or if they are on by default but do not work. */
+  /**
+   * Returns a note that moving an address breaks its connections, if the node rules are turned off
+   * or do not work on a node.
+   */
   public static Optional<String> note(Speakers speakers) {
     return speakers.answering().stream()
         .filter(RulesStatus::lacksOptionalRules)
@@ -66,7 +74,11 @@ public final class RulesStatus {
         .or(() -> areOff(speakers) ? Optional.of(RULES_ARE_OFF) : Optional.empty());
   }
 
-  /** Speakers before 0.4.0 have the node rules only with spreading, and report no rings. */
+  /**
+   * Returns whether several speakers respond, and none of them uses the node rules. Speakers before
+   * 0.4.0 do not report that directly. They load the rules only for spreading, so their report on
+   * spreading counts too.
+   */
   private static boolean areOff(Speakers speakers) {
     return speakers.answering().size() > 1
         && speakers.answering().stream()
@@ -75,7 +87,9 @@ public final class RulesStatus {
   }
 
   /**
-   * A platform that cannot run the rules is a fault only if the operator has asked for spreading.
+   * Returns whether the node rules do not work on a speaker's node, and spreading does not depend
+   * on them. That deserves only a note. If the operator has asked for spreading, the speaker
+   * reports the failure as a problem instead.
    */
   private static boolean lacksOptionalRules(SpeakerView view) {
     return !view.document().rings().problem().isEmpty()

@@ -6,18 +6,24 @@ import io.herald.speaker.status.Speakers;
 import java.util.Comparator;
 import java.util.List;
 
-/** Reads the state of spread addresses from speakers and Services. Pure. */
+/**
+ * Reads from the speakers' state how the traffic of each spread address is divided among the nodes.
+ */
 public final class SpreadStatus {
   private SpreadStatus() {}
 
-  /** One node's share of an address; {@code percent} refers to new connections. */
+  /**
+   * One node's share of the traffic to a spread address.
+   *
+   * @param percent the percentage of new connections that go to the node
+   */
   public record Share(String address, String node, long percent, long packets, long bytes) {
     private Share minus(int points) {
       return new Share(address, node, percent - points, packets, bytes);
     }
   }
 
-  /** Returns the spread addresses for which the speaker's node may have connections. */
+  /** Returns one node's share of each spread address for which it may have connections. */
   public static List<Share> shares(SpeakerView view) {
     return view.document().spread().stream()
         .flatMap(spread -> spread.addresses().stream())
@@ -28,7 +34,7 @@ public final class SpreadStatus {
         .toList();
   }
 
-  /** Returns the shares of all nodes in the addresses of a Service. */
+  /** Returns every node's share of each spread address of a Service. */
   public static List<Share> shares(Service service, Speakers speakers) {
     List<Share> all = speakers.answering().stream().flatMap(view -> shares(view).stream()).toList();
     return service.ingress().stream()
@@ -40,8 +46,9 @@ public final class SpreadStatus {
   }
 
   /**
-   * Makes the shares of one address add up to 100, since each speaker rounds its own. A difference
-   * that rounding cannot explain is kept, because it means that a speaker is missing or behind.
+   * Adjusts the percentages of one address so that they add up to 100, since each speaker rounds
+   * its own. A difference that rounding cannot explain is left as it is, because it shows that a
+   * speaker has not responded or has outdated shares.
    */
   static List<Share> evenedOut(List<Share> shares) {
     long excess = shares.stream().mapToLong(Share::percent).sum() - 100;

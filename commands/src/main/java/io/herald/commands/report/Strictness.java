@@ -6,15 +6,19 @@ import java.util.List;
 import java.util.function.Predicate;
 import picocli.CommandLine.Option;
 
-/** Derives the exit status of {@code status} and {@code doctor} from their problems. */
+/**
+ * The option {@code --strict} of {@code status} and {@code doctor}, and the exit status that
+ * follows from it and the problems that were found.
+ */
 public final class Strictness {
 
   @Option(names = "--strict", description = "Exit with 1 for every problem, including warnings.")
   private boolean strict;
 
   /**
-   * Returns the exit status. A speaker that cannot be reached has its own status, unless there is a
-   * failure.
+   * Returns the exit status: 1 if a problem is severe enough, otherwise 2 if a speaker could not be
+   * reached, and otherwise 0. With {@code --strict}, every problem except an unreachable speaker is
+   * severe enough.
    *
    * @param failing the mildest severity that fails the command without {@code --strict}
    */

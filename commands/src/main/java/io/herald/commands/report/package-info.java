@@ -1,4 +1,7 @@
-/** The parts of the output that {@code status}, {@code doctor} and {@code explain} share. */
+/**
+ * Turns the state of the cluster into the rows, notes and exit status that several commands share,
+ * mainly {@code status}, {@code doctor} and {@code explain}.
+ */
 @NullMarked
 package io.herald.commands.report;
 

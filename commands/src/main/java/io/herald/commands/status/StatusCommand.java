@@ -108,7 +108,11 @@ public final class StatusCommand extends ClusterSubcommand {
     return strictness.exitStatus(problems, Problem.Severity.DEGRADED);
   }
 
-  /** Asks the allocator only if the numbers suggest it, because that places all addresses again. */
+  /**
+   * Returns a note that suggests {@code rebalance} if the addresses are distributed very unevenly.
+   * It asks the allocator only if the nodes' address counts look uneven, because the allocator has
+   * to compute the placement of all addresses to answer.
+   */
   private static Optional<String> rebalanceHint(
       HeraldClient client, ProgressLine progress, Speakers speakers) {
     Plan plan = speakers.plan();
@@ -151,7 +155,8 @@ public final class StatusCommand extends ClusterSubcommand {
             "problems",
                 problems.stream().filter(problem -> view.node().equals(problem.subject())).count());
     if (status == SpeakerStatuses.Status.UNKNOWN) {
-      // Scripts expect a number or nothing.
+      // The speaker cannot be reached, so its number of addresses is unknown. Say so in the table,
+      // but omit the field from JSON and YAML, where scripts expect a number.
       row.compute("addresses", (name, number) -> output.isTable() ? status.label() : null);
     }
     return row;

@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Serves the speakers' status page to local browsers only. */
+/**
+ * The HTTP server of {@code herald ui}, which passes the speakers' status page on to browsers on
+ * this machine only.
+ */
 public final class PageServer implements AutoCloseable {
   private static final int THREADS = 4;
 
@@ -27,7 +30,7 @@ public final class PageServer implements AutoCloseable {
     this.pages = pages;
   }
 
-  /** Starts the server on a loopback port; 0 selects a free one. */
+  /** Starts the server on a port of the loopback interface. Port 0 selects a free one. */
   public static PageServer open(int port, Pages pages) throws IOException {
     try {
       InetSocketAddress here = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
@@ -71,7 +74,10 @@ public final class PageServer implements AutoCloseable {
     }
   }
 
-  /** Checks the Host header to prevent DNS rebinding attacks. */
+  /**
+   * Returns whether the request's Host header names this server's loopback address or localhost.
+   * Rejecting other names keeps a web site from reading the page through DNS rebinding.
+   */
   private boolean hasLocalHostHeader(HttpExchange exchange) {
     String host = String.valueOf(exchange.getRequestHeaders().getFirst("Host"));
     return Set.of(host(), "localhost:" + server.getAddress().getPort()).contains(host);
@@ -101,7 +107,7 @@ public final class PageServer implements AutoCloseable {
     threads.shutdownNow();
   }
 
-  /** The source of the page's files. */
+  /** Fetches the files of the status page, normally from a speaker. */
   @FunctionalInterface
   public interface Pages {
     /** Returns the file at a path relative to the page. */

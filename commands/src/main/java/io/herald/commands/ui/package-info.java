@@ -1,4 +1,4 @@
-/** The command {@code ui}, which serves the speakers' live page on localhost. */
+/** The command {@code ui}, which serves the speakers' status page on localhost. */
 @NullMarked
 package io.herald.commands.ui;
 

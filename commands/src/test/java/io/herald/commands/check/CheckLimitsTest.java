@@ -130,13 +130,13 @@ class CheckLimitsTest {
   static Stream<Arguments> limits() {
     return Stream.of(
         limit(1000, "neither shared nor spread", n -> service(1, SPREAD, ports(n))),
-        limit(32, "dead pods only for the first 32", n -> service(1, "", ports(n))),
-        limit(64, "closed ports are spread", n -> service(1, SPREAD, ports(n))),
+        limit(32, "dead nodes only for the first 32", n -> service(1, "", ports(n))),
+        limit(64, "even to unused ones", n -> service(1, SPREAD, ports(n))),
         limit(64, "are probed", n -> times(n, NEXT, i -> service(i, SPREAD, port(i)))),
         limit(32, "ping only from the first 32", n -> restricted(1, n)),
         limit(32, RANGES, n -> service(1, RANGES + ": '" + ranges(n) + "'", ports(1))),
         limit(100, "no room left for 10.0.0.1", n -> times(n, NEXT, i -> restricted(i, 30))),
-        limit(50, "pods times ports", CheckLimitsTest::withPods),
+        limit(50, "pods times the number of ports", CheckLimitsTest::withPods),
         limit(0, "spec.selector", CheckLimitsTest::withPods),
         limit(64, "at most 64 addresses", n -> services(n, MAC)),
         limit(300, "more than 300 addresses", n -> services(n, SPREAD)),
@@ -213,7 +213,7 @@ class CheckLimitsTest {
     Random random = new Random(1);
     assertThat(check(LAN, ALL, extras(i -> "fd00::/64"))).startsWith("No problems");
     assertThat(check(LAN, ALL, extras(i -> randomHost(random))))
-        .contains("data.extras", "more than 124 KiB never reach the other speakers");
+        .contains("data.extras", "cannot send more than 124 KiB to the other speakers");
   }
 
   @Test

@@ -114,7 +114,7 @@ public class DoctorChecksTest {
             "kubectl -n herald-system rollout"),
         Arguments.of(
             heard(0, 500),
-            "eth0 has received no ARP or NDP, unlike that of n2",
+            "eth0 has received no ARP or NDP, although n2 in the same subnet has",
             "HERALD_NETWORK_PROMISCUOUS"),
         Arguments.of(beside("quay.io/metallb/speaker:v0.14", ""), "MetalLB runs as well", "remove"),
         Arguments.of(beside("rancher/klipper-lb:v1", ""), "ServiceLB", "--disable=servicelb"),
@@ -217,7 +217,7 @@ public class DoctorChecksTest {
     assertThat(DoctorChecks.findings(beside("kube-vip", ""))).as("for the control plane").isEmpty();
   }
 
-  /** The metric keeps a claim for 150 s, however briefly the two nodes overlapped. */
+  /** The conflict metric stays set for 150 s, however briefly both nodes answered. */
   @ParameterizedTest
   @CsvSource({
     // Columns: whether n2 still announces, whether the plan has a waiting drain, whether it is

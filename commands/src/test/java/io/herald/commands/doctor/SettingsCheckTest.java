@@ -48,9 +48,9 @@ class SettingsCheckTest {
   @CsvSource({
     "HERALD_LOG_LEVL, debug, HERALD_LOG_LEVL is not a setting, mean HERALD_LOG_LEVEL",
     "log-level, debug, log-level is not a Herald variable, docs/settings.md",
-    "METALLB_BGP_TYPE, frr, has no effect here, remove it",
+    "METALLB_BGP_TYPE, frr, has no effect in Herald, remove it",
     "HERALD_LOG_LEVEL, loud, \"loud\", no speaker starts",
-    "HERALD_NODE_NAMESPACE, other, has no effect, change it there",
+    "HERALD_NODE_NAMESPACE, other, has no effect, change it in the DaemonSet",
     "HERALD_NETWORK_MANAGEMENT_PORT, 9000, liveness probe uses port 8558, containerPort",
     "HERALD_ALLOCATOR_LEASE_NAME, mine, no permission to read, resourceNames of leases",
     "HERALD_SERVICES_CONFIG_MAP, pools, no permission to read, resourceNames of configmaps"

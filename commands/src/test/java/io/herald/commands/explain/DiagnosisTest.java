@@ -143,7 +143,8 @@ class DiagnosisTest {
         .contains("n2: an endpoint serves there, but it has no working speaker", "doctor");
     assertThat(NodeEligibility.of(web, scene.answer(), scene.asked()))
         .contains(
-            new ServiceAnswer.Eligibility("n2", "no", "its speaker has not joined the others"));
+            new ServiceAnswer.Eligibility(
+                "n2", "no", "its speaker has not joined the other speakers"));
   }
 
   private static final String ON_REQUEST = "herald.io/announce-foreign: 'true'";

@@ -166,7 +166,7 @@ class InvalidObjectTest {
     addService(
         "both", "metallb.io/loadBalancerIPs: 10.0.0.23, metallb.io/address-pool: default", "");
     addService("named", "metallb.io/address-pool: reserved", "");
-    addService("outsider", "metallb.io/loadBalancerIPs: 10.0.0.44", "");
+    addService("forbidden", "metallb.io/loadBalancerIPs: 10.0.0.44", "");
 
     AllocatorDecisions cold = decide(allocator(ConfigurationMemory.NONE));
 
@@ -177,7 +177,7 @@ class InvalidObjectTest {
                     .as(name)
                     .containsExactly(IpAddress.parse(address)));
     assertThat(cold.unassigned(key("named")).orElseThrow().toString()).contains("overlaps");
-    assertThat(cold.held(key("outsider"))).as("one of its pools forbids it").isEmpty();
+    assertThat(cold.held(key("forbidden"))).as("one of its pools forbids it").isEmpty();
   }
 
   private void addGroup(int group, boolean routed, Random random) {
