@@ -29,10 +29,10 @@ import io.herald.allocator.observation.Quarantine;
 import io.herald.allocator.observation.SpeakerWatch;
 import io.herald.allocator.plan.PlacementStart;
 import io.herald.allocator.plan.Planner;
+import io.herald.allocator.report.MissingConfiguration;
 import io.herald.allocator.report.ReportedClaims;
-import io.herald.allocator.report.Unconfigured;
+import io.herald.allocator.routing.RoutingActor;
 import io.herald.allocator.routing.RoutingResult;
-import io.herald.allocator.routing.RoutingTerm;
 import io.herald.allocator.spread.SpreadInput;
 import io.herald.dynamicpools.PoolReplicas;
 import io.herald.dynamicpools.tracking.PoolDemand;
@@ -102,11 +102,11 @@ final class AllocatorActor {
   /** The replicated plan: first the one found at the start, then any newer one of another actor. */
   private record PlanReceived(Plan plan) implements AllocatorCommand {}
 
-  private record SpeakersChanged(SpeakerWatch.Live speakers) implements AllocatorCommand {}
+  private record SpeakersChanged(SpeakerWatch.Speakers speakers) implements AllocatorCommand {}
 
   private record NodeHealthChanged(NodeView view) implements AllocatorCommand {}
 
-  private record RoutingChanged(RoutingTerm.State state) implements AllocatorCommand {}
+  private record RoutingChanged(RoutingActor.State state) implements AllocatorCommand {}
 
   /** What the speakers report about DHCP leases and IPv6 prefixes, for the dynamic pools. */
   private record PoolsReported(Map<String, PoolReport> reports) implements AllocatorCommand {}
@@ -123,7 +123,7 @@ final class AllocatorActor {
   private record StatusWritten(StatusUpdate update, StatusResult result)
       implements AllocatorCommand {}
 
-  private record NodeRulesPlanned(SpreadTerm.Report report) implements AllocatorCommand {}
+  private record NodeRulesPlanned(NodeRulesPublisher.Report report) implements AllocatorCommand {}
 
   /** The size of the plan's largest message, as a fraction of the size that Akka can send. */
   private record PlanSizeMeasured(double share) implements AllocatorCommand {}
@@ -155,9 +155,9 @@ final class AllocatorActor {
   private final KubernetesApi api;
   private final AllocatorPorts ports;
 
-  private final TermWatch watch;
+  private final SnapshotWatch watch;
   private final ActorRef<SpeakerWatch.Command> speakerWatch;
-  private final TermInputs inputs;
+  private final AllocatorInputs inputs;
   private final ReportedClaims claims;
   private final Quarantine quarantine;
   private final QuarantineProbes probes;
@@ -167,20 +167,20 @@ final class AllocatorActor {
   private final WriteBacklog backlog = new WriteBacklog();
   private final PassSchedule schedule;
   private final PlacementStart placementStart = new PlacementStart();
-  private final Decisions reconciler;
+  private final ServiceReconciler reconciler;
 
   private final ActorRef<PlanPublisher.Command> planPublisher;
-  private final ActorRef<SpreadTerm.Command> nodeRules;
+  private final ActorRef<NodeRulesPublisher.Command> nodeRules;
   private final ActorRef<ReplicaWriter.Command<PoolDemand>> poolDemand;
   private final ConfigurationReplica lastValidConfiguration;
   private final NodeListReplica nodeList;
   private final LastDecision lastDecision = new LastDecision();
-  private final TermReports reporter;
+  private final AllocatorReporter reporter;
 
   /** The planner, which is empty until the plan of the previous allocator has been read. */
   private Optional<Planner> planner = Optional.empty();
 
-  private Decisions.Outcome outcome = Decisions.Outcome.NOTHING;
+  private ServiceReconciler.Outcome outcome = ServiceReconciler.Outcome.NOTHING;
   private AllocatorStatus status = AllocatorStatus.waiting(0);
   private double planMessageShare;
 
@@ -204,16 +204,16 @@ final class AllocatorActor {
 
     nodeList = new NodeListReplica(system);
     poolDemand = spawn(PoolReplicas.demandWriter(), "pool-demand");
-    var onSpeakers = context.messageAdapter(SpeakerWatch.Live.class, SpeakersChanged::new);
+    var onSpeakers = context.messageAdapter(SpeakerWatch.Speakers.class, SpeakersChanged::new);
     speakerWatch = spawn(SpeakerWatch.create(onSpeakers), "speakers");
-    inputs = new TermInputs(cluster, NodeFeed.of(system).current());
+    inputs = new AllocatorInputs(cluster, NodeFeed.of(system).current());
     schedule = new PassSchedule(self, timers, backlog);
 
-    var onRouting = context.messageAdapter(RoutingTerm.State.class, RoutingChanged::new);
-    ActorRef<RoutingTerm.Command> routing = spawn(RoutingTerm.create(api, onRouting), "routing");
+    var onRouting = context.messageAdapter(RoutingActor.State.class, RoutingChanged::new);
+    ActorRef<RoutingActor.Command> routing = spawn(RoutingActor.create(api, onRouting), "routing");
     nodeRules =
         spawn(
-            SpreadTerm.create(
+            NodeRulesPublisher.create(
                 api.lease()::term, settings, report -> self.tell(new NodeRulesPlanned(report))),
             "spreading");
     planPublisher =
@@ -226,11 +226,12 @@ final class AllocatorActor {
 
     quarantine = new Quarantine(System::nanoTime, settings.quarantine());
     claims = new ReportedClaims(api::publish);
-    reconciler = new Decisions(settings, this::writeStatus, api::publish, routing::tell, claims);
-    reporter = new TermReports(settings, api, inputs, lastDecision);
+    reconciler =
+        new ServiceReconciler(settings, this::writeStatus, api::publish, routing::tell, claims);
+    reporter = new AllocatorReporter(settings, api, inputs, lastDecision);
     probes = new QuarantineProbes(quarantine, cluster.selfMember().address(), self);
     lastValidConfiguration = new ConfigurationReplica(system);
-    watch = new TermWatch(api, self, lastValidConfiguration);
+    watch = new SnapshotWatch(api, self, lastValidConfiguration);
   }
 
   private Behavior<AllocatorCommand> start() {
@@ -247,8 +248,8 @@ final class AllocatorActor {
   private Behavior<AllocatorCommand> receive() {
     return Behaviors.receive(AllocatorCommand.class)
         .onMessageEquals(CheckLease.NOW, this::onCheckLease)
-        .onMessage(TermWatch.Changed.class, this::onClusterChanged)
-        .onMessage(TermWatch.Reachable.class, this::onApiReachable)
+        .onMessage(SnapshotWatch.Changed.class, this::onClusterChanged)
+        .onMessage(SnapshotWatch.Reachable.class, this::onApiReachable)
         .onMessage(PlanReceived.class, this::onPlanReceived)
         .onMessage(SpeakersChanged.class, this::onSpeakersChanged)
         .onMessage(NodeHealthChanged.class, this::onNodeHealthChanged)
@@ -275,7 +276,7 @@ final class AllocatorActor {
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onClusterChanged(TermWatch.Changed changed) {
+  private Behavior<AllocatorCommand> onClusterChanged(SnapshotWatch.Changed changed) {
     Optional<ClusterSnapshot> snapshot = watch.take(changed);
     if (snapshot.isPresent()) {
       inputs.updateSnapshot(snapshot.get()).forEach(this::checkProxy);
@@ -285,7 +286,7 @@ final class AllocatorActor {
     return Behaviors.same();
   }
 
-  private Behavior<AllocatorCommand> onApiReachable(TermWatch.Reachable changed) {
+  private Behavior<AllocatorCommand> onApiReachable(SnapshotWatch.Reachable changed) {
     if (watch.isCurrent(changed)) {
       if (inputs.updateApiReachable(changed.reachable())) {
         publishStatus();
@@ -392,8 +393,7 @@ final class AllocatorActor {
    */
   private Behavior<AllocatorCommand> onConflict(Conflict conflict) {
     // Ignore the conflict if the other host is one of Herald's nodes. A speaker that has just
-    // joined
-    // may not know that node's MAC address yet.
+    // joined may not know that node's MAC address yet.
     if (!conflict.announced() && inputs.isSpeaker(conflict.mac())) {
       return Behaviors.same();
     }
@@ -401,8 +401,7 @@ final class AllocatorActor {
       claims.onConflict(conflict, planner.orElseThrow().plan(), inputs.snapshot().orElseThrow());
     }
     // Quarantine an announced address too if its DHCP lease has expired, because the DHCP server
-    // may
-    // have given it to the other host.
+    // may have given it to the other host.
     if (!conflict.announced()
         || (dynamicPools.isExpired(conflict.address(), Instant.now())
             && !inputs.isSpeaker(conflict.mac()))) {
@@ -481,13 +480,13 @@ final class AllocatorActor {
     boolean mayAllocate = watch.mayAllocate();
     pausePoolDemand();
     if (!hasReadClusterAndPlan() || !inputs.isConfigured()) {
-      outcome = Decisions.Outcome.NOTHING;
+      outcome = ServiceReconciler.Outcome.NOTHING;
     } else if (inputs.isApiReachable()) {
       ClusterSnapshot snapshot = observeCluster(mayAllocate);
-      Decisions.Pass pass = beginPass(snapshot, mayAllocate);
-      Decisions.Allocated addresses = reconciler.allocateAddresses(pass);
+      ServiceReconciler.Pass pass = beginPass(snapshot, mayAllocate);
+      ServiceReconciler.Allocated addresses = reconciler.allocateAddresses(pass);
       RoutingResult routes = reconciler.routeOverBgp(pass, addresses);
-      Optional<Decisions.Placed> owners = reconciler.chooseOwners(pass, addresses, routes);
+      Optional<ServiceReconciler.Placed> owners = reconciler.chooseOwners(pass, addresses, routes);
       reconciler.writeConditions(pass, addresses, owners);
       outcome = reconciler.summarize(pass, addresses, routes, owners);
       updateDhcpLeases(pass);
@@ -537,8 +536,8 @@ final class AllocatorActor {
     return snapshot;
   }
 
-  private Decisions.Pass beginPass(ClusterSnapshot snapshot, boolean mayAllocate) {
-    return new Decisions.Pass(
+  private ServiceReconciler.Pass beginPass(ClusterSnapshot snapshot, boolean mayAllocate) {
+    return new ServiceReconciler.Pass(
         snapshot,
         planner.orElseThrow(),
         inputs.speakers().values(),
@@ -561,7 +560,7 @@ final class AllocatorActor {
     int speakers = inputs.speakers().size();
     boolean complete =
         inputs.haveAllReported()
-            && (!planner.orElseThrow().isFirst() || speakers >= snapshot.nodes().size());
+            && (!planner.orElseThrow().hasNoPlanYet() || speakers >= snapshot.nodes().size());
     boolean mayPlace = placementStart.tryStart(speakers, complete);
     if (!mayPlace && speakers > 0) {
       schedule.awaitFurtherSpeakers();
@@ -570,15 +569,15 @@ final class AllocatorActor {
   }
 
   /** Tells the DHCP pools which Services need a lease, and which addresses are still in use. */
-  private void updateDhcpLeases(Decisions.Pass pass) {
+  private void updateDhcpLeases(ServiceReconciler.Pass pass) {
     if (pass.mayAllocate()) {
-      dynamicPools.settle(
+      dynamicPools.adjustLeases(
           outcome.waitingForLeases(), reconciler::usedAddresses, Instant.now(), System.nanoTime());
     }
   }
 
   /** Requests a later pass if a conflict between Services that share an address is still open. */
-  private void scheduleSharingConflicts(Decisions.Pass pass) {
+  private void scheduleSharingConflicts(ServiceReconciler.Pass pass) {
     if (pass.mayAllocate() && reconciler.hasDeferredConflicts()) {
       schedule.requestLater();
     }
@@ -600,10 +599,10 @@ final class AllocatorActor {
   }
 
   /** Sends the pass's results to the child actor that plans spreading and virtual MAC addresses. */
-  private void planNodeRules(Decisions.Pass pass) {
+  private void planNodeRules(ServiceReconciler.Pass pass) {
     if (placementStart.hasStarted()) {
       nodeRules.tell(
-          new SpreadTerm.Update(
+          new NodeRulesPublisher.Update(
               new SpreadInput(
                   pass.snapshot(),
                   inputs.speakersIncludingMissing(),
@@ -615,7 +614,7 @@ final class AllocatorActor {
 
   /** Publishes the allocator's state for the metrics and {@code /state}, if it has changed. */
   private void publishStatus() {
-    lastDecision.recordPass(outcome.pass());
+    lastDecision.recordPass(outcome.details());
     AllocatorStatus next =
         new AllocatorStatus(
             true,
@@ -677,8 +676,9 @@ final class AllocatorActor {
       // Report a missing configuration on the Services only in a periodic pass, because users often
       // apply a Service and the configuration together, and the Service may arrive first.
       reporter.reportServices(snapshot.get());
-      if (!inputs.isConfigured() && planner.filter(Planner::isFirst).isPresent()) {
-        Unconfigured.corrections(snapshot.get(), settings::manages).forEach(this::writeStatus);
+      if (!inputs.isConfigured() && planner.filter(Planner::hasNoPlanYet).isPresent()) {
+        MissingConfiguration.unannouncedWrites(snapshot.get(), settings::manages)
+            .forEach(this::writeStatus);
       }
     }
   }

@@ -53,7 +53,7 @@ final class AllocatorSupervisor {
    * Tells the supervisor whether another speaker's allocator is planning and takes precedence. If
    * so, this speaker plans only while it holds the Lease. {@link Elector} sends this every second.
    */
-  record Standing(boolean hasCompetitor) implements AllocatorCommand {}
+  record Precedence(boolean hasCompetitor) implements AllocatorCommand {}
 
   private enum LeaseEvent implements AllocatorCommand {
     ACQUIRED,
@@ -67,7 +67,7 @@ final class AllocatorSupervisor {
    * A status from the supervisor's child, with the child's serial number. The number lets the
    * supervisor ignore a late status from a child that it has stopped.
    */
-  private record TermStatus(int termCount, AllocatorStatus status) implements AllocatorCommand {}
+  private record ChildStatus(int childNumber, AllocatorStatus status) implements AllocatorCommand {}
 
   /**
    * Asks for a sign of life, which is recorded in {@link AllocatorHealth}. The supervisor passes
@@ -82,7 +82,7 @@ final class AllocatorSupervisor {
   private final AllocatorSettings settings;
   private final AllocatorPorts ports;
   private KubernetesApi api;
-  private @Nullable ActorRef<AllocatorCommand> term;
+  private @Nullable ActorRef<AllocatorCommand> child;
   private boolean hasCompetitor;
   private boolean mayPlanWithoutLease;
   private long lastLeaseTerm;
@@ -91,7 +91,7 @@ final class AllocatorSupervisor {
    * The number of {@link AllocatorActor}s started so far, which gives each a unique name. The
    * Lease's term number cannot serve for that, since it repeats if the Lease is deleted.
    */
-  private int termCount;
+  private int childCount;
 
   private AllocatorSupervisor(
       ActorContext<AllocatorCommand> context,
@@ -156,12 +156,12 @@ final class AllocatorSupervisor {
         .onMessageEquals(LeaseEvent.ACQUIRED, this::reconcile)
         .onMessageEquals(LeaseEvent.UNCONTESTED, this::onUncontested)
         .onMessageEquals(LeaseEvent.ACQUISITION_TIME_OVER, this::onAcquisitionTimeOver)
-        .onMessage(Standing.class, this::onStanding)
+        .onMessage(Precedence.class, this::onPrecedence)
         .onMessage(Lost.class, this::onLost)
-        .onMessage(TermStatus.class, this::onTermStatus)
+        .onMessage(ChildStatus.class, this::onChildStatus)
         .onMessageEquals(Heartbeat.REQUESTED, this::onHeartbeat)
-        .onSignal(ChildFailed.class, failed -> onTermEnded(failed.getCause()))
-        .onSignal(Terminated.class, ended -> onTermEnded(null))
+        .onSignal(ChildFailed.class, failed -> onChildStopped(failed.getCause()))
+        .onSignal(Terminated.class, ended -> onChildStopped(null))
         .onSignal(PostStop.class, stopped -> onStop())
         .onSignal(PreRestart.class, restarting -> onStop())
         .build();
@@ -182,8 +182,8 @@ final class AllocatorSupervisor {
     return reconcile();
   }
 
-  private Behavior<AllocatorCommand> onStanding(Standing standing) {
-    hasCompetitor = standing.hasCompetitor();
+  private Behavior<AllocatorCommand> onPrecedence(Precedence precedence) {
+    hasCompetitor = precedence.hasCompetitor();
     return reconcile();
   }
 
@@ -197,12 +197,12 @@ final class AllocatorSupervisor {
     lastLeaseTerm = acquired ? lease.term() : lastLeaseTerm;
     mayPlanWithoutLease &= lease.isUncontested();
     boolean plans = lease.isHeld() || (!hasCompetitor && (acquired || mayPlanWithoutLease));
-    if (plans && term == null) {
-      startTerm();
+    if (plans && child == null) {
+      startChild();
     } else if (plans) {
-      term.tell(AllocatorActor.CheckLease.NOW);
-    } else if (term != null) {
-      stopTerm(
+      child.tell(AllocatorActor.CheckLease.NOW);
+    } else if (child != null) {
+      stopChild(
           hasCompetitor
               ? "another speaker's allocator is planning"
               : "the Lease is renewed elsewhere or unreadable");
@@ -216,29 +216,29 @@ final class AllocatorSupervisor {
     return Behaviors.same();
   }
 
-  private void startTerm() {
+  private void startChild() {
     log.atInfo().addKeyValue("term", api.lease().term()).log("the allocator starts planning");
-    int number = ++termCount;
+    int number = ++childCount;
     ActorRef<AllocatorCommand> self = context.getSelf();
     AllocatorPorts own =
         new AllocatorPorts(
             ports.api(),
-            status -> self.tell(new TermStatus(number, status)),
+            status -> self.tell(new ChildStatus(number, status)),
             ports.health(),
             ports.proxies());
-    term = context.spawn(AllocatorActor.create(settings, api, own), "term-" + number);
-    context.watch(term);
+    child = context.spawn(AllocatorActor.create(settings, api, own), "term-" + number);
+    context.watch(child);
   }
 
-  private void stopTerm(String reason) {
-    if (term != null) {
+  private void stopChild(String reason) {
+    if (child != null) {
       log.atWarn()
           .addKeyValue("term", lastLeaseTerm)
           .addKeyValue("reason", reason)
           .log("the allocator stops planning");
-      context.unwatch(term);
-      context.stop(term);
-      term = null;
+      context.unwatch(child);
+      context.stop(child);
+      child = null;
       reportWaiting();
     }
   }
@@ -251,8 +251,8 @@ final class AllocatorSupervisor {
     api = contend();
   }
 
-  private Behavior<AllocatorCommand> onTermStatus(TermStatus reported) {
-    if (term != null && reported.termCount() == termCount) {
+  private Behavior<AllocatorCommand> onChildStatus(ChildStatus reported) {
+    if (child != null && reported.childNumber() == childCount) {
       ports.status().accept(reported.status());
     }
     return Behaviors.same();
@@ -261,7 +261,7 @@ final class AllocatorSupervisor {
   private Behavior<AllocatorCommand> onLost(Lost lost) {
     if (lost.api() == api) {
       checkConnection();
-      stopTerm(lost.reason());
+      stopChild(lost.reason());
       reconnect();
     }
     return Behaviors.same();
@@ -271,16 +271,16 @@ final class AllocatorSupervisor {
    * Fails the supervisor because the {@link AllocatorActor} has stopped by itself, which happens
    * only on a failure. The supervisor then restarts, and contends for the Lease again.
    */
-  private static Behavior<AllocatorCommand> onTermEnded(@Nullable Throwable cause) {
+  private static Behavior<AllocatorCommand> onChildStopped(@Nullable Throwable cause) {
     throw new IllegalStateException("the allocator actor has stopped: " + cause, cause);
   }
 
   private Behavior<AllocatorCommand> onHeartbeat() {
     checkConnection();
-    if (term == null) {
+    if (child == null) {
       ports.health().heartbeat();
     } else {
-      term.tell(Heartbeat.REQUESTED);
+      child.tell(Heartbeat.REQUESTED);
     }
     return Behaviors.same();
   }

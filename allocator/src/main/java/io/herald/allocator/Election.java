@@ -34,14 +34,14 @@ final class Election {
    * @param lost whether the member seems dead, because Akka cannot reach it or its heartbeats have
    *     stopped
    */
-  record Voter<M>(M id, boolean lost) {}
+  record Candidate<M>(M id, boolean lost) {}
 
   /**
    * The cluster members that run an {@link AllocatorActor}. Normally there is exactly one.
    *
    * @param withoutLease those among them that do not hold the Lease
    */
-  record Acting<M>(Set<M> all, Set<M> withoutLease) {
+  record Planners<M>(Set<M> all, Set<M> withoutLease) {
     boolean holds(M member) {
       return all.contains(member) && !withoutLease.contains(member);
     }
@@ -54,7 +54,7 @@ final class Election {
    * @param byAge the cluster members, the oldest first
    * @param idle how long the Lease has been without a holder
    */
-  static <M> boolean contends(M self, List<Voter<M>> byAge, Acting<M> acting, Duration idle) {
+  static <M> boolean contends(M self, List<Candidate<M>> byAge, Planners<M> acting, Duration idle) {
     List<M> alive = alive(byAge);
     if (!alive.contains(self) || acting.all().contains(self)) {
       return alive.contains(self);
@@ -66,7 +66,7 @@ final class Election {
   }
 
   /** Returns whether the allocator of a live cluster member holds the Lease. */
-  static <M> boolean isHeld(List<Voter<M>> byAge, Acting<M> acting) {
+  static <M> boolean isHeld(List<Candidate<M>> byAge, Planners<M> acting) {
     return alive(byAge).stream().anyMatch(acting::holds);
   }
 
@@ -75,7 +75,7 @@ final class Election {
    * {@code self}. An allocator that is planning takes precedence over one that is not. If several
    * are planning, as after a network partition, the Lease's holder wins, or else the oldest member.
    */
-  static <M> boolean hasCompetitor(M self, List<Voter<M>> byAge, Acting<M> acting) {
+  static <M> boolean hasCompetitor(M self, List<Candidate<M>> byAge, Planners<M> acting) {
     List<M> planners = alive(byAge).stream().filter(acting.all()::contains).toList();
     return planners.stream()
         .filter(acting::holds)
@@ -85,7 +85,7 @@ final class Election {
         .isPresent();
   }
 
-  private static <M> List<M> alive(List<Voter<M>> byAge) {
-    return byAge.stream().filter(member -> !member.lost()).map(Voter::id).toList();
+  private static <M> List<M> alive(List<Candidate<M>> byAge) {
+    return byAge.stream().filter(member -> !member.lost()).map(Candidate::id).toList();
   }
 }

@@ -61,10 +61,10 @@ public final class Elector {
   private final AllocatorPorts ports;
   private final Consumer<Set<Address>> listener;
   private Set<String> lostHosts = Set.of();
-  private Election.Acting<Address> acting = new Election.Acting<>(Set.of(), Set.of());
+  private Election.Planners<Address> acting = new Election.Planners<>(Set.of(), Set.of());
   private long idleSince = System.nanoTime();
   private long steppedDownUntil = System.nanoTime();
-  private @Nullable ActorRef<AllocatorCommand> allocator;
+  private @Nullable ActorRef<AllocatorCommand> supervisor;
   private boolean stopping;
   private int startCount;
 
@@ -120,10 +120,11 @@ public final class Elector {
     Receptionist.Listing listing = listed.listing();
     if (listing.isForKey(AllocatorRelay.ACTING)) {
       acting =
-          new Election.Acting<>(speakers(listing, AllocatorRelay.ACTING), acting.withoutLease());
+          new Election.Planners<>(speakers(listing, AllocatorRelay.ACTING), acting.withoutLease());
       listener.accept(acting.all());
     } else {
-      acting = new Election.Acting<>(acting.all(), speakers(listing, AllocatorRelay.WITHOUT_LEASE));
+      acting =
+          new Election.Planners<>(acting.all(), speakers(listing, AllocatorRelay.WITHOUT_LEASE));
     }
     return reconcile();
   }
@@ -137,12 +138,12 @@ public final class Elector {
 
   private Behavior<Command> reconcile() {
     long now = System.nanoTime();
-    List<Election.Voter<Address>> byAge = voters();
+    List<Election.Candidate<Address>> byAge = candidates();
     if (Election.isHeld(byAge, acting)) {
       idleSince = now;
     }
     boolean others = byAge.stream().filter(member -> !member.lost()).count() > 1;
-    if (allocator != null && !stopping && ports.health().shouldStepDown() && others) {
+    if (supervisor != null && !stopping && ports.health().shouldStepDown() && others) {
       log.warn(
           "this speaker's allocator keeps failing or is stuck: leaving the Lease to other speakers for a minute");
       steppedDownUntil = now + STEP_DOWN_TIME.toNanos();
@@ -151,32 +152,33 @@ public final class Elector {
     boolean contends =
         now - steppedDownUntil >= 0
             && Election.contends(self, byAge, acting, Duration.ofNanos(now - idleSince));
-    if (contends && allocator == null) {
-      startAllocator();
-    } else if (!contends && allocator != null && !stopping) {
+    if (contends && supervisor == null) {
+      startSupervisor();
+    } else if (!contends && supervisor != null && !stopping) {
       log.info("another speaker's allocator contends for the Lease");
       stopping = true;
-      context.stop(allocator);
+      context.stop(supervisor);
     }
-    if (allocator != null && !stopping) {
-      allocator.tell(new AllocatorSupervisor.Standing(Election.hasCompetitor(self, byAge, acting)));
+    if (supervisor != null && !stopping) {
+      supervisor.tell(
+          new AllocatorSupervisor.Precedence(Election.hasCompetitor(self, byAge, acting)));
     }
     return Behaviors.same();
   }
 
-  private List<Election.Voter<Address>> voters() {
+  private List<Election.Candidate<Address>> candidates() {
     Set<Member> unreachable = cluster.state().getUnreachable();
     return Members.byAge(cluster.state()).stream()
         .filter(member -> member.status().equals(MemberStatus.up()))
         .map(
             member ->
-                new Election.Voter<>(
+                new Election.Candidate<>(
                     member.address(),
                     unreachable.contains(member) || lostHosts.contains(Members.host(member))))
         .toList();
   }
 
-  private void startAllocator() {
+  private void startSupervisor() {
     ports.health().recordStart();
     ActorRef<AllocatorCommand> next =
         context.spawn(
@@ -184,7 +186,7 @@ public final class Elector {
             "allocator-" + ++startCount,
             DispatcherSelector.blocking());
     context.watchWith(next, Event.STOPPED);
-    allocator = next;
+    supervisor = next;
   }
 
   /**
@@ -199,7 +201,7 @@ public final class Elector {
 
   private Behavior<Command> onStopped() {
     ports.health().recordStop();
-    allocator = null;
+    supervisor = null;
     stopping = false;
     return reconcile();
   }

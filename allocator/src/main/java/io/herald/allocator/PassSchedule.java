@@ -57,17 +57,17 @@ final class PassSchedule {
     PASS_REQUESTED
   }
 
-  private final ActorRef<AllocatorCommand> term;
+  private final ActorRef<AllocatorCommand> allocator;
   private final TimerScheduler<AllocatorCommand> timers;
   private final WriteBacklog backlog;
   private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
   private State state = State.IDLE;
 
   PassSchedule(
-      ActorRef<AllocatorCommand> term,
+      ActorRef<AllocatorCommand> allocator,
       TimerScheduler<AllocatorCommand> timers,
       WriteBacklog backlog) {
-    this.term = term;
+    this.allocator = allocator;
     this.timers = timers;
     this.backlog = backlog;
     timers.startTimerWithFixedDelay(Due.PERIODIC_PASS, RESYNC_INTERVAL);
@@ -84,7 +84,7 @@ final class PassSchedule {
     state = State.PASS_REQUESTED;
     Duration pause = backlog.delay(throttle.requiredPause(System.nanoTime()));
     if (pause.isZero()) {
-      term.tell(Due.REQUESTED_PASS);
+      allocator.tell(Due.REQUESTED_PASS);
     } else {
       timers.startSingleTimer(Due.REQUESTED_PASS, pause);
     }

@@ -56,11 +56,11 @@ final class QuarantineProbes {
   void send(Set<IpAddress> awaited, Map<String, SpeakerReport> speakers) {
     List<SpeakerReport> probers =
         speakers.values().stream()
-            .filter(report -> byHostPort.containsKey(report.lane().hostPort()))
+            .filter(report -> byHostPort.containsKey(report.memberId().hostPort()))
             .toList();
     for (Quarantine.Probe probe : quarantine.startProbes(awaited, probers)) {
       Optional.ofNullable(speakers.get(probe.node()))
-          .map(report -> byHostPort.get(report.lane().hostPort()))
+          .map(report -> byHostPort.get(report.memberId().hostPort()))
           .ifPresent(
               prober ->
                   prober.tell(

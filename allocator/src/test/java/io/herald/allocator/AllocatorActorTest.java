@@ -16,8 +16,8 @@ import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.actors.protocol.PlanPublished;
 import io.herald.actors.protocol.ProbeRequest;
-import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.PlanReader;
+import io.herald.actors.replication.PlanReplica;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.model.api.AllocatorLease;
 import io.herald.model.api.Event;
@@ -180,7 +180,7 @@ class AllocatorActorTest {
         .kit
         .system()
         .receptionist()
-        .tell(Receptionist.register(PlanParts.FOLLOWERS, follower.getRef()));
+        .tell(Receptionist.register(PlanReplica.FOLLOWERS, follower.getRef()));
 
     // The receptionist notifies the allocator of the follower a few plans later.
     AtomicInteger services = new AtomicInteger();
@@ -199,7 +199,7 @@ class AllocatorActorTest {
         .kit
         .system()
         .receptionist()
-        .tell(Receptionist.deregister(PlanParts.FOLLOWERS, follower.getRef()));
+        .tell(Receptionist.deregister(PlanReplica.FOLLOWERS, follower.getRef()));
   }
 
   @Test

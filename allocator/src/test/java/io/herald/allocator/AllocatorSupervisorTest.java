@@ -143,7 +143,7 @@ class AllocatorSupervisorTest {
     await().until(() -> speaker.plan().assignments().size() == 1);
     assertThat(server.written).isEmpty();
 
-    allocator.tell(new AllocatorSupervisor.Standing(true));
+    allocator.tell(new AllocatorSupervisor.Precedence(true));
     await().until(() -> !server.opened.get(0).isWatching());
     assertThat(statuses.get(statuses.size() - 1).planning()).isFalse();
 

@@ -40,11 +40,11 @@ class ElectionTest {
     "a b c,     a? b, 0, a b",
   })
   void contends(String byAge, String acting, int idle, String expected) {
-    List<Election.Voter<String>> members = members(byAge);
+    List<Election.Candidate<String>> members = members(byAge);
     Set<String> contending =
         members.stream()
             .filter(member -> !member.lost())
-            .map(Election.Voter::id)
+            .map(Election.Candidate::id)
             .filter(
                 self -> Election.contends(self, members, acting(acting), Duration.ofSeconds(idle)))
             .collect(Collectors.toSet());
@@ -69,14 +69,14 @@ class ElectionTest {
         .isEqualTo(words(expected));
   }
 
-  private static List<Election.Voter<String>> members(String byAge) {
+  private static List<Election.Candidate<String>> members(String byAge) {
     return words(byAge).stream()
-        .map(word -> new Election.Voter<>(word.replace("-", ""), word.contains("-")))
+        .map(word -> new Election.Candidate<>(word.replace("-", ""), word.contains("-")))
         .toList();
   }
 
-  private static Election.Acting<String> acting(String text) {
-    return new Election.Acting<>(
+  private static Election.Planners<String> acting(String text) {
+    return new Election.Planners<>(
         Set.copyOf(words(text.replace("?", ""))),
         words(text).stream()
             .filter(word -> word.endsWith("?"))

@@ -354,7 +354,7 @@ final class FakeApiServer {
 
     @Override
     public CompletionStage<PasswordAnswer> readPassword(String secret) {
-      return CompletableFuture.completedFuture(PasswordAnswer.SILENCE);
+      return CompletableFuture.completedFuture(PasswordAnswer.NO_RESPONSE);
     }
 
     @Override

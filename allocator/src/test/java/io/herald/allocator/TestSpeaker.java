@@ -16,7 +16,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.replication.Members;
-import io.herald.actors.replication.PlanParts;
+import io.herald.actors.replication.PlanReplica;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.allocator.observation.ProxyHealth;
 import io.herald.allocator.spread.SpreadSettings;
@@ -26,7 +26,7 @@ import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
@@ -93,7 +93,7 @@ public final class TestSpeaker {
     kit = ActorTestKit.create("herald", config.withFallback(CONFIG));
     replicator = DistributedData.get(kit.system()).replicator();
     updates = kit.createTestProbe();
-    kit.spawn(PlanParts.follow(plan::set));
+    kit.spawn(PlanReplica.follow(plan::set));
   }
 
   /**
@@ -130,25 +130,27 @@ public final class TestSpeaker {
 
   /** Reports these interfaces on behalf of these nodes. */
   public void report(List<Link> links, String... nodes) {
-    report(links, Members.lane(cluster().selfMember().uniqueAddress()), false, nodes);
+    report(links, Members.memberId(cluster().selfMember().uniqueAddress()), false, nodes);
   }
 
   /** Simulates that these nodes' speakers left the cluster without notice. */
   public void lose(String... nodes) {
-    report(LINKS, new Lane("192.0.2.99:7946#1"), false, nodes);
+    report(LINKS, new MemberId("192.0.2.99:7946#1"), false, nodes);
   }
 
   /** Reports that these nodes' speakers are about to stop. */
   public void leaving(String... nodes) {
-    report(LINKS, Members.lane(cluster().selfMember().uniqueAddress()), true, nodes);
+    report(LINKS, Members.memberId(cluster().selfMember().uniqueAddress()), true, nodes);
   }
 
-  private void report(List<Link> links, Lane lane, boolean leaving, String... nodes) {
+  private void report(List<Link> links, MemberId memberId, boolean leaving, String... nodes) {
     SelfUniqueAddress self = DistributedData.get(kit.system()).selfUniqueAddress();
     LWWRegister.Clock<byte[]> countsWrites = (before, value) -> before + 1;
     for (String name : nodes) {
       byte[] bytes =
-          ReplicatedReports.SPEAKERS.reports().write(new SpeakerReport(name, lane, links, leaving));
+          ReplicatedReports.SPEAKERS
+              .reports()
+              .write(new SpeakerReport(name, memberId, links, leaving));
       replicator.tell(
           new Replicator.Update<>(
               ReplicatedReports.SPEAKERS.table().key(name),
@@ -164,7 +166,7 @@ public final class TestSpeaker {
   public void forget(String... nodes) {
     SelfUniqueAddress self = DistributedData.get(kit.system()).selfUniqueAddress();
     for (String name : nodes) {
-      replicator.tell(ReplicatedReports.SPEAKERS.forget(self, name, ALL, updates.ref()));
+      replicator.tell(ReplicatedReports.SPEAKERS.remove(self, name, ALL, updates.ref()));
     }
     awaitWritten(nodes.length);
   }
@@ -177,7 +179,7 @@ public final class TestSpeaker {
 
   /** Introduces a plan from another cluster. */
   public void bring(Plan other) {
-    PlanParts.writeAll(kit.system(), other, Replicator.writeLocal());
+    PlanReplica.writeAll(kit.system(), other, Replicator.writeLocal());
   }
 
   /** The plan that this speaker knows. */

@@ -10,12 +10,12 @@ import akka.cluster.typed.Cluster;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.replication.Members;
-import io.herald.announcer.lane.LaneEntityId;
+import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.announcer.takeover.TakeoverWarmUp;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.health.NodeEvidence;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -46,7 +46,7 @@ public final class AnnouncementController implements SpeakerOutput {
   private final ActorRef<ControllerCommand> self;
   private final TimerScheduler<ControllerCommand> timers;
   private final Receivers receivers;
-  private final Lane lane;
+  private final MemberId memberId;
   private final OtherSpeakers otherSpeakers = new OtherSpeakers();
 
   private AnnouncementController(
@@ -57,7 +57,7 @@ public final class AnnouncementController implements SpeakerOutput {
     this.receivers = receivers;
     system = context.getSystem();
     self = context.getSelf();
-    lane = Members.lane(Cluster.get(system).selfMember().uniqueAddress());
+    memberId = Members.memberId(Cluster.get(system).selfMember().uniqueAddress());
   }
 
   /**
@@ -81,7 +81,8 @@ public final class AnnouncementController implements SpeakerOutput {
                 timers -> {
                   var out = new AnnouncementController(context, timers, receivers);
                   var announcerContext =
-                      new AnnouncerContext(node, out.lane, wire, out, listener, System::nanoTime);
+                      new AnnouncerContext(
+                          node, out.memberId, wire, out, listener, System::nanoTime);
                   AnnouncerActor.initSharding(context.getSystem(), announcerContext);
                   TakeoverWarmUp.run();
                   var core = new AnnouncementCore(announcerContext, onReady);
@@ -97,8 +98,8 @@ public final class AnnouncementController implements SpeakerOutput {
   }
 
   @Override
-  public void toAnnouncer(LaneEntityId id, AnnouncerCommand message) {
-    otherSpeakers.send(system, lane, id, message);
+  public void toAnnouncer(AnnouncerId id, AnnouncerCommand message) {
+    otherSpeakers.send(system, memberId, id, message);
   }
 
   @Override

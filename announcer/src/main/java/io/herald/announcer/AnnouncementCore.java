@@ -2,7 +2,7 @@ package io.herald.announcer;
 
 import akka.Done;
 import io.herald.announcer.ControllerCommand.ClaimChanged;
-import io.herald.announcer.ControllerCommand.ClaimsHeard;
+import io.herald.announcer.ControllerCommand.ClaimsReceived;
 import io.herald.announcer.ControllerCommand.CompetitorSeen;
 import io.herald.announcer.ControllerCommand.Connected;
 import io.herald.announcer.ControllerCommand.Drain;
@@ -10,13 +10,13 @@ import io.herald.announcer.ControllerCommand.HandOverRequested;
 import io.herald.announcer.ControllerCommand.HealthChanged;
 import io.herald.announcer.ControllerCommand.LinksChanged;
 import io.herald.announcer.ControllerCommand.PlanChanged;
+import io.herald.announcer.ControllerCommand.PodTerminating;
 import io.herald.announcer.ControllerCommand.Probed;
 import io.herald.announcer.ControllerCommand.ReportsChanged;
 import io.herald.announcer.ControllerCommand.Resume;
 import io.herald.announcer.ControllerCommand.Signal;
-import io.herald.announcer.ControllerCommand.Silenced;
-import io.herald.announcer.ControllerCommand.StepAside;
-import io.herald.announcer.lane.LaneEntityId;
+import io.herald.announcer.ControllerCommand.WithdrawnAfterPause;
+import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.announcer.takeover.OwnLinks;
 import io.herald.announcer.takeover.SituationTracker;
 import io.herald.model.net.IpAddress;
@@ -89,15 +89,15 @@ public final class AnnouncementCore {
       reconciliation.applyProbeResult(probed.result().address(), probed.result());
     } else if (command instanceof ClaimChanged changed) {
       onClaimChanged(changed.claim());
-    } else if (command instanceof ClaimsHeard heard) {
-      onClaimsHeard(heard);
+    } else if (command instanceof ClaimsReceived received) {
+      onClaimsReceived(received);
     } else if (command instanceof CompetitorSeen seen) {
       // Leave the update of the nodes that this speaker stands in for to the next tick. It scans
       // the whole plan, and thousands of these messages can arrive at once.
       claims.onCompetitorSeen(seen.address(), seen.mac());
       standIn.markOutdated();
     } else if (command instanceof HandOverRequested requested) {
-      reconciliation.checkHandOver(requested.hand(), requested.waiting());
+      reconciliation.checkHandOver(requested.request(), requested.waiting());
     } else if (command instanceof Resume earlier) {
       tracker.resume(earlier.plan());
     } else if (command instanceof PlanChanged changed) {
@@ -111,10 +111,10 @@ public final class AnnouncementCore {
     } else if (command instanceof Connected connected) {
       tracker.peers().updateConnected(connected.hostPorts());
       claims.recordMembersChanged();
-      claims.tellNewcomers(standIn::absentClaims);
-    } else if (command instanceof Silenced silenced) {
-      onSilenced(silenced.addresses());
-    } else if (command instanceof StepAside request) {
+      claims.tellNewcomers(standIn::claimsOfDownSpeakers);
+    } else if (command instanceof WithdrawnAfterPause withdrawn) {
+      onWithdrawnAfterPause(withdrawn.addresses());
+    } else if (command instanceof PodTerminating request) {
       podShutdown.begin(request);
     } else {
       onDrain((Drain) command);
@@ -124,7 +124,7 @@ public final class AnnouncementCore {
   private void onSignal(Signal signal) {
     switch (signal) {
       case TICK -> onTick();
-      case LANE_STARTED -> onLaneStarted();
+      case SHARD_STARTED -> onShardStarted();
       case REANNOUNCE ->
           tracker.own().claims().forEach(claim -> context.wire().reannounce(claim.address()));
       case TELL_CHANGED -> {
@@ -155,17 +155,17 @@ public final class AnnouncementCore {
     nodeShutdown.advance();
   }
 
-  private void onSilenced(Set<IpAddress> addresses) {
+  private void onWithdrawnAfterPause(Set<IpAddress> addresses) {
     log.atWarn()
         .addKeyValue("addresses", addresses.size())
         .log("the process was paused; not answering until the LAN has been probed");
     addresses.forEach(reconciliation::reconcile);
   }
 
-  private void onClaimsHeard(ClaimsHeard heard) {
-    boolean repeated = heard.claims().stream().allMatch(tracker::isRepeated);
-    heard.claims().forEach(claim -> claims.onClaim(claim, heard.viaHeartbeat()));
-    peers.confirmClaimants(heard.claims());
+  private void onClaimsReceived(ClaimsReceived received) {
+    boolean repeated = received.claims().stream().allMatch(tracker::isRepeated);
+    received.claims().forEach(claim -> claims.onClaim(claim, received.viaHeartbeat()));
+    peers.confirmClaimants(received.claims());
     // Skip the costly stand-in update if the message only repeats earlier ones. Around a partition,
     // every speaker repeats its list of addresses to all others twice a second.
     if (!repeated || standIn.isOutdated()) {
@@ -173,7 +173,7 @@ public final class AnnouncementCore {
     }
   }
 
-  private void onLaneStarted() {
+  private void onShardStarted() {
     if (!shardStarted) {
       shardStarted = true;
       onReady.run();
@@ -191,7 +191,7 @@ public final class AnnouncementCore {
     standIn.update();
     reconciliation.retryPending();
     claims.repeat();
-    claims.tellNewcomers(standIn::absentClaims);
+    claims.tellNewcomers(standIn::claimsOfDownSpeakers);
     podShutdown.advance();
     nodeShutdown.advance();
   }
@@ -205,11 +205,11 @@ public final class AnnouncementCore {
     context
         .out()
         .toAnnouncer(
-            new LaneEntityId(context.lane(), PLACEHOLDER),
-            new AnnouncerActor.StandBy(
+            new AnnouncerId(context.memberId(), PLACEHOLDER),
+            new AnnouncerActor.Prestart(
                 announcer -> {
                   announcer.tell(AnnouncerActor.Stop.INSTANCE);
-                  context.out().toController(Signal.LANE_STARTED);
+                  context.out().toController(Signal.SHARD_STARTED);
                 }));
   }
 

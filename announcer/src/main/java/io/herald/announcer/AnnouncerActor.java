@@ -15,15 +15,15 @@ import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
-import io.herald.announcer.lane.LaneAllocationStrategy;
-import io.herald.announcer.lane.LaneEntityId;
-import io.herald.announcer.lane.LaneMessageExtractor;
+import io.herald.announcer.sharding.AnnouncerId;
+import io.herald.announcer.sharding.AnnouncerMessageExtractor;
+import io.herald.announcer.sharding.PinnedShardAllocationStrategy;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.takeover.ClaimOrder;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p><b>Sharding.</b> Each speaker has one shard, which is named after its cluster member ID and
- * pinned to it by {@link LaneAllocationStrategy}. The entity ID is that member ID and the address.
+ * pinned to it by {@link PinnedShardAllocationStrategy}. The entity ID is that member ID and the
+ * address.
  *
  * <p><b>When a node dies,</b> the first live standby probes the LAN, and then starts an announcer
  * for the address in its own shard, with a higher epoch. The entity does not migrate. Akka would
@@ -59,7 +60,7 @@ import org.slf4j.LoggerFactory;
  * restart and a new announcer continues where the last one stopped. Only announcers add entries,
  * but an urgent withdrawal bypasses them, for example after a long pause of the process.
  *
- * <p><b>Messages.</b> The local controller sends {@link StandBy}, {@link Announce}, {@link
+ * <p><b>Messages.</b> The local controller sends {@link Prestart}, {@link Announce}, {@link
  * HandOver}, {@link AcceptHandOver}, {@link RefuseHandOver}, {@link StopAnswering} and {@link
  * Stop}. Announcers on different nodes exchange {@link HandOverRequest} and {@link HandOverDone},
  * which are declared in {@link AnnouncerCommand} because their class names are part of the network
@@ -73,7 +74,7 @@ public final class AnnouncerActor {
    *
    * @param onReady receives the announcer's reference, on the announcer's thread
    */
-  record StandBy(Consumer<ActorRef<AnnouncerCommand>> onReady) implements AnnouncerCommand {}
+  record Prestart(Consumer<ActorRef<AnnouncerCommand>> onReady) implements AnnouncerCommand {}
 
   /**
    * Tells the announcer to answer ARP or NDP for the address, and to send gratuitous frames.
@@ -91,7 +92,7 @@ public final class AnnouncerActor {
    * @param assignment the address's assignment, with the epoch that the other node is to use
    * @param to the cluster member ID of the other node's speaker
    */
-  record HandOver(Assignment assignment, Lane to) implements AnnouncerCommand {}
+  record HandOver(Assignment assignment, MemberId to) implements AnnouncerCommand {}
 
   /**
    * Tells the announcer to take the address that another node hands over. The controller sends this
@@ -129,28 +130,28 @@ public final class AnnouncerActor {
   static void initSharding(ActorSystem<?> system, AnnouncerContext context) {
     ClusterSharding.get(system)
         .init(
-            Entity.of(TYPE_KEY, entity -> create(context, LaneEntityId.parse(entity.getEntityId())))
+            Entity.of(TYPE_KEY, entity -> create(context, AnnouncerId.parse(entity.getEntityId())))
                 .withStopMessage(Stop.INSTANCE)
                 .withSettings(ClusterShardingSettings.create(system))
                 .withAllocationStrategy(
-                    new LaneAllocationStrategy(Cluster.get(Adapter.toClassic(system))))
-                .withMessageExtractor(new LaneMessageExtractor<>()));
+                    new PinnedShardAllocationStrategy(Cluster.get(Adapter.toClassic(system))))
+                .withMessageExtractor(new AnnouncerMessageExtractor<>()));
   }
 
   /** Sends a message through Cluster Sharding, which starts the announcer if necessary. */
-  static void tell(ActorSystem<?> system, LaneEntityId id, AnnouncerCommand message) {
+  static void tell(ActorSystem<?> system, AnnouncerId id, AnnouncerCommand message) {
     ClusterSharding.get(system).entityRefFor(TYPE_KEY, id.toString()).tell(message);
   }
 
   /**
    * Creates the announcer's behavior. If {@code id} names another speaker, the actor stops at once
    * and its message is dropped. That happens when the speaker has left the cluster, because {@link
-   * LaneAllocationStrategy} then gives its shard to whichever speaker sends to it.
+   * PinnedShardAllocationStrategy} then gives its shard to whichever speaker sends to it.
    */
-  static Behavior<AnnouncerCommand> create(AnnouncerContext context, LaneEntityId id) {
+  static Behavior<AnnouncerCommand> create(AnnouncerContext context, AnnouncerId id) {
     return Behaviors.setup(
         actor ->
-            id.lane().equals(context.lane())
+            id.memberId().equals(context.memberId())
                 ? new AnnouncerActor(actor.getSelf(), context, id.address()).createReceive()
                 : Behaviors.stopped());
   }
@@ -163,7 +164,7 @@ public final class AnnouncerActor {
    */
   private static final Duration HANDOVER_TIMEOUT = Duration.ofMillis(400);
 
-  private record PendingHandOver(Lane to, long at) {}
+  private record PendingHandOver(MemberId to, long at) {}
 
   private final ActorRef<AnnouncerCommand> self;
   private final AnnouncerContext context;
@@ -183,7 +184,7 @@ public final class AnnouncerActor {
 
   public Receive<AnnouncerCommand> createReceive() {
     return ReceiveBuilder.<AnnouncerCommand>create()
-        .onMessage(StandBy.class, this::onStandBy)
+        .onMessage(Prestart.class, this::onPrestart)
         .onMessage(Announce.class, this::onAnnounce)
         .onMessage(HandOver.class, this::onHandOver)
         .onMessage(HandOverDone.class, this::onHandOverDone)
@@ -195,7 +196,7 @@ public final class AnnouncerActor {
         .build();
   }
 
-  private Behavior<AnnouncerCommand> onStandBy(StandBy command) {
+  private Behavior<AnnouncerCommand> onPrestart(Prestart command) {
     command.onReady().accept(self);
     return Behaviors.same();
   }
@@ -227,7 +228,7 @@ public final class AnnouncerActor {
       context
           .out()
           .toAnnouncer(
-              new LaneEntityId(command.to(), address),
+              new AnnouncerId(command.to(), address),
               new HandOverRequest(command.assignment(), self));
     }
     return stopIfIdle();

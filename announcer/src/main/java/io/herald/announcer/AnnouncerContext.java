@@ -6,8 +6,8 @@ import io.herald.announcer.wire.AddressWire;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -18,14 +18,14 @@ import org.slf4j.LoggerFactory;
  * The dependencies that the controller and all announcers of one speaker share.
  *
  * @param node the name of this node
- * @param lane this speaker's cluster member ID, which is also the ID of its shard
+ * @param memberId this speaker's cluster member ID, which is also the ID of its shard
  * @param wire the packet I/O, which stores the addresses that this node answers for
  * @param out sends messages to other actors and other speakers
  * @param links this node's usable interfaces, which the controller updates and the announcers read
  */
 public record AnnouncerContext(
     String node,
-    Lane lane,
+    MemberId memberId,
     AddressWire wire,
     SpeakerOutput out,
     AnnouncerListener listener,
@@ -36,12 +36,12 @@ public record AnnouncerContext(
 
   public AnnouncerContext(
       String node,
-      Lane lane,
+      MemberId memberId,
       AddressWire wire,
       SpeakerOutput out,
       AnnouncerListener listener,
       LongSupplier nanoTime) {
-    this(node, lane, wire, out, listener, nanoTime, new AtomicReference<>(OwnLinks.UNKNOWN));
+    this(node, memberId, wire, out, listener, nanoTime, new AtomicReference<>(OwnLinks.UNKNOWN));
   }
 
   long now() {

@@ -20,12 +20,12 @@ public interface AnnouncerListener {
    * replies from {@code mac}. It is called only for addresses that Herald has announced before,
    * which this node takes despite the conflict.
    */
-  default void claimed(IpAddress address, MacAddress mac) {}
+  default void conflictDetected(IpAddress address, MacAddress mac) {}
 
   /**
    * Called when this node starts to consider {@code node} dead, and may take over its addresses.
    */
-  default void lost(String node) {}
+  default void nodeDown(String node) {}
 
   /**
    * Called when this node has taken over an address on its own, before the plan confirms the move.
@@ -36,5 +36,5 @@ public interface AnnouncerListener {
    * Called when a node that was considered dead is up again, or when one of a node's interfaces has
    * regained its carrier.
    */
-  default void returned(String node) {}
+  default void nodeReturned(String node) {}
 }

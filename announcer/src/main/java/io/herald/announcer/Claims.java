@@ -35,15 +35,15 @@ final class Claims {
    */
   private static final Duration NEW_MEMBER_PERIOD = Duration.ofSeconds(5);
 
-  private final AnnouncerContext speaker;
+  private final AnnouncerContext context;
   private final SituationTracker tracker;
   private final Reconciliation reconciliation;
 
   private final Set<IpAddress> changedAddresses = new HashSet<>();
   private OptionalLong membersChangedAt = OptionalLong.empty();
 
-  Claims(AnnouncerContext speaker, SituationTracker tracker, Reconciliation reconciliation) {
-    this.speaker = speaker;
+  Claims(AnnouncerContext context, SituationTracker tracker, Reconciliation reconciliation) {
+    this.context = context;
     this.tracker = tracker;
     this.reconciliation = reconciliation;
   }
@@ -66,7 +66,7 @@ final class Claims {
    */
   private void tellAllocator(List<Claim> claims) {
     OtherSpeakers.messages(claims.stream().filter(tracker.own()::isCertain).toList())
-        .forEach(message -> speaker.out().toAllocator(new Announced(message)));
+        .forEach(message -> context.out().toAllocator(new Announced(message)));
   }
 
   /**
@@ -95,7 +95,7 @@ final class Claims {
    */
   void onClaim(Claim claim, boolean viaHeartbeat) {
     IpAddress address = claim.address();
-    if (claim.node().equals(speaker.node())) {
+    if (claim.node().equals(context.node())) {
       return;
     }
     tracker.recordClaim(claim);
@@ -110,14 +110,14 @@ final class Claims {
   }
 
   private void reassert(Claim mine, String node, boolean viaHeartbeat) {
-    speaker.wire().reannounce(mine.address());
+    context.wire().reannounce(mine.address());
     answer(node, mine, viaHeartbeat);
   }
 
   private void answer(String node, Claim claim, boolean viaHeartbeat) {
     tellCluster(List.of(claim));
     if (viaHeartbeat || tracker.peers().disconnected().contains(node)) {
-      speaker.out().toNode(node, List.of(claim));
+      context.out().toNode(node, List.of(claim));
     }
   }
 
@@ -126,7 +126,7 @@ final class Claims {
    * since both may be answering for the same ones.
    */
   void tellAll(String node) {
-    speaker.out().toNode(node, tracker.own().claims());
+    context.out().toNode(node, tracker.own().claims());
   }
 
   /**
@@ -139,16 +139,16 @@ final class Claims {
   }
 
   private void onCompetitorSeen(IpAddress address, String node) {
-    Optional<Claim> unheard = tracker.recordCompetitor(address, node);
-    if (unheard.isPresent()) {
-      onClaim(unheard.get(), true);
+    Optional<Claim> assumed = tracker.recordCompetitor(address, node);
+    if (assumed.isPresent()) {
+      onClaim(assumed.get(), true);
     } else {
-      speaker.out().toNode(node, tracker.own().claim(address).stream().toList());
+      context.out().toNode(node, tracker.own().claim(address).stream().toList());
     }
   }
 
   void recordMembersChanged() {
-    membersChangedAt = OptionalLong.of(speaker.now());
+    membersChangedAt = OptionalLong.of(context.now());
   }
 
   /**
@@ -161,7 +161,7 @@ final class Claims {
    */
   void tellNewcomers(Supplier<List<Claim>> downClaims) {
     if (membersChangedAt.isPresent()
-        && speaker.now() - membersChangedAt.getAsLong() < NEW_MEMBER_PERIOD.toNanos()) {
+        && context.now() - membersChangedAt.getAsLong() < NEW_MEMBER_PERIOD.toNanos()) {
       tellCluster(tracker.own().provisional());
       tellCluster(downClaims.get());
     }
@@ -181,13 +181,13 @@ final class Claims {
 
   private void tellCluster(List<Claim> claims) {
     if (!claims.isEmpty()) {
-      speaker.out().toCluster(claims);
+      context.out().toCluster(claims);
     }
   }
 
   private void tellDisconnected(List<Claim> claims) {
     if (!claims.isEmpty()) {
-      tracker.peers().disconnected().forEach(node -> speaker.out().toNode(node, claims));
+      tracker.peers().disconnected().forEach(node -> context.out().toNode(node, claims));
     }
   }
 }

@@ -58,7 +58,7 @@ public sealed interface ControllerCommand {
    * @param replyTo is told when the speaker may exit: another speaker can stand in for this node,
    *     or none is left
    */
-  record StepAside(long since, Consumer<Boolean> leaving, ActorRef<Done> replyTo)
+  record PodTerminating(long since, Consumer<Boolean> leaving, ActorRef<Done> replyTo)
       implements ControllerCommand {}
 
   /**
@@ -73,13 +73,13 @@ public sealed interface ControllerCommand {
    * @param viaHeartbeat whether the list came over the heartbeat sockets instead of the Akka
    *     cluster. A reply then takes that route too
    */
-  record ClaimsHeard(List<Claim> claims, boolean viaHeartbeat) implements ControllerCommand {}
+  record ClaimsReceived(List<Claim> claims, boolean viaHeartbeat) implements ControllerCommand {}
 
   /**
    * The packet I/O has stopped answering for these addresses, because this process was paused for
    * so long that other nodes may have taken them over.
    */
-  record Silenced(Set<IpAddress> addresses) implements ControllerCommand {}
+  record WithdrawnAfterPause(Set<IpAddress> addresses) implements ControllerCommand {}
 
   /**
    * A frame on the LAN shows that another speaker, with this MAC address, announces an address that
@@ -95,7 +95,7 @@ public sealed interface ControllerCommand {
    * @param waiting the local announcer that passed the request on and awaits the controller's
    *     reply; empty if the request came straight to the controller
    */
-  record HandOverRequested(HandOverRequest hand, Optional<ActorRef<AnnouncerCommand>> waiting)
+  record HandOverRequested(HandOverRequest request, Optional<ActorRef<AnnouncerCommand>> waiting)
       implements ControllerCommand {}
 
   /** The health monitor's view of the nodes has changed, for example because one is now dead. */
@@ -125,6 +125,6 @@ public sealed interface ControllerCommand {
      */
     REANNOUNCE,
     /** This speaker's shard is running, so announcers can start without the shard coordinator. */
-    LANE_STARTED
+    SHARD_STARTED
   }
 }

@@ -9,9 +9,9 @@ import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.TakeoverCommand;
-import io.herald.announcer.lane.LaneEntityId;
+import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +66,7 @@ final class OtherSpeakers {
             context
                 .messageAdapter(
                     AnnouncerCommand.HandOverRequest.class,
-                    hand -> new ControllerCommand.HandOverRequested(hand, Optional.empty()))
+                    request -> new ControllerCommand.HandOverRequested(request, Optional.empty()))
                 .unsafeUpcast()));
     receptionist.tell(
         Receptionist.register(
@@ -74,7 +74,7 @@ final class OtherSpeakers {
             context
                 .messageAdapter(
                     TakeoverCommand.Claims.class,
-                    heard -> new ControllerCommand.ClaimsHeard(heard.claims(), false))
+                    received -> new ControllerCommand.ClaimsReceived(received.claims(), false))
                 .unsafeUpcast()));
     receptionist.tell(Receptionist.subscribe(ANNOUNCERS, listings));
     receptionist.tell(Receptionist.subscribe(TAKEOVERS, listings));
@@ -119,9 +119,9 @@ final class OtherSpeakers {
    *
    * @param own this speaker's cluster member ID
    */
-  void send(ActorSystem<?> system, Lane own, LaneEntityId id, AnnouncerCommand message) {
-    at(id.lane())
-        .filter(other -> !id.lane().equals(own))
+  void send(ActorSystem<?> system, MemberId own, AnnouncerId id, AnnouncerCommand message) {
+    speakerOf(id.memberId())
+        .filter(other -> !id.memberId().equals(own))
         .ifPresentOrElse(
             other -> other.tell(message), () -> AnnouncerActor.tell(system, id, message));
   }
@@ -130,9 +130,9 @@ final class OtherSpeakers {
    * Returns the reference at which the speaker with this cluster member ID receives hand-over
    * requests, if Akka's receptionist lists it.
    */
-  private Optional<ActorRef<AnnouncerCommand>> at(Lane lane) {
+  private Optional<ActorRef<AnnouncerCommand>> speakerOf(MemberId memberId) {
     return announcers.stream()
-        .filter(speaker -> hostPort(speaker).filter(lane.hostPort()::equals).isPresent())
+        .filter(speaker -> hostPort(speaker).filter(memberId.hostPort()::equals).isPresent())
         .findAny();
   }
 

@@ -39,7 +39,7 @@ final class PeerChanges {
    */
   private static final Duration REANNOUNCE_AFTER = Duration.ofMillis(200);
 
-  private final AnnouncerContext speaker;
+  private final AnnouncerContext context;
   private final SituationTracker tracker;
   private final Reconciliation reconciliation;
   private final Claims claims;
@@ -50,11 +50,11 @@ final class PeerChanges {
   private Map<String, NodeState> states = Map.of();
 
   PeerChanges(
-      AnnouncerContext speaker,
+      AnnouncerContext context,
       SituationTracker tracker,
       Reconciliation reconciliation,
       Claims claims) {
-    this.speaker = speaker;
+    this.context = context;
     this.tracker = tracker;
     this.reconciliation = reconciliation;
     this.claims = claims;
@@ -70,7 +70,7 @@ final class PeerChanges {
             .flatMap(report -> report.links().stream())
             .flatMap(Link::macs)
             .collect(Collectors.toUnmodifiableSet());
-    speaker.wire().updateSpeakers(macs);
+    context.wire().updateSpeakers(macs);
     Set<IpAddress> affected = new HashSet<>();
     if (!tracker.peers().hasReports()) {
       affected.addAll(tracker.candidacies());
@@ -85,7 +85,7 @@ final class PeerChanges {
         (node, report) -> {
           long count = report.links().stream().filter(Link::carrier).count();
           if (count > Objects.requireNonNullElse(carriers.put(node, count), count)) {
-            speaker.listener().returned(node);
+            context.listener().nodeReturned(node);
           }
         });
   }
@@ -94,12 +94,12 @@ final class PeerChanges {
    * Tells the health monitor that the nodes named in these messages are up, since a message that
    * they announce an address has just arrived.
    */
-  void confirmClaimants(List<Claim> heard) {
-    heard.stream()
+  void confirmClaimants(List<Claim> received) {
+    received.stream()
         .map(Claim::node)
-        .filter(node -> !node.equals(speaker.node()))
+        .filter(node -> !node.equals(context.node()))
         .distinct()
-        .forEach(node -> speaker.out().toHealthMonitor(new NodeEvidence.ConfirmedUp(node)));
+        .forEach(node -> context.out().toHealthMonitor(new NodeEvidence.ConfirmedUp(node)));
   }
 
   /**
@@ -127,18 +127,18 @@ final class PeerChanges {
                 .orElse("none"))
         .log("peer changed");
     if (status == NodeStatus.NODE_DOWN) {
-      speaker.listener().lost(node);
+      context.listener().nodeDown(node);
     }
     tracker.sharedWith(node).forEach(reconciliation::reconcile);
-    if (status.isHeard()) {
+    if (status.hasHeartbeat()) {
       // Send the node this node's addresses and epochs. If both answer for an address, the one with
       // the lower epoch then yields at once.
       claims.tellAll(node);
       if (before == NodeStatus.NODE_DOWN) {
         if (status == NodeStatus.UP) {
-          speaker.listener().returned(node);
+          context.listener().nodeReturned(node);
         }
-        speaker.out().toController(ControllerCommand.Signal.REANNOUNCE, REANNOUNCE_AFTER);
+        context.out().toController(ControllerCommand.Signal.REANNOUNCE, REANNOUNCE_AFTER);
       }
     }
   }

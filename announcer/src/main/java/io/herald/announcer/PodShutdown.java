@@ -18,18 +18,18 @@ final class PodShutdown {
 
   private static final Logger log = LoggerFactory.getLogger(PodShutdown.class);
 
-  private record Terminating(ControllerCommand.StepAside request, PodShutdownState state) {}
+  private record Terminating(ControllerCommand.PodTerminating request, PodShutdownState state) {}
 
-  private final AnnouncerContext speaker;
+  private final AnnouncerContext context;
   private final Supplier<Map<String, NodeState>> nodes;
   private Optional<Terminating> terminating = Optional.empty();
 
-  PodShutdown(AnnouncerContext speaker, Supplier<Map<String, NodeState>> nodes) {
-    this.speaker = speaker;
+  PodShutdown(AnnouncerContext context, Supplier<Map<String, NodeState>> nodes) {
+    this.context = context;
     this.nodes = nodes;
   }
 
-  void begin(ControllerCommand.StepAside next) {
+  void begin(ControllerCommand.PodTerminating next) {
     log.info("the pod is terminating; the node keeps its addresses");
     PodShutdownState state = new PodShutdownState(PodShutdownState.Step.LEAVING, next.since());
     terminating = Optional.of(new Terminating(next, state));
@@ -40,11 +40,11 @@ final class PodShutdown {
    * each tick.
    */
   void advance() {
-    terminating.ifPresent(now -> advance(now.request(), now.state()));
+    terminating.ifPresent(current -> advance(current.request(), current.state()));
   }
 
-  private void advance(ControllerCommand.StepAside pending, PodShutdownState state) {
-    PodShutdownState next = state.next(speaker.node(), nodes.get(), speaker.now());
+  private void advance(ControllerCommand.PodTerminating pending, PodShutdownState state) {
+    PodShutdownState next = state.next(context.node(), nodes.get(), context.now());
     if (next.step() == state.step()) {
       return;
     }

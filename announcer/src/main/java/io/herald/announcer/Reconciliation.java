@@ -6,13 +6,13 @@ import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.announcer.arpndp.HolderEvidence;
 import io.herald.announcer.arpndp.ProbePlan;
 import io.herald.announcer.arpndp.ProbeResult;
-import io.herald.announcer.lane.LaneEntityId;
+import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.announcer.takeover.Decision;
+import io.herald.announcer.takeover.LanProbeState;
 import io.herald.announcer.takeover.Retirement;
 import io.herald.announcer.takeover.Situation;
 import io.herald.announcer.takeover.SituationTracker;
 import io.herald.announcer.takeover.Takeover;
-import io.herald.announcer.takeover.WireProbe;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Claim;
@@ -38,7 +38,7 @@ final class Reconciliation {
 
   private final AnnouncerContext context;
   private final SituationTracker tracker;
-  private final BooleanSupplier laneStarted;
+  private final BooleanSupplier shardStarted;
 
   /**
    * The addresses that are decided again on each tick, because they are not in a steady state. For
@@ -51,13 +51,13 @@ final class Reconciliation {
    * command that follows the probe goes to them directly, which is faster than through Cluster
    * Sharding.
    */
-  private final Map<IpAddress, ActorRef<AnnouncerCommand>> standbyAnnouncers =
+  private final Map<IpAddress, ActorRef<AnnouncerCommand>> prestartedAnnouncers =
       new ConcurrentHashMap<>();
 
-  Reconciliation(AnnouncerContext context, SituationTracker tracker, BooleanSupplier laneStarted) {
+  Reconciliation(AnnouncerContext context, SituationTracker tracker, BooleanSupplier shardStarted) {
     this.context = context;
     this.tracker = tracker;
-    this.laneStarted = laneStarted;
+    this.shardStarted = shardStarted;
   }
 
   void retryPending() {
@@ -86,10 +86,10 @@ final class Reconciliation {
       steady =
           situation.ownClaim().isEmpty()
               && situation.competitor().isEmpty()
-              && situation.probe() == WireProbe.NOT_ASKED;
+              && situation.probe() == LanProbeState.NOT_PROBED;
       situation.ownClaim().ifPresent(claim -> stop(claim, decision.reason()));
       if (steady) {
-        tellReady(address, AnnouncerActor.Stop.INSTANCE);
+        tellPrestarted(address, AnnouncerActor.Stop.INSTANCE);
       }
     }
     if (steady) {
@@ -114,14 +114,14 @@ final class Reconciliation {
             .filter(own -> own.matches(claim, planned))
             .isPresent();
     AnnouncerCommand command = new AnnouncerActor.Announce(planned, epoch, provisional, reason);
-    if (!done && !tellReady(planned.address(), command)) {
+    if (!done && !tellPrestarted(planned.address(), command)) {
       send(planned.address(), command);
     }
     return done;
   }
 
-  private boolean tellReady(IpAddress address, AnnouncerCommand command) {
-    ActorRef<AnnouncerCommand> announcer = standbyAnnouncers.remove(address);
+  private boolean tellPrestarted(IpAddress address, AnnouncerCommand command) {
+    ActorRef<AnnouncerCommand> announcer = prestartedAnnouncers.remove(address);
     if (announcer != null) {
       announcer.tell(command);
     }
@@ -136,8 +136,9 @@ final class Reconciliation {
     // The next tick tries again.
     tracker
         .peers()
-        .laneOf(decided.to())
-        .ifPresent(lane -> send(planned.address(), new AnnouncerActor.HandOver(handed, lane)));
+        .memberIdOf(decided.to())
+        .ifPresent(
+            memberId -> send(planned.address(), new AnnouncerActor.HandOver(handed, memberId)));
   }
 
   /**
@@ -148,9 +149,9 @@ final class Reconciliation {
    *     Sharding
    */
   void checkHandOver(
-      AnnouncerCommand.HandOverRequest hand, Optional<ActorRef<AnnouncerCommand>> waiting) {
-    IpAddress address = hand.assignment().address();
-    String sender = OtherSpeakers.hostPort(hand.replyTo()).orElse("");
+      AnnouncerCommand.HandOverRequest request, Optional<ActorRef<AnnouncerCommand>> waiting) {
+    IpAddress address = request.assignment().address();
+    String sender = OtherSpeakers.hostPort(request.replyTo()).orElse("");
     if (tracker.isOutdatedHandOver(address, sender)) {
       log.atInfo()
           .addKeyValue("address", address)
@@ -159,13 +160,14 @@ final class Reconciliation {
       // Let the announcer that received the request stop, unless it was started in advance for a
       // probe that is still running.
       waiting
-          .filter(announcer -> !announcer.equals(standbyAnnouncers.get(address)))
+          .filter(announcer -> !announcer.equals(prestartedAnnouncers.get(address)))
           .ifPresent(announcer -> announcer.tell(AnnouncerActor.RefuseHandOver.INSTANCE));
     } else {
       context
           .out()
           .toAnnouncer(
-              new LaneEntityId(context.lane(), address), new AnnouncerActor.AcceptHandOver(hand));
+              new AnnouncerId(context.memberId(), address),
+              new AnnouncerActor.AcceptHandOver(request));
     }
   }
 
@@ -188,7 +190,7 @@ final class Reconciliation {
    * nodes could both keep answering.
    */
   private void stop(Claim own, String reason) {
-    if (laneStarted.getAsBoolean()) {
+    if (shardStarted.getAsBoolean()) {
       send(own.address(), new AnnouncerActor.StopAnswering(own.epoch(), reason));
     } else {
       context.stop(own, reason);
@@ -205,8 +207,8 @@ final class Reconciliation {
       return;
     }
     LinkSelection links = situation.assignment().map(context::linksIn).orElse(LinkSelection.ALL);
-    ProbePlan plan = plan(address, situation).withUnicastTo(tracker.ownersMacs(address));
-    boolean urgent = situation.betterCandidates().isEmpty() && !situation.isUnheard();
+    ProbePlan plan = probePlan(address, situation).withUnicastTo(tracker.ownersMacs(address));
+    boolean urgent = situation.betterCandidates().isEmpty() && !situation.isOwnedWithoutHistory();
     if (tracker.recordProbeStart(address)) {
       // Log the probe of a takeover only at DEBUG. A dead node may leave thousands of addresses,
       // and each is logged anyway when it is announced.
@@ -215,10 +217,10 @@ final class Reconciliation {
           .addKeyValue("reason", reason)
           .log("probing");
     }
-    standbyAnnouncers.remove(address);
+    prestartedAnnouncers.remove(address);
     send(
         address,
-        new AnnouncerActor.StandBy(announcer -> standbyAnnouncers.put(address, announcer)));
+        new AnnouncerActor.Prestart(announcer -> prestartedAnnouncers.put(address, announcer)));
     context
         .wire()
         .probe(address, links, plan)
@@ -226,7 +228,7 @@ final class Reconciliation {
         .thenAccept(result -> context.out().toController(new ControllerCommand.Probed(result)));
   }
 
-  private ProbePlan plan(IpAddress address, Situation situation) {
+  private ProbePlan probePlan(IpAddress address, Situation situation) {
     if (!situation.betterCandidates().isEmpty()) {
       return ProbePlan.LAST_RESORT;
     }
@@ -236,7 +238,7 @@ final class Reconciliation {
     // Probe twice if this process has no history of the address, and only once in a takeover. The
     // first case is not urgent, and a process that has just started may be too busy to read a reply
     // in time.
-    return situation.isUnheard() ? ProbePlan.FIRST_CLAIM : ProbePlan.TAKEOVER;
+    return situation.isOwnedWithoutHistory() ? ProbePlan.FIRST_CLAIM : ProbePlan.TAKEOVER;
   }
 
   /**
@@ -247,7 +249,7 @@ final class Reconciliation {
     reconcile(address);
   }
 
-  private WireProbe classify(IpAddress address, ProbeResult result) {
+  private LanProbeState classify(IpAddress address, ProbeResult result) {
     if (result instanceof ProbeResult.NotProbed not) {
       log.atWarn()
           .addKeyValue("address", address)
@@ -255,7 +257,7 @@ final class Reconciliation {
           .log("could not probe the LAN; assuming that the address is free");
     }
     if (!(result instanceof ProbeResult.Held held)) {
-      return WireProbe.NOBODY;
+      return LanProbeState.NOBODY;
     }
     if (tracker
         .peers()
@@ -264,15 +266,15 @@ final class Reconciliation {
         .isPresent()) {
       // Ignore the reply of a node that fails a health check. That node has to give up the address,
       // but may be cut off and never be told so.
-      return WireProbe.NOBODY;
+      return LanProbeState.NOBODY;
     }
     if (held.speaker()) {
-      return held.evidence() == HolderEvidence.ANSWER ? WireProbe.PROXY : WireProbe.SPEAKER;
+      return held.evidence() == HolderEvidence.ANSWER ? LanProbeState.PROXY : LanProbeState.SPEAKER;
     }
     if (tracker.peers().nodeOf(held.mac()).isPresent()) {
       // Count the reply as a speaker's, because its MAC address is in a speaker's report. The
       // packet I/O may not have had that MAC address yet when the reply arrived.
-      return WireProbe.SPEAKER;
+      return LanProbeState.SPEAKER;
     }
     boolean inUse = !tracker.situation(address).isNew();
     log.atWarn()
@@ -285,9 +287,9 @@ final class Reconciliation {
         .out()
         .toAllocator(new Conflict(address, context.node(), held.link(), held.mac(), inUse));
     if (inUse) {
-      context.listener().claimed(address, held.mac());
+      context.listener().conflictDetected(address, held.mac());
     }
-    return WireProbe.OTHER_HOST;
+    return LanProbeState.OTHER_HOST;
   }
 
   /**
@@ -295,8 +297,8 @@ final class Reconciliation {
    * speaker's shard is not running yet; all addresses are decided again once it is.
    */
   private void send(IpAddress address, AnnouncerCommand message) {
-    if (laneStarted.getAsBoolean()) {
-      context.out().toAnnouncer(new LaneEntityId(context.lane(), address), message);
+    if (shardStarted.getAsBoolean()) {
+      context.out().toAnnouncer(new AnnouncerId(context.memberId(), address), message);
     }
   }
 }

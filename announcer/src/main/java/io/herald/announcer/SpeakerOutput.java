@@ -2,7 +2,7 @@ package io.herald.announcer;
 
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
-import io.herald.announcer.lane.LaneEntityId;
+import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.health.NodeEvidence;
 import io.herald.model.plan.Claim;
 import java.time.Duration;
@@ -19,7 +19,7 @@ public interface SpeakerOutput {
    * Sends a message to an announcer on any node, and starts that announcer if necessary. Any thread
    * may call this method.
    */
-  void toAnnouncer(LaneEntityId id, AnnouncerCommand message);
+  void toAnnouncer(AnnouncerId id, AnnouncerCommand message);
 
   /**
    * Sends a message to this speaker's {@link AnnouncementController}. Any thread may call this

@@ -30,10 +30,10 @@ final class StandInDuty {
   private boolean outdated;
 
   StandInDuty(
-      AnnouncerContext speaker, SituationTracker tracker, Supplier<Map<String, NodeState>> nodes) {
-    this.wire = speaker.wire();
+      AnnouncerContext context, SituationTracker tracker, Supplier<Map<String, NodeState>> nodes) {
+    this.wire = context.wire();
     this.tracker = tracker;
-    targets = new StandInTargets(speaker.node(), nodes, speaker.nanoTime(), wire::standIn);
+    targets = new StandInTargets(context.node(), nodes, context.nanoTime(), wire::standIn);
   }
 
   void update(Map<String, SpeakerReport> next) {
@@ -66,7 +66,7 @@ final class StandInDuty {
    * announces one of its addresses. A speaker that has just started concludes from it that the node
    * still works, and does not take its addresses over.
    */
-  List<Claim> absentClaims() {
+  List<Claim> claimsOfDownSpeakers() {
     return targets.claims(tracker.plan());
   }
 }

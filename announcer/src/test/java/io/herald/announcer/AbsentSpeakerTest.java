@@ -98,7 +98,7 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     MacAddress competitor = MacAddress.parse("02:00:00:00:00:0b");
     Link link = new Link("eth0", 2, competitor, true, true, List.of());
     Map<String, SpeakerReport> next = new TreeMap<>(reports);
-    next.put("b", new SpeakerReport("b", reports.get("b").lane(), List.of(link), false));
+    next.put("b", new SpeakerReport("b", reports.get("b").memberId(), List.of(link), false));
     standIn.announcers().tell(new ControllerCommand.ReportsChanged(next));
     standIn.health().record(new NodeEvidence.Heartbeat("a", HeartbeatStatus.NO_PROCESS, 0));
     awaitNews("c stands in for a: [192.0.2.10]");
@@ -107,7 +107,7 @@ class AbsentSpeakerTest extends ThreeSpeakers {
     // The claim equals the one that is assumed from the announcement, so it looks repeated.
     List<Claim> claims = List.of(new Claim(VIP, "b", 5, true));
     standIn.announcers().tell(new ControllerCommand.CompetitorSeen(VIP, competitor));
-    standIn.announcers().tell(new ControllerCommand.ClaimsHeard(claims, false));
+    standIn.announcers().tell(new ControllerCommand.ClaimsReceived(claims, false));
     // A node without addresses replies at once, and leaves its stand-in targets alone.
     standIn.announcers().tell(new ControllerCommand.Drain(handled.ref()));
     handled.receiveMessage();

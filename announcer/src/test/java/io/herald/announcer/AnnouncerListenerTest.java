@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.ActorRef;
 import io.herald.actors.protocol.AnnouncerCommand;
-import io.herald.announcer.lane.LaneEntityId;
+import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.TreeSet;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class AnnouncerListenerTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
-  private static final Lane LANE = new Lane("127.0.0.1:7946#1");
+  private static final MemberId MEMBER_ID = new MemberId("127.0.0.1:7946#1");
 
   private final List<String> heard = new CopyOnWriteArrayList<>();
   private final RecordingWire wire = new RecordingWire("a", RecordingWire.newTimeline());
@@ -91,8 +91,13 @@ class AnnouncerListenerTest {
   private ActorRef<AnnouncerCommand> announcer() {
     AnnouncerContext context =
         new AnnouncerContext(
-            "a", LANE, wire, new RecordingOutput((id, message) -> {}), listener, System::nanoTime);
-    return KIT.spawn(AnnouncerActor.create(context, new LaneEntityId(LANE, VIP)));
+            "a",
+            MEMBER_ID,
+            wire,
+            new RecordingOutput((id, message) -> {}),
+            listener,
+            System::nanoTime);
+    return KIT.spawn(AnnouncerActor.create(context, new AnnouncerId(MEMBER_ID, VIP)));
   }
 
   private static Assignment assignment(long epoch) {

@@ -58,7 +58,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     speakers
         .get("a")
         .announcers()
-        .tell(new ControllerCommand.ClaimsHeard(List.of(new Claim(VIP, "b", 5, false)), true));
+        .tell(new ControllerCommand.ClaimsReceived(List.of(new Claim(VIP, "b", 5, false)), true));
 
     awaitAnswerers();
   }
@@ -73,7 +73,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     speakers
         .get("a")
         .announcers()
-        .tell(new ControllerCommand.ClaimsHeard(List.of(new Claim(VIP, "b", 5, false)), true));
+        .tell(new ControllerCommand.ClaimsReceived(List.of(new Claim(VIP, "b", 5, false)), true));
     recordEverywhere(new NodeEvidence.Heartbeat("c", HeartbeatStatus.LEAVING, 0));
 
     await()
@@ -105,7 +105,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
     timeline.clear();
 
     speakers.get("a").wire().withdraw(VIP);
-    speakers.get("a").announcers().tell(new ControllerCommand.Silenced(Set.of(VIP)));
+    speakers.get("a").announcers().tell(new ControllerCommand.WithdrawnAfterPause(Set.of(VIP)));
 
     awaitAnswerers("a");
     assertThat(timeline)
@@ -135,7 +135,7 @@ class AnnouncersTakeoverTest extends ThreeSpeakers {
 
     speakers.get("a").announcers().tell(new ControllerCommand.LinksChanged(List.of(link(false))));
     SpeakerReport before = reports.get("a");
-    reports.put("a", new SpeakerReport("a", before.lane(), List.of(link(false)), false));
+    reports.put("a", new SpeakerReport("a", before.memberId(), List.of(link(false)), false));
     tellAll(new ControllerCommand.ReportsChanged(Map.copyOf(reports)));
 
     awaitAnswerers("b");

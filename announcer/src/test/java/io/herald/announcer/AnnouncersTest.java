@@ -187,7 +187,7 @@ class AnnouncersTest extends ThreeSpeakers {
     await()
         .during(Duration.ofMillis(700))
         .untilAsserted(() -> assertThat(answerers()).as("refused").containsExactly("a"));
-    reports.put("b", new SpeakerReport("b", before.lane(), List.of(link(false)), false));
+    reports.put("b", new SpeakerReport("b", before.memberId(), List.of(link(false)), false));
     tellAll(new ControllerCommand.ReportsChanged(Map.copyOf(reports)));
 
     drained.expectMessage(Done.getInstance());

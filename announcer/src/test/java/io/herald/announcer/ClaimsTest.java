@@ -13,8 +13,8 @@ import io.herald.model.nodes.NodeStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
@@ -42,7 +42,7 @@ class ClaimsTest {
   private final SituationTracker tracker = new SituationTracker("b", wire.announced(), () -> now);
   private final AnnouncerContext speaker =
       new AnnouncerContext(
-          "b", new Lane("127.0.0.2:7946#2"), wire, out, AnnouncerListener.NONE, () -> now);
+          "b", new MemberId("127.0.0.2:7946#2"), wire, out, AnnouncerListener.NONE, () -> now);
   private final Claims claims =
       new Claims(speaker, tracker, new Reconciliation(speaker, tracker, () -> true));
 
@@ -53,8 +53,10 @@ class ClaimsTest {
     Assignment planned = new Assignment(VIP, new TreeSet<>(), candidates, 4);
     tracker.applyPlan(Plan.of(new PlanVersion(1, 1), List.of(planned), List.of()));
     Link link = new Link("eth0", 2, OWNERS, true, true, List.of());
-    Lane lane = new Lane("127.0.0.1:7946#1");
-    tracker.peers().updateReports(Map.of("a", new SpeakerReport("a", lane, List.of(link), false)));
+    MemberId memberId = new MemberId("127.0.0.1:7946#1");
+    tracker
+        .peers()
+        .updateReports(Map.of("a", new SpeakerReport("a", memberId, List.of(link), false)));
     wire.announce(new AnnouncedAddress(TAKEN, planned, now));
   }
 

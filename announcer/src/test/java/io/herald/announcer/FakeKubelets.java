@@ -1,6 +1,6 @@
 package io.herald.announcer;
 
-import io.herald.health.liveness.Kubelet;
+import io.herald.health.liveness.KubeletResult;
 import io.herald.health.probe.KubeletProbes;
 import io.herald.model.report.SpeakerReport;
 import java.util.Set;
@@ -16,7 +16,8 @@ record FakeKubelets(Set<String> up) implements KubeletProbes {
   }
 
   @Override
-  public CompletionStage<Kubelet> probe(SpeakerReport node) {
-    return listens(node).thenApply(listens -> listens ? Kubelet.ANSWERS : Kubelet.UNREACHABLE);
+  public CompletionStage<KubeletResult> probe(SpeakerReport node) {
+    return listens(node)
+        .thenApply(listens -> listens ? KubeletResult.ANSWERS : KubeletResult.UNREACHABLE);
   }
 }

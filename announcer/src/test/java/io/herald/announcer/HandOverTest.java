@@ -8,14 +8,14 @@ import akka.actor.typed.ActorRef;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
-import io.herald.announcer.lane.LaneEntityId;
+import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.List;
@@ -29,11 +29,11 @@ import org.junit.jupiter.api.Test;
 class HandOverTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
-  private static final Lane OURS = new Lane("127.0.0.1:7946#1");
-  private static final Lane ONE = new Lane("127.0.0.2:7946#2");
-  private static final Lane OTHER = new Lane("127.0.0.3:7946#3");
+  private static final MemberId OURS = new MemberId("127.0.0.1:7946#1");
+  private static final MemberId ONE = new MemberId("127.0.0.2:7946#2");
+  private static final MemberId OTHER = new MemberId("127.0.0.3:7946#3");
 
-  private record Sent(Lane to, AnnouncerCommand message) {}
+  private record Sent(MemberId to, AnnouncerCommand message) {}
 
   private final TestProbe<Sent> sent = KIT.createTestProbe(Sent.class);
   private final RecordingWire wire = new RecordingWire("a", RecordingWire.newTimeline());
@@ -126,13 +126,13 @@ class HandOverTest {
             "a",
             OURS,
             wire,
-            new RecordingOutput((id, message) -> sent.ref().tell(new Sent(id.lane(), message))),
+            new RecordingOutput((id, message) -> sent.ref().tell(new Sent(id.memberId(), message))),
             AnnouncerListener.NONE,
             System::nanoTime);
-    return KIT.spawn(AnnouncerActor.create(context, new LaneEntityId(OURS, VIP)));
+    return KIT.spawn(AnnouncerActor.create(context, new AnnouncerId(OURS, VIP)));
   }
 
-  private static AnnouncerActor.HandOver handOver(Lane to) {
+  private static AnnouncerActor.HandOver handOver(MemberId to) {
     return new AnnouncerActor.HandOver(assignment(5), to);
   }
 

@@ -12,7 +12,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.CheckReport.Result;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.state.ClusterState;
@@ -87,7 +87,7 @@ class QuarantineProberTest {
         .containsExactly(reply(Optional.empty()));
 
     cluster.updateSpeakers(
-        Map.of("b", new SpeakerReport("b", new Lane("192.0.2.2:7946#1"), linksOf(2), false)));
+        Map.of("b", new SpeakerReport("b", new MemberId("192.0.2.2:7946#1"), linksOf(2), false)));
 
     assertThat(replies(List.of(), LanProbes.Result.SILENT)).isEmpty();
   }

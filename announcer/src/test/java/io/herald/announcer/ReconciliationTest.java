@@ -18,8 +18,8 @@ import io.herald.model.nodes.NodeStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 class ReconciliationTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
-  private static final Lane OWNERS = new Lane("127.0.0.2:7946#2");
+  private static final MemberId OWNERS = new MemberId("127.0.0.2:7946#2");
 
   private final List<AnnouncerCommand> sent = new ArrayList<>();
   private final List<MacAddress> otherHosts = new ArrayList<>();
@@ -53,12 +53,12 @@ class ReconciliationTest {
       new Reconciliation(
           new AnnouncerContext(
               "a",
-              new Lane("127.0.0.1:7946#1"),
+              new MemberId("127.0.0.1:7946#1"),
               wire,
               new RecordingOutput((id, message) -> sent.add(message)),
               new AnnouncerListener() {
                 @Override
-                public void claimed(IpAddress address, MacAddress mac) {
+                public void conflictDetected(IpAddress address, MacAddress mac) {
                   otherHosts.add(mac);
                 }
               },
@@ -141,7 +141,7 @@ class ReconciliationTest {
     wire.withdraw(VIP);
     Views.set(tracker, "b", NodeStatus.NODE_DOWN, 0);
     reconciliation.reconcile(VIP);
-    ((AnnouncerActor.StandBy) sent.get(0)).onReady().accept(announcer.getRef());
+    ((AnnouncerActor.Prestart) sent.get(0)).onReady().accept(announcer.getRef());
     tracker.applyPlan(Plan.of(new PlanVersion(1, 2), List.of(), List.of()));
 
     reconciliation.checkHandOver(
@@ -149,7 +149,7 @@ class ReconciliationTest {
         Optional.of(announcer.getRef()));
 
     assertThat(announcer.getAllReceived()).isEmpty();
-    assertThat(sent).singleElement().isInstanceOf(AnnouncerActor.StandBy.class);
+    assertThat(sent).singleElement().isInstanceOf(AnnouncerActor.Prestart.class);
   }
 
   @Test

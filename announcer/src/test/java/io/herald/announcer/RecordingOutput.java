@@ -2,7 +2,7 @@ package io.herald.announcer;
 
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AnnouncerCommand;
-import io.herald.announcer.lane.LaneEntityId;
+import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.health.NodeEvidence;
 import io.herald.model.plan.Claim;
 import java.time.Duration;
@@ -15,14 +15,14 @@ final class RecordingOutput implements SpeakerOutput {
 
   final List<Claim> toldToNodes = new CopyOnWriteArrayList<>();
 
-  private final BiConsumer<LaneEntityId, AnnouncerCommand> announcers;
+  private final BiConsumer<AnnouncerId, AnnouncerCommand> announcers;
 
-  RecordingOutput(BiConsumer<LaneEntityId, AnnouncerCommand> announcers) {
+  RecordingOutput(BiConsumer<AnnouncerId, AnnouncerCommand> announcers) {
     this.announcers = announcers;
   }
 
   @Override
-  public void toAnnouncer(LaneEntityId id, AnnouncerCommand message) {
+  public void toAnnouncer(AnnouncerId id, AnnouncerCommand message) {
     announcers.accept(id, message);
   }
 

@@ -65,7 +65,7 @@ final class RecordingWire implements AddressWire {
 
   @Override
   public void stopAnnouncing(IpAddress address) {
-    announced.computeIfPresent(address, (key, own) -> own.asQuiet());
+    announced.computeIfPresent(address, (key, own) -> own.withAnnouncementsStopped());
     timeline.add(node + " stop announcing " + address);
   }
 

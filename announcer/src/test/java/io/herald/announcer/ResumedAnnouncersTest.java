@@ -72,7 +72,7 @@ class ResumedAnnouncersTest {
   @Test
   void higherClaimHeard_beforeThereIsACluster_stopsAnswering() {
     announcers.tell(
-        new ControllerCommand.ClaimsHeard(List.of(new Claim(VIP, "b", 6, false)), true));
+        new ControllerCommand.ClaimsReceived(List.of(new Claim(VIP, "b", 6, false)), true));
 
     await().untilAsserted(() -> assertThat(wire.answered()).isEmpty());
   }
@@ -80,7 +80,7 @@ class ResumedAnnouncersTest {
   @Test
   void lowerClaimHeard_beforeThereIsACluster_announcesAgainAndNotifiesTheOtherNode() {
     announcers.tell(
-        new ControllerCommand.ClaimsHeard(List.of(new Claim(VIP, "b", 4, false)), true));
+        new ControllerCommand.ClaimsReceived(List.of(new Claim(VIP, "b", 4, false)), true));
 
     await()
         .untilAsserted(

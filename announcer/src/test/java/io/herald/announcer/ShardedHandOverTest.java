@@ -8,7 +8,7 @@ import akka.actor.typed.ActorRef;
 import io.herald.actors.protocol.AnnouncerCommand;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverDone;
 import io.herald.actors.protocol.AnnouncerCommand.HandOverRequest;
-import io.herald.announcer.lane.LaneEntityId;
+import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
@@ -61,7 +61,7 @@ class ShardedHandOverTest extends ThreeSpeakers {
    */
   private void assertRefused() throws Exception {
     CompletableFuture<ActorRef<AnnouncerCommand>> started = new CompletableFuture<>();
-    tellAnnouncerOfB("b", new AnnouncerActor.StandBy(started::complete));
+    tellAnnouncerOfB("b", new AnnouncerActor.Prestart(started::complete));
     ActorRef<AnnouncerCommand> announcer = started.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
     handOver();
@@ -79,6 +79,8 @@ class ShardedHandOverTest extends ThreeSpeakers {
 
   private void tellAnnouncerOfB(String from, AnnouncerCommand message) {
     AnnouncerActor.tell(
-        speakers.get(from).kit().system(), new LaneEntityId(reports.get("b").lane(), VIP), message);
+        speakers.get(from).kit().system(),
+        new AnnouncerId(reports.get("b").memberId(), VIP),
+        message);
   }
 }

@@ -136,7 +136,7 @@ abstract class ThreeSpeakers {
                     speaker.node(),
                     new SpeakerReport(
                         speaker.node(),
-                        Members.lane(speaker.cluster().selfMember().uniqueAddress()),
+                        Members.memberId(speaker.cluster().selfMember().uniqueAddress()),
                         List.of(link(true)),
                         false)));
     recordEverywhere(new NodeEvidence.Reports(Map.copyOf(reports)));

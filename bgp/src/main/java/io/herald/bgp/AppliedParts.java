@@ -30,7 +30,7 @@ final class AppliedParts {
    * configuration since. FRR hides lines that state a default, and rewords some others. These lines
    * count as present, so that Herald does not send them again and again.
    */
-  private final Set<Part> unshown = new HashSet<>();
+  private final Set<Part> acceptedButHidden = new HashSet<>();
 
   private List<Part> wantedExtras = List.of();
   private ConfigLines shown = ConfigLines.parse("");
@@ -58,21 +58,21 @@ final class AppliedParts {
       }
     }
     shown = running.shown;
-    unshown.removeIf(shown::has);
-    foreignInstances = Map.copyOf(running.others);
+    acceptedButHidden.removeIf(shown::has);
+    foreignInstances = Map.copyOf(running.foreignInstances);
   }
 
   /**
    * Returns whether FRR still has a {@link Part} as Herald applied it. Somebody else may add lines
    * to a neighbor or a BGP instance, but a missing line counts as a change.
    */
-  private boolean isUnchanged(Part applied, Part now, Set<String> lines) {
+  private boolean isUnchanged(Part applied, Part current, Set<String> lines) {
     Set<String> first = firstShown.computeIfAbsent(applied.key(), key -> Set.copyOf(lines));
     return switch (applied.kind()) {
-      case POLICY -> now.identity().equals(applied.identity()) || lines.equals(first);
-      case NEIGHBOR -> now.checksum().equals(applied.checksum()) && lines.containsAll(first);
+      case POLICY -> current.identity().equals(applied.identity()) || lines.equals(first);
+      case NEIGHBOR -> current.checksum().equals(applied.checksum()) && lines.containsAll(first);
       case INSTANCE, BFD_PROFILE -> lines.containsAll(first);
-      default -> now.identity().equals(applied.identity());
+      default -> current.identity().equals(applied.identity());
     };
   }
 
@@ -85,14 +85,14 @@ final class AppliedParts {
     List<Part> extras = desired.stream().filter(part -> part.kind().isExtra()).toList();
     if (!extras.equals(wantedExtras)) {
       wantedExtras = extras;
-      unshown.clear();
+      acceptedButHidden.clear();
     }
     Map<String, Part> present = new HashMap<>(parts);
     List<Part> own = new ArrayList<>();
     for (Part part : desired) {
       if (part.kind() == Kind.SETTING && shown.has(part)) {
         present.put(part.key(), part);
-      } else if (part.kind().isExtra() && !shown.has(part) && !unshown.contains(part)) {
+      } else if (part.kind().isExtra() && !shown.has(part) && !acceptedButHidden.contains(part)) {
         present.computeIfPresent(part.key(), (key, known) -> known.altered());
       }
       if (!isForeign(part)) {
@@ -120,18 +120,18 @@ final class AppliedParts {
    * marker is missing. An earlier release of Herald leaves neighbors in this state. Adding the
    * marker then avoids a reset of the session.
    */
-  boolean lacksOnlyReceipt(Part part) {
+  boolean lacksOnlyMarker(Part part) {
     Part known = part.kind() == Kind.NEIGHBOR ? parts.get(part.key()) : null;
-    return known != null && known.identity().equals(PeerRendering.withoutReceipt(part).identity());
+    return known != null && known.identity().equals(PeerRendering.withoutMarker(part).identity());
   }
 
   void added(Part part) {
     parts.put(part.key(), part);
     firstShown.remove(part.key());
     if (part.kind().isExtra()) {
-      unshown.add(part);
+      acceptedButHidden.add(part);
     } else if (part.kind() != Kind.NETWORK) {
-      unshown.removeIf(extra -> extra.isWithin(part));
+      acceptedButHidden.removeIf(extra -> extra.isWithin(part));
     }
   }
 
@@ -145,8 +145,8 @@ final class AppliedParts {
    * Call it after a {@code no} command, which may have removed such lines as a side effect that
    * Herald cannot see.
    */
-  void distrustUnshown() {
-    unshown.clear();
+  void resendHiddenExtras() {
+    acceptedButHidden.clear();
   }
 
   Collection<Part> all() {

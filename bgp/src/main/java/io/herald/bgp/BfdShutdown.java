@@ -15,7 +15,7 @@ final class BfdShutdown {
    * BFDProfile, because Kubernetes names do not begin with a hyphen. Herald removes it afterwards,
    * like every unused profile.
    */
-  private static final String PROFILE = Markers.bfdProfile("-off");
+  private static final String PROFILE = FrrNames.bfdProfile("-off");
 
   /**
    * The time to wait after a neighbor's BFD profile has changed, so that bgpd can pass the change

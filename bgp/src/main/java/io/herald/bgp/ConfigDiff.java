@@ -46,7 +46,7 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
     Map<String, Part> remaining = byKey(present);
     Map<String, Part> wanted = byKey(desired);
     List<Change> updates = new ArrayList<>();
-    for (Part part : owners(present)) {
+    for (Part part : instancesAndNeighbors(present)) {
       Part next = wanted.get(part.key());
       if (!remaining.containsKey(part.key())) {
         continue;
@@ -62,9 +62,9 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
       }
     }
     Set<String> changedExtras = changedExtras(remaining, desired);
-    for (Part obstacle : obstacles(remaining, wanted, changedExtras)) {
-      updates.add(Change.removal(obstacle));
-      remaining.remove(obstacle.key());
+    for (Part extra : extrasToRemoveFirst(remaining, wanted, changedExtras)) {
+      updates.add(Change.removal(extra));
+      remaining.remove(extra.key());
     }
     for (Part part : desired) {
       Part old = remaining.remove(part.key());
@@ -90,7 +90,7 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
   }
 
   /** Returns the BGP instances among these parts, followed by the neighbors. */
-  private static List<Part> owners(Collection<Part> parts) {
+  private static List<Part> instancesAndNeighbors(Collection<Part> parts) {
     return parts.stream()
         .filter(part -> part.kind() == Kind.INSTANCE || part.kind() == Kind.NEIGHBOR)
         .sorted(Comparator.comparing(Part::kind))
@@ -113,7 +113,8 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
    * stored outside the owner, so their removal is added to {@code updates}.
    */
   private static void dropContents(Part owner, Map<String, Part> remaining, List<Change> updates) {
-    for (Part part : remaining.values().stream().filter(one -> one.isWithin(owner)).toList()) {
+    for (Part part :
+        remaining.values().stream().filter(candidate -> candidate.isWithin(owner)).toList()) {
       remaining.remove(part.key());
       if (part.kind().isExtra()) {
         updates.add(Change.removal(part.withoutRemoval()));
@@ -149,7 +150,7 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
    *   <li>A new session would open with the old graceful restart time.
    * </ul>
    */
-  private static List<Part> obstacles(
+  private static List<Part> extrasToRemoveFirst(
       Map<String, Part> present, Map<String, Part> wanted, Set<String> changed) {
     Set<String> lists = subjects(wanted.values(), ExtraConfiguration::isUnnumberedEntry);
     Set<String> blocks = subjects(wanted.values(), ExtraConfiguration::entersContext);

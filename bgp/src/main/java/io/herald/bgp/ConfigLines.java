@@ -58,7 +58,7 @@ final class ConfigLines {
    * there can be thousands, and {@link ConfigDiff} compares them separately.
    */
   private static boolean isHeraldsNetwork(String line) {
-    return line.startsWith("network ") && line.contains(" route-map " + Markers.HERALD + "-");
+    return line.startsWith("network ") && line.contains(" route-map " + FrrNames.HERALD + "-");
   }
 
   private void add(Part part) {
@@ -122,7 +122,7 @@ final class ConfigLines {
   static List<String> context(List<String> path) {
     return path.stream()
         .map(ConfigLines::normalize)
-        .filter(line -> !line.equals(Markers.addressFamily(IpFamily.IPV4)))
+        .filter(line -> !line.equals(FrrNames.addressFamily(IpFamily.IPV4)))
         .toList();
   }
 

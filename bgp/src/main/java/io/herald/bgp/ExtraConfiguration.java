@@ -117,7 +117,7 @@ final class ExtraConfiguration {
     for (Part part : parts) {
       String checksum =
           previous.computeIfPresent(
-              subject(part), (list, before) -> Markers.checksum(before + part.firstLine()));
+              subject(part), (list, before) -> FrrNames.checksum(before + part.firstLine()));
       ordered.add(checksum == null ? part : part.withChecksum(checksum));
     }
     return ordered;
@@ -265,7 +265,7 @@ final class ExtraConfiguration {
         path,
         lines,
         List.of(ConfigLines.negation(first)),
-        Markers.checksum(withoutPassword(String.join("\n", lines))));
+        FrrNames.checksum(withoutPassword(String.join("\n", lines))));
   }
 
   /**

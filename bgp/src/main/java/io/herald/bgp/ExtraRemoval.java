@@ -19,7 +19,7 @@ final class ExtraRemoval {
    * @param wanted the lines of the desired configuration
    * @param before what FRR showed before the new lines were sent
    */
-  static boolean isNeeded(Part extra, ConfigLines wanted, ConfigLines before, ConfigLines now) {
+  static boolean isNeeded(Part extra, ConfigLines wanted, ConfigLines before, ConfigLines after) {
     List<String> path = extra.path();
     String line = ConfigLines.normalize(extra.firstLine());
     if (wanted.in(path).contains(line) || wanted.has(path, ConfigLines.negation(line))) {
@@ -30,8 +30,8 @@ final class ExtraRemoval {
     // new one, so the old one must still be negated.
     boolean overwritten =
         before.has(path, line)
-            && !now.has(path, line)
-            && now.in(path).stream()
+            && !after.has(path, line)
+            && after.in(path).stream()
                 .filter(
                     other ->
                         ExtraConfiguration.subject(other).equals(ExtraConfiguration.subject(line)))

@@ -122,7 +122,7 @@ final class Frr implements AutoCloseable {
 
   /** Returns whether FRR has no BGP configuration, perhaps because it is still starting. */
   boolean isBlank() {
-    return others().isEmpty() && applied.all().isEmpty();
+    return foreignInstances().isEmpty() && applied.all().isEmpty();
   }
 
   /**
@@ -144,7 +144,7 @@ final class Frr implements AutoCloseable {
   }
 
   /** Returns the BGP instances that Herald does not own, by VRF. */
-  Map<String, ForeignInstance> others() {
+  Map<String, ForeignInstance> foreignInstances() {
     return applied.foreignInstances();
   }
 
@@ -172,8 +172,8 @@ final class Frr implements AutoCloseable {
    * the diff and reads the result up to four times, until nothing differs.
    */
   List<Refusal> apply(List<Part> desired) throws IOException {
-    for (Part neighbor : desired.stream().filter(applied::lacksOnlyReceipt).toList()) {
-      confirm(neighbor);
+    for (Part neighbor : desired.stream().filter(applied::lacksOnlyMarker).toList()) {
+      recordAdded(neighbor);
     }
     return new ApplyRun(desired).run();
   }
@@ -182,7 +182,7 @@ final class Frr implements AutoCloseable {
    * Returns whether FRR has already refused this change, or the neighbor or BGP instance that it
    * belongs to. Trying the change again at once would not help.
    */
-  static boolean isSettled(Change change, List<Refusal> refusals) {
+  static boolean isRefused(Change change, List<Refusal> refusals) {
     return refusals.stream()
         .anyMatch(refusal -> refusal.covers(change) || change.part().isWithin(refusal.part()));
   }
@@ -210,7 +210,7 @@ final class Frr implements AutoCloseable {
       for (int round = 0; round < MAX_ROUNDS; round++) {
         ConfigDiff diff = applied.diff(desired);
         if (diff.all().stream()
-            .allMatch(change -> change.isNetwork() || isSettled(change, refusals))) {
+            .allMatch(change -> change.isNetwork() || isRefused(change, refusals))) {
           // Only "network" lines are left to send, so send them without reading the result. They
           // affect no other lines, and reading the configuration is slow if it has thousands of
           // them.
@@ -225,7 +225,7 @@ final class Frr implements AutoCloseable {
 
     private void refuseRemainingDifferences() {
       for (Change change : differences(desired)) {
-        if (!isSettled(change, refusals)) {
+        if (!isRefused(change, refusals)) {
           String verb = change.desired().isPresent() ? "lacks" : "keeps";
           String line = change.part().lines().stream().findFirst().orElse(change.part().key());
           refusals.add(
@@ -276,7 +276,7 @@ final class Frr implements AutoCloseable {
         // Let the next round retry all refused bgpextras lines. FRR may have rejected one only
         // because it contradicted the line that has just been removed.
         refusals.removeIf(refusal -> refusal.part().kind().isExtra());
-        applied.distrustUnshown();
+        applied.resendHiddenExtras();
         if (ExtraRemoval.hasChangedDefault(extra, applied.shown())) {
           configure(extra, List.of(extra.firstLine()));
           read();
@@ -353,7 +353,7 @@ final class Frr implements AutoCloseable {
       } else if (answer.isSuccess()) {
         applied.added(part);
       } else {
-        refusals.add(new Refusal(part, refusal(part, lines.get(first + i), answer.text())));
+        refusals.add(new Refusal(part, refusalMessage(part, lines.get(first + i), answer.text())));
       }
     }
     return refusals;
@@ -391,7 +391,7 @@ final class Frr implements AutoCloseable {
     if (refusal.isPresent() && old.isPresent() && !old.get().lines().isEmpty()) {
       boolean restored = create(old.get()).isEmpty();
       if (!restored && desired.kind().isExtra() && !applied.shown().has(old.get())) {
-        forget(desired);
+        recordRemoved(desired);
       }
     }
     return refusal;
@@ -409,17 +409,17 @@ final class Frr implements AutoCloseable {
     }
     Optional<Rejection> rejection = configure(part, part.lines());
     if (rejection.isEmpty()) {
-      confirm(part);
+      recordAdded(part);
     } else if (rejection.get().index() > part.path().size()) {
       // FRR accepted the first line but rejected a later one, so remove the incomplete block. If
       // the first line had failed, the removal command could delete something that is not Herald's.
       configure(part, part.removal());
-      forget(part);
+      recordRemoved(part);
     }
-    return rejection.map(rejected -> refusal(part, rejected.line(), rejected.reason()));
+    return rejection.map(rejected -> refusalMessage(part, rejected.line(), rejected.reason()));
   }
 
-  private void confirm(Part part) throws IOException {
+  private void recordAdded(Part part) throws IOException {
     if (OwnershipMarkers.header(part).isPresent()) {
       client(Daemon.BGPD).configure(OwnershipMarkers.lines(part));
     }
@@ -432,26 +432,26 @@ final class Frr implements AutoCloseable {
     boolean hasContext =
         part.path().isEmpty() || applied.shown().has(List.of(), part.path().get(0));
     if (part.removal().isEmpty() || !hasContext || !daemons.containsKey(part.kind().daemon)) {
-      forget(part);
+      recordRemoved(part);
       return;
     }
     for (String command : part.kind().isExtra() ? ExtraRemoval.attempts(part) : part.removal()) {
       if (configure(part, List.of(command)).isEmpty()) {
-        forget(part);
+        recordRemoved(part);
         return;
       }
     }
     // FRR rejected every removal command. Drop the ownership marker only if the line is gone
     // anyway. Otherwise the marker stays, so that Herald reports the line and tries again.
     if (part.kind().isExtra() && !applied.shown().has(part.path(), part.firstLine())) {
-      forget(part);
+      recordRemoved(part);
     }
   }
 
-  private void forget(Part part) throws IOException {
-    Optional<String> receipt = OwnershipMarkers.header(part);
-    if (receipt.isPresent()) {
-      client(Daemon.BGPD).configure(List.of("no " + receipt.get()));
+  private void recordRemoved(Part part) throws IOException {
+    Optional<String> marker = OwnershipMarkers.header(part);
+    if (marker.isPresent()) {
+      client(Daemon.BGPD).configure(List.of("no " + marker.get()));
     }
     applied.removed(part);
   }
@@ -469,7 +469,7 @@ final class Frr implements AutoCloseable {
    * Returns the message for a line that FRR has rejected with {@code answer}. Passwords are
    * redacted, because the message appears in logs and events.
    */
-  static String refusal(Part part, String line, String answer) {
+  static String refusalMessage(Part part, String line, String answer) {
     return "FRR refuses %s: %s"
         .formatted(quoted(part, line), SecretText.redact(answer.replaceAll("\\s+", " ")));
   }

@@ -121,7 +121,7 @@ public final class FrrRouter implements Router {
   private long lastConnectAttempt = System.nanoTime() - IDLE_INTERVAL.toNanos();
   private long polledAt;
   private long retryAt;
-  private Duration retry;
+  private Duration retryDelay;
   private List<Refusal> refused = List.of();
   private long driftCheckAt;
 
@@ -133,7 +133,7 @@ public final class FrrRouter implements Router {
     this.settings = settings;
     this.listener = listener;
     this.zebra = new Zebra(settings.sockets(), settings.answerTimeout());
-    this.retry = settings.retryInterval();
+    this.retryDelay = settings.retryInterval();
   }
 
   /**
@@ -187,7 +187,7 @@ public final class FrrRouter implements Router {
   private void work() {
     try {
       if (phase != Phase.WAITING_FOR_ROUTING) {
-        drive(latest);
+        reconcileAndPoll(latest);
       }
     } catch (IOException e) {
       if (e instanceof SocketTimeoutException) {
@@ -207,7 +207,7 @@ public final class FrrRouter implements Router {
     }
   }
 
-  private void drive(NodeRouting desired) throws IOException {
+  private void reconcileAndPoll(NodeRouting desired) throws IOException {
     long now = System.nanoTime();
     if (frr == null) {
       if (desired.peers().isEmpty() && now - lastConnectAttempt < IDLE_INTERVAL.toNanos()) {
@@ -242,9 +242,9 @@ public final class FrrRouter implements Router {
             && (phase == Phase.LEAVING || now - unverified.sentAt() >= VERIFY_DELAY.toNanos());
     boolean shouldRetry = !refused.isEmpty() && now - retryAt >= 0;
     if (!isApplied(desired) || shouldVerify || shouldRetry) {
-      retry = shouldRetry && !changed ? backOff(retry) : settings.retryInterval();
+      retryDelay = shouldRetry && !changed ? backOff(retryDelay) : settings.retryInterval();
       reconcile(frr, desired);
-      retryAt = System.nanoTime() + retry.toNanos();
+      retryAt = System.nanoTime() + retryDelay.toNanos();
     }
     if (now - polledAt >= settings.pollInterval().toNanos()) {
       polledAt = now;
@@ -256,8 +256,8 @@ public final class FrrRouter implements Router {
     return state instanceof Applied applied && desired.equals(applied.routing());
   }
 
-  private static Duration backOff(Duration retry) {
-    Duration twice = retry.multipliedBy(2);
+  private static Duration backOff(Duration delay) {
+    Duration twice = delay.multipliedBy(2);
     return twice.compareTo(MAX_BACKOFF) < 0 ? twice : MAX_BACKOFF;
   }
 
@@ -284,7 +284,7 @@ public final class FrrRouter implements Router {
   private Rendering render(NodeRouting desired, Frr frr) {
     return Rendering.of(
         desired,
-        frr.others(),
+        frr.foreignInstances(),
         settings.routerId().get(),
         settings.exclusive(),
         frr.hasFaultyPrefixIndex());
@@ -320,7 +320,7 @@ public final class FrrRouter implements Router {
     if (state instanceof Applied applied) {
       frr.read();
       if (frr.differences(render(applied.routing(), frr).parts()).stream()
-          .anyMatch(change -> !Frr.isSettled(change, refused))) {
+          .anyMatch(change -> !Frr.isRefused(change, refused))) {
         log.info("Herald's configuration in FRR was changed externally; reapplying it");
         state = new OutOfSync();
       }

@@ -34,7 +34,7 @@ final class InstanceParser {
 
   private static final Pattern NEIGHBOR = Pattern.compile("neighbor (\\S+) (.+)");
   private static final Pattern NETWORK =
-      Pattern.compile("network (\\S+) route-map (" + Markers.HERALD + "-\\d+)");
+      Pattern.compile("network (\\S+) route-map (" + FrrNames.HERALD + "-\\d+)");
 
   /**
    * Matches the lines that configure nothing: separators, and the lines that enter or leave an
@@ -43,7 +43,7 @@ final class InstanceParser {
   private static final Pattern STRUCTURE =
       Pattern.compile("|!|exit|address-family ipv[46] unicast|exit-address-family");
 
-  private static final String DESCRIPTION = "description " + Markers.HERALD + " ";
+  private static final String DESCRIPTION = "description " + FrrNames.HERALD + " ";
   private static final String BFD_PROFILE = "bfd profile ";
   private static final String ROUTER_ID = "bgp router-id ";
 
@@ -84,13 +84,13 @@ final class InstanceParser {
    * BGP instance, or is a BGP view. Neighbors whose keys are in the given set count as Herald's
    * even without Herald's description.
    */
-  static Optional<InstanceParser> read(String header, List<String> body, Set<String> made) {
+  static Optional<InstanceParser> read(String header, List<String> body, Set<String> appliedKeys) {
     if (!header.startsWith("router bgp ") || VIEW.matcher(header).matches()) {
       return Optional.empty();
     }
     Optional<InstanceParser> known = ofHeader(header);
     if (known.isPresent()) {
-      known.get().read(body, made);
+      known.get().read(body, appliedKeys);
       return known;
     }
     Matcher vrf = VRF.matcher(header);
@@ -117,10 +117,10 @@ final class InstanceParser {
   }
 
   String key() {
-    return Markers.instance(asn, vrf);
+    return FrrNames.instance(asn, vrf);
   }
 
-  private void read(List<String> body, Set<String> made) {
+  private void read(List<String> body, Set<String> appliedKeys) {
     if (asn == 0) {
       return;
     }
@@ -132,7 +132,7 @@ final class InstanceParser {
     for (String line : body) {
       Matcher neighbor = NEIGHBOR.matcher(line);
       Matcher network = NETWORK.matcher(line);
-      if (line.equals(Markers.INSTANCE)) {
+      if (line.equals(FrrNames.INSTANCE_MARKER)) {
         marked = true;
       } else if (neighbor.matches()) {
         String name = neighbor.group(1);
@@ -147,7 +147,7 @@ final class InstanceParser {
           passwords.put(name, setting.substring("password ".length()));
         } else if (setting.startsWith("interface")) {
           unnumbered.add(name);
-        } else if (setting.startsWith(BFD_PROFILE + Markers.HERALD + "-")) {
+        } else if (setting.startsWith(BFD_PROFILE + FrrNames.HERALD + "-")) {
           profiles.put(name, setting.substring(BFD_PROFILE.length()));
         }
       } else if (network.matches()) {
@@ -158,7 +158,7 @@ final class InstanceParser {
       }
     }
     neighbors.stream()
-        .filter(name -> made.contains(PeerRendering.key(key(), name)))
+        .filter(name -> appliedKeys.contains(PeerRendering.key(key(), name)))
         .forEach(name -> descriptions.putIfAbsent(name, PeerRendering.UNFINISHED));
     Map<String, Set<String>> settings = Map.copyOf(lines);
     lines.clear();
@@ -182,7 +182,7 @@ final class InstanceParser {
     own.retainAll(Rendering.INSTANCE_SETTINGS);
     lines.put(key(), own);
     neighbors.removeAll(descriptions.keySet());
-    neighbors.remove(Markers.HERALD);
+    neighbors.remove(FrrNames.HERALD);
     checksNetworks = !body.contains(Rendering.NO_IMPORT_CHECK);
   }
 

@@ -14,16 +14,16 @@ import java.util.Optional;
  * its session settings.
  */
 final class OwnershipMarkers {
-  private static final String EXTRA = "route-map " + Markers.HERALD + "-extra-";
+  private static final String EXTRA = "route-map " + FrrNames.HERALD + "-extra-";
 
   /**
    * The prefix of the ownership markers of {@code bgpextras} lines for bfdd. It differs from {@link
    * #EXTRA} for the sake of downgrades: earlier releases know only that prefix, and simply delete
    * other markers as unused route maps.
    */
-  private static final String EXTRA_BFD = "route-map " + Markers.HERALD + "-bfd-extra-";
+  private static final String EXTRA_BFD = "route-map " + FrrNames.HERALD + "-bfd-extra-";
 
-  private static final String SESSION = "route-map " + Markers.HERALD + "-session-";
+  private static final String SESSION = "route-map " + FrrNames.HERALD + "-session-";
   private static final String DESCRIPTION = "description ";
 
   private OwnershipMarkers() {}
@@ -42,7 +42,7 @@ final class OwnershipMarkers {
   }
 
   private static Optional<String> header(String prefix, String name) {
-    return Optional.of(prefix + Markers.checksum(name) + " deny 1");
+    return Optional.of(prefix + FrrNames.checksum(name) + " deny 1");
   }
 
   /**

@@ -63,7 +63,7 @@ final class PeerRendering {
    * setting that can change without resetting the session.
    */
   static List<Part> render(BgpPeer peer, ExtraConfiguration extra) {
-    String instance = Markers.instance(peer.myAsn(), peer.vrf());
+    String instance = FrrNames.instance(peer.myAsn(), peer.vrf());
     List<String> lines = lines(peer, extra);
     boolean unnumbered = peer.neighbor() instanceof Neighbor.Through;
     Part plain = part(instance, neighbor(peer), unnumbered, lines, "", "");
@@ -84,7 +84,7 @@ final class PeerRendering {
             List.of(instance), "neighbor " + Pattern.quote(neighbor(peer)) + " graceful-restart")) {
       extra.restartTime(instance).ifPresent(session::add);
     }
-    String checksum = Markers.checksum(String.join("\n", session));
+    String checksum = FrrNames.checksum(String.join("\n", session));
     List<Part> parts = new ArrayList<>();
     parts.add(part(instance, neighbor(peer), unnumbered, lines, checksum, password));
     parts.addAll(liveSettings(peer, instance, extra));
@@ -130,7 +130,7 @@ final class PeerRendering {
         };
     addUnless.accept("timers connect.*", setting(List.of(instance), prefix + connectTimer(peer)));
     for (IpFamily family : families(peer)) {
-      List<String> path = List.of(instance, Markers.addressFamily(family));
+      List<String> path = List.of(instance, FrrNames.addressFamily(family));
       if (acceptsRoutes(peer, family, extra)) {
         addUnless.accept(KEEP_RECEIVED, setting(path, prefix + KEEP_RECEIVED));
       }
@@ -138,18 +138,18 @@ final class PeerRendering {
           "route-map \\S+ in", setting(path, prefix + "route-map " + inbound(peer, extra) + " in"));
       addUnless.accept(
           "route-map \\S+ out",
-          setting(path, prefix + "route-map " + Markers.outbound(peer.name()) + " out"));
+          setting(path, prefix + "route-map " + FrrNames.outbound(peer.name()) + " out"));
     }
     peer.bfdProfile()
-        .map(profile -> bfd(instance, neighbor(peer), Markers.bfdProfile(profile)))
+        .map(profile -> bfd(instance, neighbor(peer), FrrNames.bfdProfile(profile)))
         .ifPresent(part -> addUnless.accept("bfd profile.*", part));
     return parts;
   }
 
   private static boolean acceptsRoutes(BgpPeer peer, IpFamily family, ExtraConfiguration extra) {
     List<String> path =
-        List.of(Markers.instance(peer.myAsn(), peer.vrf()), Markers.addressFamily(family));
-    return !inbound(peer, extra).equals(Markers.INBOUND)
+        List.of(FrrNames.instance(peer.myAsn(), peer.vrf()), FrrNames.addressFamily(family));
+    return !inbound(peer, extra).equals(FrrNames.INBOUND)
         || extra.overrides(
             path, "neighbor " + Pattern.quote(neighbor(peer)) + " route-map \\S+ in");
   }
@@ -190,12 +190,12 @@ final class PeerRendering {
     lines.add(prefix + "shutdown");
     settings(peer).forEach(setting -> lines.add(prefix + setting));
     for (IpFamily family : IpFamily.values()) {
-      lines.add(Markers.addressFamily(family));
+      lines.add(FrrNames.addressFamily(family));
       if (families(peer).contains(family)) {
         lines.add(prefix + "activate");
         lines.add(prefix + "send-community all");
         lines.add(prefix + "route-map " + inbound(peer, extra) + " in");
-        lines.add(prefix + "route-map " + Markers.outbound(peer.name()) + " out");
+        lines.add(prefix + "route-map " + FrrNames.outbound(peer.name()) + " out");
       } else {
         lines.add("no " + prefix + "activate");
       }
@@ -203,8 +203,8 @@ final class PeerRendering {
     }
     // Give the neighbor a temporary description right after its first line. If the speaker dies
     // midway, the next one then recognizes the incomplete neighbor as Herald's.
-    String description = prefix + "description " + Markers.HERALD + " ";
-    String identity = Markers.checksum(String.join("\n", lines)) + " " + peer.name();
+    String description = prefix + "description " + FrrNames.HERALD + " ";
+    String identity = FrrNames.checksum(String.join("\n", lines)) + " " + peer.name();
     lines.add(1, description + UNFINISHED);
     String password = password(peer);
     if (!password.isEmpty()) {
@@ -220,7 +220,7 @@ final class PeerRendering {
    * Those releases wrote no ownership marker for neighbors, so the checksum is the one in the
    * neighbor's description.
    */
-  static Part withoutReceipt(Part neighbor) {
+  static Part withoutMarker(Part neighbor) {
     String description = neighbor.lines().get(neighbor.lines().size() - 1);
     return neighbor.withChecksum(description.replaceFirst(".*? description \\S+ ", ""));
   }
@@ -260,7 +260,7 @@ final class PeerRendering {
    */
   private static String inbound(BgpPeer peer, ExtraConfiguration extra) {
     String name = neighbor(peer) + (peer.vrf().isEmpty() ? "" : "-" + peer.vrf()) + "-in";
-    return extra.definesRouteMap(name) ? name : Markers.INBOUND;
+    return extra.definesRouteMap(name) ? name : FrrNames.INBOUND;
   }
 
   private static List<String> settings(BgpPeer peer) {
@@ -293,7 +293,7 @@ final class PeerRendering {
         .ifPresent(
             profile -> {
               settings.add("bfd");
-              settings.add("bfd profile " + Markers.bfdProfile(profile));
+              settings.add("bfd profile " + FrrNames.bfdProfile(profile));
             });
     return settings;
   }

@@ -49,7 +49,7 @@ public final class PeerRules {
 
   private static BgpPeer withoutSecret(BgpPeer peer) {
     return peer.authentication().orElse(null) instanceof BgpPeer.Authentication.Secret secret
-        ? peer.withPassword(Markers.checksum(secret.name()))
+        ? peer.withPassword(FrrNames.checksum(secret.name()))
         : peer;
   }
 

@@ -88,13 +88,13 @@ record Rendering(
         .forEach(parts::add);
     RouteMaps routeMaps = new RouteMaps(peers, routing.routes());
     if (!peers.isEmpty()) {
-      parts.add(Part.policy("route-map " + Markers.INBOUND + " deny 1", List.of()));
+      parts.add(Part.policy("route-map " + FrrNames.INBOUND + " deny 1", List.of()));
     }
     peers.forEach(
         peer ->
             parts.add(
                 Part.policy(
-                    "route-map " + Markers.outbound(peer.name()) + " deny 65535", List.of())));
+                    "route-map " + FrrNames.outbound(peer.name()) + " deny 65535", List.of())));
     parts.addAll(routeMaps.policies);
     // Ignore bgpextras on a node without peers, where its lines would create an unwanted BGP
     // instance.
@@ -171,7 +171,8 @@ record Rendering(
         .flatMap(header -> InstanceParser.ofHeader(header).stream())
         .forEach(
             parser ->
-                byVrf.putIfAbsent(parser.vrf(), instance(List.of(parser.key(), Markers.INSTANCE))));
+                byVrf.putIfAbsent(
+                    parser.vrf(), instance(List.of(parser.key(), FrrNames.INSTANCE_MARKER))));
     byVrf.keySet().removeAll(others.keySet());
     peers.forEach(peer -> byVrf.remove(peer.vrf()));
     return List.copyOf(byVrf.values());
@@ -192,7 +193,7 @@ record Rendering(
    * overwrite an older version of the profile in FRR.
    */
   private static Part bfdProfile(BfdProfile profile) {
-    String header = "profile " + Markers.bfdProfile(profile.name());
+    String header = "profile " + FrrNames.bfdProfile(profile.name());
     List<String> lines =
         List.of(
             header,
@@ -229,7 +230,7 @@ record Rendering(
             peer.vrf(),
             vrf ->
                 instance(
-                    Markers.instance(peer.myAsn(), vrf),
+                    FrrNames.instance(peer.myAsn(), vrf),
                     peers.stream()
                         .filter(other -> other.vrf().equals(vrf))
                         .flatMap(other -> other.routerId().stream())
@@ -246,7 +247,7 @@ record Rendering(
     INSTANCE_SETTINGS.stream()
         .filter(setting -> exclusive || !FOR_ALL_NEIGHBORS.contains(setting))
         .forEach(lines::add);
-    lines.add(Markers.INSTANCE);
+    lines.add(FrrNames.INSTANCE_MARKER);
     lines.add(routerId.map(id -> "bgp router-id " + id).orElse("no bgp router-id"));
     return instance(lines);
   }

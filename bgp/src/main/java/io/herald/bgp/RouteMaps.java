@@ -90,7 +90,7 @@ final class RouteMaps {
   }
 
   /** The attributes of one prefix for each peer that receives it, by the peer's name. */
-  private record Treatment(SortedMap<String, Attributes> byPeer) {
+  private record AttributeSet(SortedMap<String, Attributes> byPeer) {
     /**
      * Returns the attributes as text, whose hash determines the route tag. Do not change the
      * format: an update of Herald would then rewrite every route in FRR.
@@ -119,9 +119,9 @@ final class RouteMaps {
     Part taggedWith(int number) {
       return Part.network(
           instance,
-          Markers.addressFamily(prefix.address().family()),
+          FrrNames.addressFamily(prefix.address().family()),
           prefix.toString(),
-          Markers.tagging(number));
+          FrrNames.tagging(number));
     }
   }
 
@@ -129,31 +129,33 @@ final class RouteMaps {
   final List<Part> networks = new ArrayList<>();
 
   RouteMaps(Collection<BgpPeer> peers, Collection<Route> routes) {
-    Map<Network, Treatment> treatments = treatments(peers, routes);
-    Map<Treatment, Integer> numbers = number(treatments.values());
-    numbers.forEach((treatment, number) -> policies.addAll(policies(number, treatment.byPeer())));
-    treatments.forEach(
-        (network, treatment) ->
-            networks.add(network.taggedWith(Objects.requireNonNull(numbers.get(treatment)))));
+    Map<Network, AttributeSet> attributeSets = attributeSets(peers, routes);
+    Map<AttributeSet, Integer> numbers = number(attributeSets.values());
+    numbers.forEach(
+        (attributeSet, number) -> policies.addAll(policies(number, attributeSet.byPeer())));
+    attributeSets.forEach(
+        (network, attributeSet) ->
+            networks.add(network.taggedWith(Objects.requireNonNull(numbers.get(attributeSet)))));
   }
 
-  private static Map<Network, Treatment> treatments(
+  private static Map<Network, AttributeSet> attributeSets(
       Collection<BgpPeer> peers, Collection<Route> routes) {
-    Map<Network, Treatment> treatments = new TreeMap<>(Network.ORDER);
+    Map<Network, AttributeSet> attributeSets = new TreeMap<>(Network.ORDER);
     for (BgpPeer peer : peers) {
-      String instance = Markers.instance(peer.myAsn(), peer.vrf());
+      String instance = FrrNames.instance(peer.myAsn(), peer.vrf());
       for (Route route : routes) {
         if (route.peers().contains(peer.name())
             && PeerRendering.families(peer).contains(route.prefix().address().family())) {
-          treatments
+          attributeSets
               .computeIfAbsent(
-                  new Network(instance, route.prefix()), unused -> new Treatment(new TreeMap<>()))
+                  new Network(instance, route.prefix()),
+                  unused -> new AttributeSet(new TreeMap<>()))
               .byPeer()
               .merge(peer.name(), attributes(route, peer), Attributes::merge);
         }
       }
     }
-    return treatments;
+    return attributeSets;
   }
 
   private static Attributes attributes(Route route, BgpPeer peer) {
@@ -167,18 +169,20 @@ final class RouteMaps {
    * entries and its tag. The number is a hash of the attributes, or the next free one after a
    * collision, so a restarted speaker arrives at the same numbers.
    */
-  private static Map<Treatment, Integer> number(Collection<Treatment> treatments) {
-    Map<String, Treatment> byFingerprint = new TreeMap<>();
-    treatments.stream().distinct().forEach(one -> byFingerprint.put(one.fingerprint(), one));
-    Map<Treatment, Integer> numbers = new LinkedHashMap<>();
+  private static Map<AttributeSet, Integer> number(Collection<AttributeSet> attributeSets) {
+    Map<String, AttributeSet> byFingerprint = new TreeMap<>();
+    attributeSets.stream()
+        .distinct()
+        .forEach(attributeSet -> byFingerprint.put(attributeSet.fingerprint(), attributeSet));
+    Map<AttributeSet, Integer> numbers = new LinkedHashMap<>();
     Set<Integer> taken = new HashSet<>();
     byFingerprint.forEach(
-        (fingerprint, treatment) -> {
-          int number = (int) (Markers.crc(fingerprint) % MAX_NUMBER) + 1;
+        (fingerprint, attributeSet) -> {
+          int number = (int) (FrrNames.crc(fingerprint) % MAX_NUMBER) + 1;
           while (!taken.add(number)) {
             number = number % MAX_NUMBER + 1;
           }
-          numbers.put(treatment, number);
+          numbers.put(attributeSet, number);
         });
     return numbers;
   }
@@ -190,13 +194,13 @@ final class RouteMaps {
           List<String> body = new ArrayList<>(List.of("match tag " + (TAG_BASE + number)));
           body.addAll(attributes.lines());
           policies.add(
-              Part.policy("route-map " + Markers.outbound(peer) + " permit " + number, body));
+              Part.policy("route-map " + FrrNames.outbound(peer) + " permit " + number, body));
         });
     // Create the route map that sets the tag last, so that the neighbors' entries that match the
     // tag already exist.
     policies.add(
         Part.policy(
-            "route-map " + Markers.tagging(number) + " permit 1",
+            "route-map " + FrrNames.tagging(number) + " permit 1",
             List.of("set tag " + (TAG_BASE + number))));
     return policies;
   }

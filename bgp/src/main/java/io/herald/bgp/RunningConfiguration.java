@@ -17,13 +17,13 @@ import java.util.stream.Stream;
 final class RunningConfiguration {
 
   private static final Pattern POLICY =
-      Pattern.compile("route-map " + Markers.HERALD + "-\\S+ (?:permit|deny) \\d+");
-  private static final Pattern PROFILE = Pattern.compile("profile " + Markers.HERALD + "-\\S+");
+      Pattern.compile("route-map " + FrrNames.HERALD + "-\\S+ (?:permit|deny) \\d+");
+  private static final Pattern PROFILE = Pattern.compile("profile " + FrrNames.HERALD + "-\\S+");
 
   final List<Part> parts = new ArrayList<>();
 
   /** The BGP instances that Herald does not own, by VRF. */
-  final Map<String, ForeignInstance> others = new HashMap<>();
+  final Map<String, ForeignInstance> foreignInstances = new HashMap<>();
 
   /**
    * The lines that FRR shows for Herald's route maps, BGP instances and neighbors, by {@link
@@ -35,7 +35,7 @@ final class RunningConfiguration {
 
   private final List<InstanceParser> instances = new ArrayList<>();
 
-  private final Set<String> made;
+  private final Set<String> appliedKeys;
 
   /**
    * Parses the output of {@code show running-config} from bgpd and bfdd.
@@ -45,9 +45,9 @@ final class RunningConfiguration {
    * description. This is needed because a reload of FRR removes lines one by one, and can remove
    * the description of a neighbor that Herald is recreating at that moment.
    */
-  RunningConfiguration(String text, Set<String> made, boolean exclusive) {
+  RunningConfiguration(String text, Set<String> appliedKeys, boolean exclusive) {
     shown = ConfigLines.parse(text);
-    this.made = Set.copyOf(made);
+    this.appliedKeys = Set.copyOf(appliedKeys);
     List<String> block = new ArrayList<>();
     for (String line : text.lines().toList()) {
       // An indented line continues the current block. So does "!", because FRR does not indent some
@@ -73,10 +73,10 @@ final class RunningConfiguration {
             .map(Part::firstLine)
             .collect(Collectors.toSet());
     Optional<ForeignInstance> other = instance.asForeign(extras, exclusive);
-    instance.parts.forEach(part -> parts.add(takeReceipt(part)));
+    instance.parts.forEach(part -> parts.add(takeMarker(part)));
     lines.putAll(instance.lines);
     if (other.isPresent()) {
-      others.put(other.get().vrf(), other.get());
+      foreignInstances.put(other.get().vrf(), other.get());
     } else {
       parts.add(Part.unknown(Part.Kind.INSTANCE, key, List.of()));
     }
@@ -87,7 +87,7 @@ final class RunningConfiguration {
    * route map out of {@link #parts}. The markers of missing or unfinished neighbors stay in that
    * list, so they are removed as unused route maps. Anything but a neighbor is returned unchanged.
    */
-  private Part takeReceipt(Part part) {
+  private Part takeMarker(Part part) {
     Optional<String> header = OwnershipMarkers.header(part);
     if (header.isEmpty() || part.checksum().equals(PeerRendering.UNFINISHED)) {
       return part;
@@ -101,10 +101,10 @@ final class RunningConfiguration {
   private void read(List<String> block) {
     String header = block.get(0);
     List<String> body = block.subList(1, block.size()).stream().map(String::strip).toList();
-    InstanceParser.read(header, body, made).ifPresent(instances::add);
-    Optional<String> receipt = OwnershipMarkers.text(body);
-    if (OwnershipMarkers.isForExtra(header) && receipt.isPresent()) {
-      Part extra = ExtraConfiguration.fromDescription(receipt.get());
+    InstanceParser.read(header, body, appliedKeys).ifPresent(instances::add);
+    Optional<String> marker = OwnershipMarkers.text(body);
+    if (OwnershipMarkers.isForExtra(header) && marker.isPresent()) {
+      Part extra = ExtraConfiguration.fromDescription(marker.get());
       parts.add(
           extra.withLines(
               Stream.concat(extra.lines().stream(), shown.body(extra).stream()).toList()));

@@ -67,7 +67,7 @@ public final class SessionResets {
   }
 
   private static Set<String> session(BgpPeer peer, Rendering rendering) {
-    String instance = Markers.instance(peer.myAsn(), peer.vrf());
+    String instance = FrrNames.instance(peer.myAsn(), peer.vrf());
     String key = PeerRendering.key(instance, PeerRendering.neighbor(peer));
     Set<String> settings = new HashSet<>(ConfigLines.of(rendering.parts()).in(List.of(instance)));
     settings.removeIf(FOR_ALL_SESSIONS.asMatchPredicate().negate());

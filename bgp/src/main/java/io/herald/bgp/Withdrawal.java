@@ -64,10 +64,10 @@ final class Withdrawal {
         return;
       }
       pause(POLL_INTERVAL);
-      JsonObject now = sessions();
+      JsonObject current = sessions();
       waiting.removeIf(
           neighbor -> {
-            JsonObject session = session(now, neighbor);
+            JsonObject session = session(current, neighbor);
             return !session.has("messageStats")
                 || !Sessions.isEstablished(session)
                 || (prefixes(session) == 0 && updates(session) > updatesBefore.get(neighbor.key()));
@@ -87,7 +87,7 @@ final class Withdrawal {
         bgpd.ask("address-family " + family + " unicast");
         // Set the route map and ignore the answer. FRR rejects the command for an address family
         // that the session does not carry, which is harmless.
-        bgpd.ask("neighbor " + place.group(2) + " route-map " + Markers.INBOUND + " out");
+        bgpd.ask("neighbor " + place.group(2) + " route-map " + FrrNames.INBOUND + " out");
         bgpd.ask("exit-address-family");
       }
     }

@@ -186,7 +186,7 @@ class EditsIT {
                       List.of(),
                       routes,
                       filter + (first % 4 < 2 ? "" : "ip prefix-list all seq 9 deny any")));
-              return rack.heard.isEstablished("tor");
+              return rack.recorder.isEstablished("tor");
             });
 
     apply("");
@@ -223,7 +223,7 @@ class EditsIT {
 
     eventually(
         () ->
-            assertThat(rack.heard.problem() + rack.heard.extras)
+            assertThat(rack.recorder.problem() + rack.recorder.extras)
                 .containsPattern("FRR lacks \"(no )?neighbor 10.7.0.2"));
   }
 
@@ -235,7 +235,8 @@ class EditsIT {
     apply(STANDBY.replace("set metric 50", "set metrik 60"));
 
     eventually(
-        () -> assertThat(rack.heard.extras).singleElement().asString().contains("set metrik 60"));
+        () ->
+            assertThat(rack.recorder.extras).singleElement().asString().contains("set metrik 60"));
     eventually(() -> assertThat(route()).contains("BGP.med: 50"));
   }
 

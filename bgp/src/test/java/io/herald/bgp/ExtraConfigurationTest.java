@@ -98,7 +98,7 @@ class ExtraConfigurationTest {
       assertThat(part.lines())
           .allSatisfy(
               each ->
-                  assertThat(Frr.refusal(part, each, "% Unknown command: " + each))
+                  assertThat(Frr.refusalMessage(part, each, "% Unknown command: " + each))
                       .startsWith("FRR refuses")
                       .doesNotContain("hunter2"));
     }

@@ -82,8 +82,8 @@ class FarRoutersIT {
           "neighbor 10.5.0.1 remote-as 64512",
           "neighbor 10.5.0.1 timers connect 1");
       RealFrr frr = new RealFrr(node, folder.resolve("node"));
-      Recorder heard = new Recorder();
-      try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), heard)) {
+      Recorder recorder = new Recorder();
+      try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), recorder)) {
         herald.apply(
             new NodeRouting(
                 List.of(internal("reflector", "10.99.0.1"), internal("reflector6", "fd99::1")),
@@ -93,7 +93,7 @@ class FarRoutersIT {
         awaitRoute(reflector, "ipv4", PREFIX, "10.1.0.1");
         awaitRoute(reflector, "ipv6", PREFIX6, "fd01::1");
         awaitRoute(third, "ipv4", PREFIX, "10.1.0.1");
-        assertThat(heard.problem()).isEmpty();
+        assertThat(recorder.problem()).isEmpty();
       }
     }
   }

@@ -123,7 +123,7 @@ class FrrRouterIT {
   private static Namespace lan;
   private static RealFrr frr;
   private static Bird bird;
-  private static final Recorder heard = new Recorder();
+  private static final Recorder recorder = new Recorder();
   private static Router router;
 
   @BeforeAll
@@ -155,7 +155,7 @@ class FrrRouterIT {
     node.ip("-6 route add default via fd07::2");
     bird = new Bird(lan, folder.resolve("bird"), BIRD_PROTOCOLS + flood());
     frr = new RealFrr(node, folder.resolve("frr"));
-    router = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), heard);
+    router = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), recorder);
     router.apply(routing(List.of()));
     awaitSessions();
   }
@@ -198,11 +198,17 @@ class FrrRouterIT {
         .untilAsserted(
             () ->
                 assertThat(
-                        heard.now().values().stream()
+                        recorder.sessionsByPeer().values().stream()
                             .filter(Session::established)
                             .map(Session::peer)
                             .collect(Collectors.toSet()))
-                    .as(() -> heard.now() + "\n" + heard.problem() + "\n" + frr.configuration())
+                    .as(
+                        () ->
+                            recorder.sessionsByPeer()
+                                + "\n"
+                                + recorder.problem()
+                                + "\n"
+                                + frr.configuration())
                     .isEqualTo(REACHABLE));
   }
 
@@ -236,19 +242,19 @@ class FrrRouterIT {
   @Test
   @Tag("gate")
   void sessions_ofEveryKind_areSeenWithTheirReasons() {
-    assertThat(heard.problem()).isEmpty();
+    assertThat(recorder.problem()).isEmpty();
     await()
         .atMost(Duration.ofSeconds(10))
-        .until(() -> heard.now().get("watched").bfd().equals(Optional.of(true)));
-    assertThat(heard.now().get("external").bfd()).isEmpty();
+        .until(() -> recorder.sessionsByPeer().get("watched").bfd().equals(Optional.of(true)));
+    assertThat(recorder.sessionsByPeer().get("external").bfd()).isEmpty();
     await()
         .atMost(Duration.ofSeconds(10))
         .untilAsserted(
             () ->
-                assertThat(heard.now().get("stranger").lastReset())
+                assertThat(recorder.sessionsByPeer().get("stranger").lastReset())
                     .as(() -> frr.ask("bgpd", "show bgp neighbors 10.7.0.5 json"))
                     .contains("OPEN Message Error/Bad Peer AS"));
-    assertThat(heard.now().get("liar").established()).isFalse();
+    assertThat(recorder.sessionsByPeer().get("liar").established()).isFalse();
   }
 
   /**
@@ -268,7 +274,7 @@ class FrrRouterIT {
     lan.ip("addr add 10.7.0.7/24 dev e0");
     Path script = Path.of("src/test/resources/garbage.pl").toAbsolutePath();
     lan.start(folder.resolve("garbage.log"), "perl " + script + " 10.7.0.7");
-    int said = heard.sessions.size();
+    int said = recorder.sessions.size();
     List<BgpPeer> peers = new ArrayList<>(PEERS);
     peers.add(
         Peers.at("garbage", "10.7.0.7")
@@ -285,13 +291,13 @@ class FrrRouterIT {
         .atMost(Duration.ofSeconds(20))
         .untilAsserted(
             () ->
-                assertThat(heard.now())
+                assertThat(recorder.sessionsByPeer())
                     .extractingByKey("garbage")
                     .extracting(Session::lastReset)
                     .asString()
                     .contains("UPDATE Message Error"));
-    assertThat(heard.now().get("absent").established()).isFalse();
-    assertThat(heard.sessions.subList(said, heard.sessions.size()))
+    assertThat(recorder.sessionsByPeer().get("absent").established()).isFalse();
+    assertThat(recorder.sessions.subList(said, recorder.sessions.size()))
         .allSatisfy(
             sessions ->
                 assertThat(sessions)
@@ -326,13 +332,13 @@ class FrrRouterIT {
     assertThat(bird.route("2001:db8::1/128", "external")).isEmpty();
     await()
         .atMost(Duration.ofSeconds(5))
-        .until(() -> heard.now().get("dual").announcedPrefixes() == 3);
+        .until(() -> recorder.sessionsByPeer().get("dual").announcedPrefixes() == 3);
   }
 
   @Test
   void changes_arriveQuickly_andResetNoSession() {
     String before = begun();
-    int said = heard.sessions.size();
+    int said = recorder.sessions.size();
     for (int i = 0; i < 200; i++) {
       String communities = i % 4 < 2 ? "65000:1" : "65000:2 large:65000:3:" + i % 3;
       router.apply(
@@ -354,7 +360,7 @@ class FrrRouterIT {
     System.out.println("one route comes and another goes in " + taken.toMillis() + " ms");
     assertThat(taken).isLessThan(Duration.ofSeconds(1));
     assertThat(begun()).isEqualTo(before);
-    assertThat(heard.sessions.subList(said, heard.sessions.size()))
+    assertThat(recorder.sessions.subList(said, recorder.sessions.size()))
         .allSatisfy(
             sessions ->
                 assertThat(sessions).filteredOn(Session::established).hasSameSizeAs(REACHABLE));
@@ -405,7 +411,7 @@ class FrrRouterIT {
     String before = begun();
     assertThat(bird.route("192.0.2.20/32", "external")).isNotEmpty();
 
-    router = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), heard);
+    router = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), recorder);
     router.apply(routing(List.of(route("192.0.2.21/32", 0, "", REACHABLE))));
     awaitRoute("192.0.2.21/32", "external", true);
     awaitRoute("192.0.2.20/32", "external", false);
@@ -463,12 +469,12 @@ class FrrRouterIT {
     frr.crash("bfdd");
     router.apply(routing(List.of(route("192.0.2.60/32", 0, "", REACHABLE))));
     awaitRoute("192.0.2.60/32", "external", true);
-    await().atMost(Duration.ofSeconds(5)).until(() -> heard.problem().contains("bfdd"));
+    await().atMost(Duration.ofSeconds(5)).until(() -> recorder.problem().contains("bfdd"));
     frr.start("bfdd");
     await()
         .atMost(Duration.ofSeconds(15))
         .until(() -> frr.ask("bfdd", "show running-config").contains("profile herald-fast"));
-    await().atMost(Duration.ofSeconds(5)).until(() -> heard.problem().isEmpty());
+    await().atMost(Duration.ofSeconds(5)).until(() -> recorder.problem().isEmpty());
   }
 
   /** FRR shows route maps in the order in which they were created. */
@@ -545,23 +551,23 @@ class FrrRouterIT {
              neighbor 10.7.0.2 maximum-prefix-out 5000
             """));
     awaitRoute("192.0.2.40/32", "external", true);
-    await().atMost(Duration.ofSeconds(5)).until(() -> !heard.extras.isEmpty());
-    assertThat(heard.extras)
+    await().atMost(Duration.ofSeconds(5)).until(() -> !recorder.extras.isEmpty());
+    assertThat(recorder.extras)
         .singleElement()
         .asString()
         .contains("FRR refuses \"no such thing password (left out)\" in \"router bgp 64512\"")
         .doesNotContain("secret");
-    assertThat(heard.problem()).isEmpty();
+    assertThat(recorder.problem()).isEmpty();
     assertThat(frr.configuration()).contains("neighbor 10.7.0.2 maximum-prefix-out 5000");
     assertThat(begun()).isEqualTo(before);
     // The line is retried, and is still refused.
     await()
         .during(Duration.ofSeconds(6))
         .atMost(Duration.ofSeconds(7))
-        .until(() -> !heard.extras.isEmpty());
+        .until(() -> !recorder.extras.isEmpty());
 
     router.apply(routing(List.of()));
-    await().atMost(Duration.ofSeconds(5)).until(() -> heard.extras.isEmpty());
+    await().atMost(Duration.ofSeconds(5)).until(() -> recorder.extras.isEmpty());
   }
 
   @Test

@@ -46,32 +46,32 @@ class FrrRouterTest {
 
   @Test
   void missingFrr_isAProblem_onlyForANodeWithPeers() {
-    Recorder heard = new Recorder();
-    try (Router router = FrrRouter.start(settings(), heard)) {
+    Recorder recorder = new Recorder();
+    try (Router router = FrrRouter.start(settings(), recorder)) {
       router.apply(NodeRouting.NONE);
       router.apply(ROUTING);
-      await().until(() -> !heard.problem().isEmpty());
-      assertThat(heard.problem()).contains("FRR does not answer in " + folder);
+      await().until(() -> !recorder.problem().isEmpty());
+      assertThat(recorder.problem()).contains("FRR does not answer in " + folder);
       router.apply(NodeRouting.NONE);
-      await().until(() -> heard.problem().isEmpty());
-      assertThat(heard.problems).hasSize(2);
+      await().until(() -> recorder.problem().isEmpty());
+      assertThat(recorder.problems).hasSize(2);
     }
   }
 
   @Test
   void silentFrr_blocksNoCaller() throws IOException {
-    Recorder heard = new Recorder();
+    Recorder recorder = new Recorder();
     try (ServerSocketChannel daemon = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       daemon.bind(UnixDomainSocketAddress.of(folder.resolve("bgpd.vty")));
-      Router router = FrrRouter.start(settings(), heard);
+      Router router = FrrRouter.start(settings(), recorder);
       long begin = System.nanoTime();
       for (int i = 0; i < 10_000; i++) {
         router.apply(ROUTING);
       }
       // If each call waited for FRR's timeout, they would take half an hour.
       assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(TIMEOUT);
-      await().until(() -> !heard.problem().isEmpty());
-      assertThat(heard.problem()).contains("has not answered for 200 ms");
+      await().until(() -> !recorder.problem().isEmpty());
+      assertThat(recorder.problem()).contains("has not answered for 200 ms");
       begin = System.nanoTime();
       router.close();
       assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(TIMEOUT);
@@ -85,13 +85,13 @@ class FrrRouterTest {
   @Test
   void frrThatDropsPipelinedCommands_getsCommandsOneByOne() throws IOException {
     List<String> commands = new CopyOnWriteArrayList<>();
-    Recorder heard = new Recorder();
+    Recorder recorder = new Recorder();
     try (ServerSocketChannel daemon = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       daemon.bind(UnixDomainSocketAddress.of(folder.resolve("bgpd.vty")));
       Thread thread = new Thread(() -> answerFirstCommands(daemon, commands));
       thread.setDaemon(true);
       thread.start();
-      try (Router router = FrrRouter.start(settings(true), heard)) {
+      try (Router router = FrrRouter.start(settings(true), recorder)) {
         router.apply(ROUTING);
         await().until(() -> commands.stream().anyMatch(command -> command.startsWith("network ")));
       }
@@ -115,7 +115,7 @@ class FrrRouterTest {
 
   @Test
   void listenerThatFails_doesNotStopTheRouter() {
-    Recorder heard = new Recorder();
+    Recorder recorder = new Recorder();
     RouterListener failing =
         new RouterListener() {
           @Override
@@ -125,7 +125,7 @@ class FrrRouterTest {
 
           @Override
           public void problem(String cause) {
-            heard.problem(cause);
+            recorder.problem(cause);
             throw new IllegalStateException("on purpose");
           }
 
@@ -134,9 +134,9 @@ class FrrRouterTest {
         };
     try (Router router = FrrRouter.start(settings(), failing)) {
       router.apply(ROUTING);
-      await().until(() -> heard.problems.size() == 1);
+      await().until(() -> recorder.problems.size() == 1);
       router.apply(NodeRouting.NONE);
-      await().until(() -> heard.problems.size() == 2);
+      await().until(() -> recorder.problems.size() == 2);
     }
   }
 }

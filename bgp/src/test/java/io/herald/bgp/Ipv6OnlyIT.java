@@ -57,8 +57,8 @@ class Ipv6OnlyIT {
               usual.answerTimeout(),
               usual.retryInterval(),
               () -> Optional.of(RouterId.of("node")));
-      Recorder heard = new Recorder();
-      try (Router router = FrrRouter.start(settings, heard)) {
+      Recorder recorder = new Recorder();
+      try (Router router = FrrRouter.start(settings, recorder)) {
         router.apply(
             new NodeRouting(
                 List.of(
@@ -74,7 +74,11 @@ class Ipv6OnlyIT {
             .untilAsserted(
                 () ->
                     assertThat(bird.route(PREFIX, "six"))
-                        .as(() -> heard.now() + "\n" + bird.ask("show protocols all p_six"))
+                        .as(
+                            () ->
+                                recorder.sessionsByPeer()
+                                    + "\n"
+                                    + bird.ask("show protocols all p_six"))
                         .isNotEmpty());
 
         frr.silence("bgpd");

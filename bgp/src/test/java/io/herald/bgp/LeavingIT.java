@@ -35,7 +35,7 @@ class LeavingIT {
   private Namespace lan;
   private RealFrr router;
   private RealFrr frr;
-  private final Recorder heard = new Recorder();
+  private final Recorder recorder = new Recorder();
 
   @BeforeEach
   void start() {
@@ -69,14 +69,14 @@ class LeavingIT {
 
   @Test
   void node_removedFromItsPeer_isDroppedImmediately_despiteGracefulRestart() {
-    try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), heard)) {
+    try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), recorder)) {
       for (List<BgpPeer> left : List.of(List.of(OTHER), List.<BgpPeer>of())) {
         herald.apply(routing(List.of(TOR, OTHER)));
         awaitSession();
 
         herald.apply(routing(left));
         awaitRoute(false, Duration.ofSeconds(4));
-        assertThat(heard.problem()).isEmpty();
+        assertThat(recorder.problem()).isEmpty();
       }
     }
   }
@@ -84,7 +84,7 @@ class LeavingIT {
   /** Connections through the node last only if its route does. */
   @Test
   void pod_thatIsReplaced_leavesItsRouteInPlace() throws Exception {
-    try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), heard)) {
+    try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), recorder)) {
       herald.apply(routing(List.of(TOR, OTHER)));
       awaitSession();
     }
@@ -118,7 +118,7 @@ class LeavingIT {
     router.ask("bgpd", "configure terminal", "router bgp 65001", "neighbor 10.7.0.1 bfd");
     NodeRouting plain = routing(List.of(TOR));
     BgpPeer watched = TOR.withBfdProfile(Optional.of("calm"));
-    try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), heard)) {
+    try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), recorder)) {
       herald.apply(
           new NodeRouting(
               List.of(watched), List.of(RoutingCases.profile("calm")), plain.routes(), ""));
@@ -144,7 +144,7 @@ class LeavingIT {
         "network 172.16.2.0/24");
     String extras =
         "ip prefix-list offices seq 5 permit %s\nroute-map 10.7.0.2-in permit 20\n match ip address prefix-list offices\n";
-    try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), heard)) {
+    try (Router herald = FrrRouter.start(FrrSettings.of(frr.sockets, "node", true), recorder)) {
       for (String prefix : List.of("172.16.1.0/24", "172.16.2.0/24")) {
         herald.apply(
             new NodeRouting(
@@ -166,7 +166,7 @@ class LeavingIT {
   private void awaitSession() {
     awaitRoute(true, Duration.ofSeconds(20));
     // The neighbor's restart capability takes effect shortly after the first routes.
-    await().during(Duration.ofSeconds(1)).until(() -> heard.isEstablished("tor"));
+    await().during(Duration.ofSeconds(1)).until(() -> recorder.isEstablished("tor"));
   }
 
   private static NodeRouting routing(List<BgpPeer> peers) {

@@ -192,8 +192,8 @@ class OwnFrrIT {
     kernel = node.start(changes, "ip monitor route");
     String begun = begun();
 
-    Recorder heard = new Recorder();
-    try (Router herald = FrrRouter.start(FrrSettings.of(sockets, "node", false), heard)) {
+    Recorder recorder = new Recorder();
+    try (Router herald = FrrRouter.start(FrrSettings.of(sockets, "node", false), recorder)) {
       herald.apply(ROUTING);
       awaitRoutes(THEIRS, HERALDS);
       assertThat(configuration()).containsAll(before);
@@ -205,7 +205,7 @@ class OwnFrrIT {
           .untilAsserted(
               () -> {
                 assertThat(configuration()).containsAll(before);
-                assertThat(heard.isEstablished("tor"))
+                assertThat(recorder.isEstablished("tor"))
                     .as(() -> vtysh("show bgp neighbors 10.7.0.3"))
                     .isTrue();
               });
@@ -233,8 +233,8 @@ class OwnFrrIT {
     init("start");
     awaitRoutes(THEIRS);
     String before = ofBgpd();
-    Recorder heard = new Recorder();
-    try (Router herald = FrrRouter.start(FrrSettings.of(sockets, "node", false), heard)) {
+    Recorder recorder = new Recorder();
+    try (Router herald = FrrRouter.start(FrrSettings.of(sockets, "node", false), recorder)) {
       herald.apply(ROUTING);
       awaitRoutes(THEIRS, HERALDS);
       run("write.log", "vtysh -c write");
@@ -269,8 +269,8 @@ class OwnFrrIT {
   void frrThatLoadsItsFilesLate_getsTheirConfiguration() throws Exception {
     Files.writeString(files.resolve("daemons"), DAEMONS + "VTYSH=\"sleep 9 && /usr/bin/vtysh\"\n");
     Files.writeString(files.resolve("frr.conf"), CONFIGURATION.replace("64512", "64999"));
-    Recorder heard = new Recorder();
-    try (Router herald = FrrRouter.start(FrrSettings.of(sockets, "node", false), heard)) {
+    Recorder recorder = new Recorder();
+    try (Router herald = FrrRouter.start(FrrSettings.of(sockets, "node", false), recorder)) {
       herald.apply(ROUTING);
       init("start");
       await()
@@ -281,7 +281,7 @@ class OwnFrrIT {
                       .contains("router bgp 64999", " neighbor 10.7.0.2 remote-as 65001"));
       await()
           .atMost(Duration.ofSeconds(10))
-          .until(() -> heard.problem().contains("the FRR that runs on this node has AS 64999"));
+          .until(() -> recorder.problem().contains("the FRR that runs on this node has AS 64999"));
     }
   }
 

@@ -36,7 +36,7 @@ final class Rack implements AutoCloseable {
   final Namespace lan;
   final RealFrr frr;
   final Bird bird;
-  Recorder heard = new Recorder();
+  Recorder recorder = new Recorder();
   private final boolean exclusive;
   private Router speaker;
   private int edits;
@@ -61,8 +61,8 @@ final class Rack implements AutoCloseable {
   }
 
   private void startSpeaker() {
-    heard = new Recorder();
-    speaker = FrrRouter.start(FrrSettings.of(frr.sockets, "node", exclusive), heard);
+    recorder = new Recorder();
+    speaker = FrrRouter.start(FrrSettings.of(frr.sockets, "node", exclusive), recorder);
   }
 
   void restartSpeaker() {

@@ -95,7 +95,8 @@ class RandomEditsIT {
               || (peer.name().startsWith("six") && peer.myAsn() == 64512);
       assertThat(
               List.of(
-                  edited.heard.isEstablished(peer.name()), fresh.heard.isEstablished(peer.name())))
+                  edited.recorder.isEstablished(peer.name()),
+                  fresh.recorder.isEstablished(peer.name())))
           .as(peer.name())
           .containsOnly(accepted);
     }
@@ -103,8 +104,8 @@ class RandomEditsIT {
         .as("the router's routes")
         .isEmpty();
     assertThat(edited.accepted()).as("the node's routes").isEqualTo(fresh.accepted());
-    assertThat(edited.heard.problem()).isEmpty();
-    assertThat(difference(edited.heard.extras, fresh.heard.extras)).as("refusals").isEmpty();
+    assertThat(edited.recorder.problem()).isEmpty();
+    assertThat(difference(edited.recorder.extras, fresh.recorder.extras)).as("refusals").isEmpty();
   }
 
   private static List<String> difference(Collection<String> actual, Collection<String> expected) {

@@ -109,7 +109,7 @@ class RealFrrIT {
   void everyCase_afterEveryOther_leavesNothingOfThePreviousCase() throws IOException {
     try (Frr frr = connect()) {
       for (NodeRouting routing : RoutingCases.ALL.values()) {
-        List<Part> parts = Rendering.of(routing, frr.others(), Optional.empty()).parts();
+        List<Part> parts = Rendering.of(routing, frr.foreignInstances(), Optional.empty()).parts();
         assertThat(frr.apply(parts)).isEmpty();
         assertThat(frr.apply(parts)).isEmpty();
       }
@@ -127,7 +127,8 @@ class RealFrrIT {
                 List.of(RoutingCases.route("192.0.2.1/32", 0, "", "tor")),
                 "router bgp " + asn + "\n neighbor 10.0.0.1 ttl-security hops 1\n");
         frr.read();
-        assertThat(frr.apply(Rendering.of(routing, frr.others(), Optional.empty()).parts()))
+        assertThat(
+                frr.apply(Rendering.of(routing, frr.foreignInstances(), Optional.empty()).parts()))
             .isEmpty();
         assertThat(configuration())
             .containsOnlyOnce("router bgp " + asn + "\n")
@@ -143,13 +144,13 @@ class RealFrrIT {
         Rendering.of(RoutingCases.ALL.get("plain"), Map.of(), Optional.empty()).parts();
     Part neighbor =
         parts.stream().filter(part -> part.kind() == Part.Kind.NEIGHBOR).findFirst().orElseThrow();
-    real.ask("bgpd", "configure terminal", "router bgp 64512", Markers.INSTANCE);
+    real.ask("bgpd", "configure terminal", "router bgp 64512", FrrNames.INSTANCE_MARKER);
     List<String> begun = new ArrayList<>(List.of("configure terminal", "router bgp 64512"));
     begun.addAll(neighbor.lines().subList(0, 5));
     real.ask("bgpd", begun.toArray(String[]::new));
     assertThat(configuration()).contains("neighbor 10.0.0.1 shutdown");
     try (Frr frr = connect()) {
-      assertThat(frr.others()).isEmpty();
+      assertThat(frr.foreignInstances()).isEmpty();
       assertThat(frr.apply(parts)).isEmpty();
     }
     assertThat(configuration()).doesNotContain("shutdown").contains("neighbor 10.0.0.1 activate");
@@ -164,7 +165,7 @@ class RealFrrIT {
             List.of(),
             "router bgp 64512\n neighbor 10.0.0.1 remote-as 0\n");
     try (Frr frr = connect()) {
-      assertThat(frr.apply(Rendering.of(routing, frr.others(), Optional.empty()).parts()))
+      assertThat(frr.apply(Rendering.of(routing, frr.foreignInstances(), Optional.empty()).parts()))
           .satisfiesExactly(
               refusal ->
                   assertThat(refusal.text()).contains("10.3.0.1", "local system as neighbor"),
@@ -178,16 +179,16 @@ class RealFrrIT {
   /** This happens when vtysh loads frr.conf into a bgpd that has just started. */
   @Test
   void startingFrr_isGivenTimeToReadItsOwnFiles() throws Exception {
-    Recorder heard = new Recorder();
-    try (Router router = FrrRouter.start(FrrSettings.of(real.sockets, "node", false), heard)) {
+    Recorder recorder = new Recorder();
+    try (Router router = FrrRouter.start(FrrSettings.of(real.sockets, "node", false), recorder)) {
       router.apply(RoutingCases.ALL.get("plain"));
       await()
           .during(Duration.ofMillis(300))
           .atMost(Duration.ofSeconds(10))
           .until(() -> real.hasVisitor("bgpd") && !configuration().contains("64512"));
       real.ask("bgpd", "configure terminal", "router bgp 64999");
-      await().atMost(Duration.ofSeconds(5)).until(() -> !heard.problem().isEmpty());
-      assertThat(heard.problem()).contains("BGPPeer tor: spec.myASN is 64512", "has AS 64999");
+      await().atMost(Duration.ofSeconds(5)).until(() -> !recorder.problem().isEmpty());
+      assertThat(recorder.problem()).contains("BGPPeer tor: spec.myASN is 64512", "has AS 64999");
       assertThat(configuration()).doesNotContain("64512");
     } finally {
       real.ask("bgpd", "configure terminal", "no router bgp 64999");
@@ -229,7 +230,7 @@ class RealFrrIT {
               List.of(),
               List.of(RoutingCases.route("192.0.2.1/32", 0, "", "good")),
               "");
-      Rendering rendering = Rendering.of(routing, frr.others(), Optional.empty());
+      Rendering rendering = Rendering.of(routing, frr.foreignInstances(), Optional.empty());
 
       assertThat(rendering.peers()).containsExactly(good);
       assertThat(rendering.problems()).hasSize(3);
@@ -258,7 +259,7 @@ class RealFrrIT {
   void foreignLineInHeraldsInstance_staysWhenHeraldIsRemoved() throws IOException {
     try (Frr frr = connect()) {
       NodeRouting routing = RoutingCases.ALL.get("plain");
-      frr.apply(Rendering.of(routing, frr.others(), Optional.empty()).parts());
+      frr.apply(Rendering.of(routing, frr.foreignInstances(), Optional.empty()).parts());
       real.ask(
           "bgpd",
           "configure terminal",

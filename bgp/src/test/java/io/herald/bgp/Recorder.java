@@ -34,7 +34,7 @@ final class Recorder implements RouterListener {
   }
 
   /** Returns the current sessions, by peer. */
-  Map<String, Session> now() {
+  Map<String, Session> sessionsByPeer() {
     return sessions.isEmpty()
         ? Map.of()
         : sessions.get(sessions.size() - 1).stream()
@@ -42,7 +42,7 @@ final class Recorder implements RouterListener {
   }
 
   boolean isEstablished(String peer) {
-    Session session = now().get(peer);
+    Session session = sessionsByPeer().get(peer);
     return session != null && session.established();
   }
 }

@@ -65,7 +65,7 @@ class RunningConfigurationTest {
             "router bgp 64512 network 2001:db8::1/128",
             "route-map herald-7 permit 1",
             "profile herald-fast");
-    assertThat(running.others)
+    assertThat(running.foreignInstances)
         .containsOnlyKeys("red")
         .containsValue(
             new ForeignInstance(
@@ -77,7 +77,7 @@ class RunningConfigurationTest {
     String shared =
         TEXT.replace(" neighbor eth1 p", " neighbor 10.0.0.8 remote-as 1\n neighbor eth1 p");
     RunningConfiguration running = parse(shared);
-    assertThat(running.others).containsOnlyKeys("", "red");
+    assertThat(running.foreignInstances).containsOnlyKeys("", "red");
     assertThat(running.parts).extracting(Part::key).doesNotContain("router bgp 64512");
   }
 
@@ -89,7 +89,7 @@ class RunningConfigurationTest {
     assertThat(parse(text).parts).isEmpty();
     RunningConfiguration running = new RunningConfiguration(text, Set.of(key), false);
     assertThat(running.parts).extracting(Part::key).containsExactly(key);
-    assertThat(running.others.get("").neighbors()).isEmpty();
+    assertThat(running.foreignInstances.get("").neighbors()).isEmpty();
   }
 
   @ParameterizedTest
@@ -108,9 +108,9 @@ class RunningConfigurationTest {
     RunningConfiguration running =
         parse(header + "\n neighbor 10.0.0.7 remote-as 65007\n!\nexit\n");
     assertThat(running.parts).isEmpty();
-    assertThat(running.others).containsOnlyKeys(vrf);
-    assertThat(running.others.get(vrf).asn()).isEqualTo(asn);
-    assertThat(running.others.get(vrf).header()).isEqualTo(header);
+    assertThat(running.foreignInstances).containsOnlyKeys(vrf);
+    assertThat(running.foreignInstances.get(vrf).asn()).isEqualTo(asn);
+    assertThat(running.foreignInstances.get(vrf).header()).isEqualTo(header);
   }
 
   @ParameterizedTest
@@ -136,7 +136,7 @@ class RunningConfigurationTest {
   void heraldsInstance_withAForeignLine_mustNotBeRemoved(String line) {
     String shared = TEXT.replace(" neighbor herald p", " " + line + "\n neighbor herald p");
     RunningConfiguration running = parse(shared);
-    assertThat(running.others).containsOnlyKeys("", "red");
+    assertThat(running.foreignInstances).containsOnlyKeys("", "red");
     assertThat(running.parts).extracting(Part::key).doesNotContain("router bgp 64512");
   }
 

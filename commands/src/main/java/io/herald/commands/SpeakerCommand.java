@@ -127,7 +127,7 @@ final class SpeakerCommand implements Callable<Integer> {
   private Settings settings(Logger log) {
     var environment = System.getenv();
     var loader = new SettingsLoader(environment, flags(), Optional.ofNullable(file));
-    loader.suspectVariables("environment").stream().map(Problem::line).forEach(log::warn);
+    loader.unknownVariables("environment").stream().map(Problem::line).forEach(log::warn);
     var ignored = metalLb.ignored(spec.commandLine().getParseResult(), environment);
     if (!ignored.isEmpty()) {
       log.info("ignored MetalLB's settings that have no effect here: {}", ignored);

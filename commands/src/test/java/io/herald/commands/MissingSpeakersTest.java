@@ -241,7 +241,7 @@ class MissingSpeakersTest {
   }
 
   @Test
-  void speakerIsAway_isOneProblem_andItsNodeIsNotDown() throws IOException {
+  void speakerIsMissing_isOneProblem_andItsNodeIsNotDown() throws IOException {
     n2Says(ALLOCATES, PLAN.formatted("n1", "n2"), MISSES_N1, "\"standsInFor\": [\"n1\"]");
 
     assertThat(herald("status -o json")).as(out).isEqualTo(1);

@@ -146,6 +146,8 @@ class ReleasedOutputTest {
 
     assertThat(run(state, folder))
         .zipSatisfy(
-            recorded, (now, then) -> assertThat(now.split(" \\| ")).contains(then.split(" \\| ")));
+            recorded,
+            (actual, released) ->
+                assertThat(actual.split(" \\| ")).contains(released.split(" \\| ")));
   }
 }

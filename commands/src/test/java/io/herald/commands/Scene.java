@@ -6,10 +6,10 @@ import io.herald.commands.explain.Diagnosis;
 import io.herald.commands.preview.AllocatorDecisions;
 import io.herald.commands.preview.PreviewSettings;
 import io.herald.kubernetes.access.Tree;
-import io.herald.kubernetes.documents.ClusterReading;
 import io.herald.kubernetes.documents.DocumentException;
 import io.herald.kubernetes.documents.DocumentReader;
 import io.herald.kubernetes.documents.Documents;
+import io.herald.kubernetes.documents.SnapshotReader;
 import io.herald.model.json.Records;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
@@ -97,7 +97,7 @@ public final class Scene {
   }
 
   /** A speaker that answers, but has not joined the cluster and therefore has no report. */
-  public Scene outsider(String node) {
+  public Scene nonMember(String node) {
     speakers.add(answered(pod(node, ""), "{\"speakers\": []}"));
     return this;
   }
@@ -140,8 +140,9 @@ public final class Scene {
     all.add(NODE.formatted("n2", labels));
     try {
       ClusterSnapshot snapshot =
-          new ClusterReading(NAMESPACE, "config")
-              .read(Documents.of(DocumentReader.read("scene", String.join("---\n", all))).held())
+          new SnapshotReader(NAMESPACE, "config")
+              .read(
+                  Documents.of(DocumentReader.read("scene", String.join("---\n", all))).asStored())
               .snapshot();
       Speakers asked = asked();
       return new AllocatorDecisions(

@@ -40,26 +40,26 @@ final class AcceptedChanges {
   }
 
   private final ConfigurationInput input;
-  private final Map<Key, ResourceSource> before;
-  private final Map<Key, ResourceSource> current;
-  private final Map<Key, ResourceSource> accepted;
-  private final Set<Key> causes;
+  private final Map<Key, ResourceSource> activeVersions;
+  private final Map<Key, ResourceSource> latestVersions;
+  private final Map<Key, ResourceSource> acceptedVersions;
+  private final Set<Key> errorCauses;
   private final Set<Key> removals = new HashSet<>();
 
   /**
    * Decides which differences between the latest custom resources ({@code input}, with the result
    * of parsing them) and their active versions (the last argument) can be applied.
    */
-  AcceptedChanges(ConfigurationInput input, ParseResult reading, ConfigurationInput inForce) {
+  AcceptedChanges(ConfigurationInput input, ParseResult result, ConfigurationInput active) {
     this.input = input;
-    before = byKey(inForce);
-    current = byKey(input);
-    accepted = byKey(input);
-    causes = causesOfErrors(reading);
-    Configuration old = CustomResourceReader.read(inForce).parsed();
+    activeVersions = byKey(active);
+    latestVersions = byKey(input);
+    acceptedVersions = byKey(input);
+    errorCauses = causesOfErrors(result);
+    Configuration old = CustomResourceReader.read(active).parsed();
     for (int round = 0; round < MAX_ROUNDS; round++) {
       Configuration next = undoErrors().parsed();
-      Set<Key> found = new PrematureRemovals(old, next, reading, causes, withheld()).find();
+      Set<Key> found = new PrematureRemovals(old, next, result, errorCauses, withheld()).find();
       found.removeIf(key -> !isChanged(key));
       if (found.isEmpty()) {
         return;
@@ -67,7 +67,7 @@ final class AcceptedChanges {
       removals.addAll(found);
       found.forEach(this::undo);
     }
-    before.keySet().forEach(this::undo);
+    activeVersions.keySet().forEach(this::undo);
     undoErrors();
   }
 
@@ -77,7 +77,7 @@ final class AcceptedChanges {
    * versions already had errors.
    */
   ConfigurationInput objects() {
-    return input.withResources(List.copyOf(accepted.values()));
+    return input.withResources(List.copyOf(acceptedVersions.values()));
   }
 
   /**
@@ -96,7 +96,7 @@ final class AcceptedChanges {
             .filter(key -> !invalid.contains(key))
             .sorted(Comparator.comparing(Key::kind).thenComparing(Key::name))
             .limit(Problems.MAX_PROBLEMS)
-            .map(key -> waiting(key, errors));
+            .map(key -> withheldWarning(key, errors));
     return Stream.concat(errors.stream(), warnings).toList();
   }
 
@@ -119,8 +119,9 @@ final class AcceptedChanges {
         .orElse(error);
   }
 
-  private ConfigurationProblem waiting(Key key, List<ConfigurationProblem> errors) {
-    ObjectRef object = Objects.requireNonNull(current.getOrDefault(key, before.get(key))).ref();
+  private ConfigurationProblem withheldWarning(Key key, List<ConfigurationProblem> errors) {
+    ObjectRef object =
+        Objects.requireNonNull(latestVersions.getOrDefault(key, activeVersions.get(key))).ref();
     // Name up to three invalid objects in the warning. Edited ones come first, because it is their
     // errors that make other changes wait.
     String invalid =
@@ -131,7 +132,7 @@ final class AcceptedChanges {
             .limit(MAX_NAMED_OBJECTS)
             .map(ObjectRef::toString)
             .collect(Collectors.joining(" and "));
-    String what = current.containsKey(key) ? "its last change" : "its deletion";
+    String what = latestVersions.containsKey(key) ? "its last change" : "its deletion";
     String why =
         removals.contains(key)
             ? "it removes addresses or announcements that an invalid object may be meant to take over"
@@ -144,8 +145,8 @@ final class AcceptedChanges {
 
   /** Returns the objects whose creation, edit or deletion is not applied for the time being. */
   private Set<Key> withheld() {
-    return Stream.concat(before.keySet().stream(), current.keySet().stream())
-        .filter(key -> !isSame(current.get(key), accepted.get(key)))
+    return Stream.concat(activeVersions.keySet().stream(), latestVersions.keySet().stream())
+        .filter(key -> !isSame(latestVersions.get(key), acceptedVersions.get(key)))
         .collect(Collectors.toSet());
   }
 
@@ -155,20 +156,20 @@ final class AcceptedChanges {
    */
   private boolean isEdited(ObjectRef object) {
     Key key = new Key(object);
-    return !isSame(current.get(key), before.get(key));
+    return !isSame(latestVersions.get(key), activeVersions.get(key));
   }
 
   private ParseResult undoErrors() {
     for (int round = 0; round < MAX_ROUNDS; round++) {
-      ParseResult reading = CustomResourceReader.read(objects());
-      Set<Key> found = causesOfErrors(reading);
+      ParseResult result = CustomResourceReader.read(objects());
+      Set<Key> found = causesOfErrors(result);
       if (found.isEmpty()) {
-        return reading;
+        return result;
       }
       found.forEach(this::undo);
     }
-    accepted.clear();
-    before.keySet().forEach(this::undo);
+    acceptedVersions.clear();
+    activeVersions.keySet().forEach(this::undo);
     return CustomResourceReader.read(objects());
   }
 
@@ -177,11 +178,11 @@ final class AcceptedChanges {
    * error, the cause is a changed object that it conflicts with or refers to. For example, deleting
    * a BFDProfile causes an error in the unchanged BGPPeer that uses it.
    */
-  private Set<Key> causesOfErrors(ParseResult reading) {
+  private Set<Key> causesOfErrors(ParseResult result) {
     Set<Key> found = new HashSet<>();
     Set<String> missingKinds = new HashSet<>();
-    reading.overlapping().forEach(pool -> found.add(new Key(pool)));
-    for (ConfigurationProblem error : reading.invalidating()) {
+    result.overlappingPools().forEach(pool -> found.add(new Key(pool)));
+    for (ConfigurationProblem error : result.invalidating()) {
       if (isChanged(new Key(error.object()))) {
         found.add(new Key(error.object()));
       } else {
@@ -193,7 +194,9 @@ final class AcceptedChanges {
         missingKinds.add(error.missingKind());
       }
     }
-    before.keySet().stream().filter(key -> missingKinds.contains(key.kind())).forEach(found::add);
+    activeVersions.keySet().stream()
+        .filter(key -> missingKinds.contains(key.kind()))
+        .forEach(found::add);
     found.removeIf(key -> !isChanged(key));
     return found;
   }
@@ -203,16 +206,16 @@ final class AcceptedChanges {
    * keeps its current status, because the DHCP leases there are not part of the user's change.
    */
   private void undo(Key key) {
-    ResourceSource old = before.get(key);
+    ResourceSource old = activeVersions.get(key);
     if (old == null) {
-      accepted.remove(key);
+      acceptedVersions.remove(key);
     } else {
-      accepted.put(key, old.withNetwork(current.getOrDefault(key, old).network()));
+      acceptedVersions.put(key, old.withNetwork(latestVersions.getOrDefault(key, old).network()));
     }
   }
 
   private boolean isChanged(Key key) {
-    return !isSame(accepted.get(key), before.get(key));
+    return !isSame(acceptedVersions.get(key), activeVersions.get(key));
   }
 
   private static boolean isSame(@Nullable ResourceSource one, @Nullable ResourceSource other) {

@@ -104,9 +104,9 @@ public final class ActiveConfiguration {
       this(
           source,
           objects,
-          UsableObjects.of(result),
+          SalvagedConfiguration.of(result),
           result.invalidNames(POOL),
-          UsableObjects.allocatablePools(result));
+          SalvagedConfiguration.allocatablePools(result));
     }
 
     Configured with(Configuration other) {
@@ -367,8 +367,7 @@ public final class ActiveConfiguration {
                 .orElse(next.pools().isEmpty())
             || ConfigurationRules.gainsUnannouncedPool(active, next);
     // Wait 5 s instead of 1 s if no pool or no advertisement is left. Their CRD may be in the
-    // middle
-    // of being deleted, or a backup may be in the middle of being restored.
+    // middle of being deleted, or a backup may be in the middle of being restored.
     boolean noneLeft =
         next.pools().isEmpty()
             || (!hasAdvertisements(next)

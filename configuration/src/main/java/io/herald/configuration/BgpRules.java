@@ -52,18 +52,18 @@ final class BgpRules {
    * Returns the conflicts among the configuration's BGP peers, advertisements and pools. The check
    * stops after {@link Problems#MAX_PROBLEMS} problems.
    */
-  List<ConfigurationProblem> check(Configuration read) {
-    checkSessions(read.bgp().peers());
-    checkDuplicates(read.bgp().advertisements());
-    for (AddressPool pool : read.pools()) {
+  List<ConfigurationProblem> check(Configuration configuration) {
+    checkSessions(configuration.bgp().peers());
+    checkDuplicates(configuration.bgp().advertisements());
+    for (AddressPool pool : configuration.pools()) {
       if (problems.size() >= Problems.MAX_PROBLEMS) {
         break;
       }
       List<BgpAdvertisement> ads =
-          read.bgp().advertisements().stream().filter(ad -> ad.covers(pool)).toList();
+          configuration.bgp().advertisements().stream().filter(ad -> ad.covers(pool)).toList();
       checkAggregation(ads, pool);
-      checkLocalPref(ads, pool, read.pools());
-      checkEcho(ads, pool, read);
+      checkLocalPref(ads, pool, configuration.pools());
+      checkEcho(ads, pool, configuration);
     }
     return problems.stream().distinct().limit(Problems.MAX_PROBLEMS).toList();
   }
@@ -234,13 +234,14 @@ final class BgpRules {
    * Reports an error for each peer that uses BFD echo mode (RFC 5880, section 6.4) and is sent the
    * routes of a pool with IPv6 addresses. Echo mode is supported only for IPv4.
    */
-  private void checkEcho(List<BgpAdvertisement> ads, AddressPool pool, Configuration read) {
+  private void checkEcho(
+      List<BgpAdvertisement> ads, AddressPool pool, Configuration configuration) {
     if (!pool.has(IpFamily.IPV6)) {
       return;
     }
-    for (BgpPeer peer : read.bgp().peers()) {
+    for (BgpPeer peer : configuration.bgp().peers()) {
       Optional<BfdProfile> echo =
-          read.bgp().bfdProfiles().stream()
+          configuration.bgp().bfdProfiles().stream()
               .filter(BfdProfile::echoMode)
               .filter(profile -> Objects.equals(peer.bfdProfile(), Optional.of(profile.name())))
               .findFirst();

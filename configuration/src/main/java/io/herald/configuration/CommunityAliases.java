@@ -27,7 +27,7 @@ final class CommunityAliases {
   private final Map<String, BgpCommunity> values = new HashMap<>();
   private final Map<String, ObjectRef> owners = new HashMap<>();
   private final Map<ObjectRef, List<ObjectRef>> competitors = new HashMap<>();
-  private final Set<String> unusable = new HashSet<>();
+  private final Set<String> invalidOrAmbiguous = new HashSet<>();
   private final Set<Use> undefined = new HashSet<>();
   private final Set<String> incomplete = new HashSet<>();
 
@@ -40,7 +40,7 @@ final class CommunityAliases {
       checkName(object, fields, alias);
       value.ifPresent(known -> values.putIfAbsent(alias, known));
       if (value.isEmpty() || !value.get().equals(values.get(alias))) {
-        unusable.add(alias);
+        invalidOrAmbiguous.add(alias);
       }
       if (strict) {
         fields.rejectUnknown();
@@ -82,7 +82,7 @@ final class CommunityAliases {
   }
 
   void recordUse(ObjectRef advertisement, String field, String text) {
-    if (unusable.contains(text)) {
+    if (invalidOrAmbiguous.contains(text)) {
       incomplete.add(advertisement.name());
     } else if (!isDefined(text) && !text.contains(":")) {
       undefined.add(new Use(advertisement, field));
@@ -103,7 +103,7 @@ final class CommunityAliases {
    * alias, and the use of an undefined alias is marked as a missing Community. {@link
    * AcceptedChanges} needs this to find the change to undo.
    */
-  ConfigurationProblem relate(ConfigurationProblem problem) {
+  ConfigurationProblem withPossibleCauses(ConfigurationProblem problem) {
     if (problem.object().kind().equals("Community")) {
       return problem.conflictingWith(
           competitors.getOrDefault(problem.object(), List.of()).toArray(ObjectRef[]::new));

@@ -45,18 +45,18 @@ public final class ConfigMapReader {
         : inOrder;
   }
 
-  private static Configuration byName(Configuration read) {
+  private static Configuration byName(Configuration parsed) {
     return new Configuration(
-        read.pools().stream().sorted(Comparator.comparing(AddressPool::name)).toList(),
-        read.l2Advertisements().stream()
+        parsed.pools().stream().sorted(Comparator.comparing(AddressPool::name)).toList(),
+        parsed.l2Advertisements().stream()
             .sorted(Comparator.comparing(L2Advertisement::name))
             .toList(),
-        read.bgp());
+        parsed.bgp());
   }
 
   /**
-   * Parses the ConfigMap and keeps the pools in the order of its text, whereas {@link #read} sorts
-   * them by name.
+   * Parses the ConfigMap and keeps the pools in the order of its text, whereas {@link #parsed}
+   * sorts them by name.
    */
   static ParseResult readInOrder(ConfigMapSource source) {
     ConfigMapReader reader = new ConfigMapReader(source);
@@ -72,9 +72,9 @@ public final class ConfigMapReader {
           "data", "has no key \"config\"", "put the configuration under data.config");
       return ParseResult.empty(reader.problems.found());
     }
-    List<ParseResult> read = new ArrayList<>();
-    reader.problems.within(() -> read.add(reader.read(source.text().get())));
-    return read.isEmpty() ? ParseResult.empty(reader.problems.found()) : read.get(0);
+    List<ParseResult> parsed = new ArrayList<>();
+    reader.problems.runGuarded(() -> parsed.add(reader.read(source.text().get())));
+    return parsed.isEmpty() ? ParseResult.empty(reader.problems.found()) : parsed.get(0);
   }
 
   private ParseResult read(String text) {

@@ -46,16 +46,17 @@ public final class ConfigurationReader {
    * @param expected the ConfigMap to name in the error if there is no configuration
    */
   static ParseResult read(ConfigurationInput input, ObjectRef expected) {
-    ParseResult reading =
+    ParseResult result =
         usesResources(input)
             ? CustomResourceReader.read(input)
             : input
                 .configMap()
                 .map(ConfigMapReader::read)
                 .orElseGet(() -> withoutPools(input, expected));
-    List<ConfigurationProblem> problems = new ArrayList<>(reading.problems());
+    List<ConfigurationProblem> problems = new ArrayList<>(result.problems());
     problems.addAll(ignored(input));
-    return new ParseResult(reading.parsed(), problems, reading.overlapping(), reading.incomplete());
+    return new ParseResult(
+        result.parsed(), problems, result.overlappingPools(), result.incompleteAdvertisements());
   }
 
   /**

@@ -188,7 +188,7 @@ public final class ConfigurationRules {
    * change, because the advertisement is usually created a moment later.
    */
   static boolean gainsUnannouncedPool(Optional<Configuration> before, Configuration after) {
-    Set<String> known = new HashSet<>(announced(after));
+    Set<String> known = new HashSet<>(announcedOnLayer2(after));
     before.ifPresent(old -> old.pools().forEach(pool -> known.add(pool.name())));
     return after.pools().stream()
         .filter(pool -> !known.contains(pool.name()))
@@ -196,14 +196,14 @@ public final class ConfigurationRules {
   }
 
   private static boolean losesAnnouncing(Configuration before, Configuration after) {
-    return !announced(after).containsAll(announced(before));
+    return !announcedOnLayer2(after).containsAll(announcedOnLayer2(before));
   }
 
   /**
    * Returns the names of the pools that an L2Advertisement covers. Pools that are listed by name
    * are looked up in a set, because there may be thousands of advertisements.
    */
-  private static Set<String> announced(Configuration configuration) {
+  private static Set<String> announcedOnLayer2(Configuration configuration) {
     Set<String> named = new HashSet<>();
     List<L2Advertisement> others = new ArrayList<>();
     for (L2Advertisement ad : configuration.l2Advertisements()) {

@@ -83,12 +83,12 @@ public final class CustomResourceReader {
    */
   public static Optional<BgpPeer> peer(ResourceSource source) {
     Problems found = new Problems(source.ref());
-    List<BgpPeer> read = new ArrayList<>();
-    found.within(
-        () -> read.add(PeerReader.peer(source, Fields.ofResource(source.spec(), "spec", found))));
+    List<BgpPeer> parsed = new ArrayList<>();
+    found.runGuarded(
+        () -> parsed.add(PeerReader.peer(source, Fields.ofResource(source.spec(), "spec", found))));
     return found.found().stream().anyMatch(ConfigurationProblem::isError)
         ? Optional.empty()
-        : read.stream().findFirst();
+        : parsed.stream().findFirst();
   }
 
   private ParseResult read() {
@@ -100,27 +100,27 @@ public final class CustomResourceReader {
     problems.addAll(ConfigurationRules.overlaps(entries, changed));
     List<L2Advertisement> l2Advertisements =
         each("L2Advertisement", L2AdvertisementReader::advertisement);
-    Configuration read = new Configuration(pools, l2Advertisements, bgp());
+    Configuration parsed = new Configuration(pools, l2Advertisements, bgp());
     References references = new References(input);
-    problems.addAll(references.check(read));
+    problems.addAll(references.check(parsed));
     PoolNetworkReader.checkTotal(pools, references).ifPresent(problems::add);
     // Check the valid BGP objects for conflicts even if other objects have errors, so that users
     // see all errors at once.
     problems.addAll(
-        new BgpRules(references, input.nodeLabels().values()).check(withoutInvalid(read)));
+        new BgpRules(references, input.nodeLabels().values()).check(withoutInvalid(parsed)));
     return new ParseResult(
-        read,
-        problems.stream().map(aliases::relate).toList(),
+        parsed,
+        problems.stream().map(aliases::withPossibleCauses).toList(),
         ConfigurationRules.overlapping(entries),
         aliases.incompleteAdvertisements());
   }
 
   /** Returns the configuration without the BGP objects that have an error. */
-  private Configuration withoutInvalid(Configuration read) {
-    BgpConfiguration bgp = read.bgp();
+  private Configuration withoutInvalid(Configuration parsed) {
+    BgpConfiguration bgp = parsed.bgp();
     return new Configuration(
-        read.pools(),
-        read.l2Advertisements(),
+        parsed.pools(),
+        parsed.l2Advertisements(),
         new BgpConfiguration(
             validOnly("BGPPeer", bgp.peers(), BgpPeer::name),
             validOnly("BGPAdvertisement", bgp.advertisements(), BgpAdvertisement::name),
@@ -159,20 +159,20 @@ public final class CustomResourceReader {
    * sorted by name, so that the result does not depend on the order in which they arrived.
    */
   private <T> List<T> each(String kind, BiFunction<ResourceSource, Fields, T> reader) {
-    List<T> read = new ArrayList<>();
+    List<T> parsed = new ArrayList<>();
     for (ResourceSource source : byName(kind)) {
       Problems found = new Problems(source.ref());
-      found.within(
+      found.runGuarded(
           () -> {
             Fields fields = Fields.ofResource(source.spec(), "spec", found);
-            read.add(reader.apply(source, fields));
+            parsed.add(reader.apply(source, fields));
             if (source.asWritten()) {
               fields.rejectUnknown();
             }
           });
       problems.addAll(found.found());
     }
-    return read;
+    return parsed;
   }
 
   private Map<String, ObjectRef> objects(String kind) {

@@ -24,16 +24,16 @@ final class Fields {
   private final int line;
   private final Map<String, Value> entries;
   private final Problems problems;
-  private final boolean typed;
+  private final boolean isResource;
   private final Set<String> known = new HashSet<>();
 
   private Fields(
-      String path, int line, Map<String, Value> entries, Problems problems, boolean typed) {
+      String path, int line, Map<String, Value> entries, Problems problems, boolean isResource) {
     this.path = path;
     this.line = line;
     this.entries = entries;
     this.problems = problems;
-    this.typed = typed;
+    this.isResource = isResource;
   }
 
   static Fields of(Value value, String path, Problems problems) {
@@ -48,9 +48,9 @@ final class Fields {
     return of(value, path, problems, true);
   }
 
-  private static Fields of(Value value, String path, Problems problems, boolean typed) {
+  private static Fields of(Value value, String path, Problems problems, boolean isResource) {
     if (value instanceof Value.Mapping mapping) {
-      return new Fields(path, value.line(), mapping.entries(), problems, typed);
+      return new Fields(path, value.line(), mapping.entries(), problems, isResource);
     }
     if (!(value instanceof Value.Null)) {
       problems.add(
@@ -60,7 +60,7 @@ final class Fields {
           Value.describe(value) + " is not a map",
           "give keys with values, or {} for none");
     }
-    return new Fields(path, value.line(), Map.of(), problems, typed);
+    return new Fields(path, value.line(), Map.of(), problems, isResource);
   }
 
   /**
@@ -68,7 +68,9 @@ final class Fields {
    * in a custom resource, and becomes {@code hold-time} in the ConfigMap.
    */
   String key(String field) {
-    return typed ? field : field.replaceAll("([a-z])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
+    return isResource
+        ? field
+        : field.replaceAll("([a-z])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
   }
 
   String path(String field) {
@@ -149,7 +151,8 @@ final class Fields {
   }
 
   private boolean isText(Value value) {
-    return value instanceof Value.Scalar scalar && (!typed || scalar.form() == Value.Form.STRING);
+    return value instanceof Value.Scalar scalar
+        && (!isResource || scalar.form() == Value.Form.STRING);
   }
 
   private static String textFix(Value value) {
@@ -274,14 +277,16 @@ final class Fields {
   List<Fields> maps(String field) {
     List<Fields> maps = new ArrayList<>();
     for (Value item : items(field)) {
-      maps.add(of(item, path(field) + "[" + maps.size() + "]", problems, typed));
+      maps.add(of(item, path(field) + "[" + maps.size() + "]", problems, isResource));
     }
     return maps;
   }
 
   Optional<Fields> map(String field) {
     Value value = get(field);
-    return value == null ? Optional.empty() : Optional.of(of(value, path(field), problems, typed));
+    return value == null
+        ? Optional.empty()
+        : Optional.of(of(value, path(field), problems, isResource));
   }
 
   Map<String, String> textMap(String field) {

@@ -41,11 +41,11 @@ final class GatewayReader {
     List<IpAddress> gateways = new ArrayList<>();
     for (String word : words) {
       Optional<IpAddress> address = IpAddress.tryParse(word);
-      Optional<String> objection =
+      Optional<String> whyInvalid =
           address.isEmpty()
               ? Optional.of("is not an IP address")
-              : objection(address.get(), ranges, network, words);
-      objection.ifPresentOrElse(
+              : whyInvalid(address.get(), ranges, network, words);
+      whyInvalid.ifPresentOrElse(
           reason ->
               problems.accept(
                   ConfigurationProblem.refused(
@@ -68,7 +68,7 @@ final class GatewayReader {
     return gateways;
   }
 
-  private static Optional<String> objection(
+  private static Optional<String> whyInvalid(
       IpAddress gateway, List<IpRange> ranges, PoolNetwork network, List<String> words) {
     if (words.stream()
         .flatMap(word -> IpAddress.tryParse(word).stream())

@@ -29,13 +29,13 @@ import java.util.stream.Stream;
  */
 final class HeldAddresses {
 
-  private record Part(IpRange range, String pool) {}
+  private record PoolRange(IpRange range, String pool) {}
 
-  private final NavigableMap<IpAddress, Part> parts = new TreeMap<>();
+  private final NavigableMap<IpAddress, PoolRange> poolRanges = new TreeMap<>();
   private final Set<String> changed = new HashSet<>();
 
   /** The names of the invalid pools that no advertisement covers. */
-  private final Set<String> silent = new HashSet<>();
+  private final Set<String> unadvertised = new HashSet<>();
 
   private HeldAddresses() {}
 
@@ -51,11 +51,11 @@ final class HeldAddresses {
     HeldAddresses held = new HeldAddresses();
     configuration.pools().stream()
         .filter(pool -> invalid.contains(pool.name()) && !configuration.isAdvertised(pool))
-        .forEach(pool -> held.silent.add(pool.name()));
+        .forEach(pool -> held.unadvertised.add(pool.name()));
     // Give each pool its ranges, starting with the invalid pools that have no advertisement. A
     // later pool takes shared addresses from an earlier one, so those addresses stay announced.
     pools.values().stream()
-        .sorted(Comparator.comparing(pool -> !held.silent.contains(pool.name())))
+        .sorted(Comparator.comparing(pool -> !held.unadvertised.contains(pool.name())))
         .forEach(pool -> pool.ranges().forEach(range -> held.assign(range, pool.name())));
     List<Service> balanced =
         services.stream()
@@ -66,13 +66,13 @@ final class HeldAddresses {
         balanced.stream()
             .flatMap(service -> service.ingress().stream())
             .collect(Collectors.toSet());
-    balanced.forEach(service -> held.offer(service, pools, used));
+    balanced.forEach(service -> held.assignRequested(service, pools, used));
     balanced.forEach(service -> held.keep(service, pools, invalid));
     Map<String, List<IpRange>> ranges =
-        held.parts.values().stream()
+        held.poolRanges.values().stream()
             .collect(
                 Collectors.groupingBy(
-                    Part::pool, Collectors.mapping(Part::range, Collectors.toList())));
+                    PoolRange::pool, Collectors.mapping(PoolRange::range, Collectors.toList())));
     return new Configuration(
         configuration.pools().stream()
             .map(
@@ -92,7 +92,8 @@ final class HeldAddresses {
    * requests that address and the pool lists it. Without this, an overlapping pool might have the
    * address, and the request would fail.
    */
-  private void offer(Service service, Map<String, AddressPool> pools, Set<IpAddress> used) {
+  private void assignRequested(
+      Service service, Map<String, AddressPool> pools, Set<IpAddress> used) {
     AddressPool pool = annotation(service, "address-pool").map(pools::get).orElse(null);
     if (pool == null) {
       return;
@@ -125,7 +126,7 @@ final class HeldAddresses {
             .filter(pools::containsKey)
             .or(() -> covering.stream().findFirst())
             .orElse(invalid.first());
-    if (silent.contains(pool)
+    if (unadvertised.contains(pool)
         && !covering.isEmpty()
         && accepts(pools.get(covering.get(0)), service)) {
       pool = covering.get(0);
@@ -160,25 +161,26 @@ final class HeldAddresses {
   }
 
   private Optional<String> poolOf(IpAddress address) {
-    return Optional.ofNullable(parts.floorEntry(address))
+    return Optional.ofNullable(poolRanges.floorEntry(address))
         .map(Map.Entry::getValue)
-        .filter(part -> part.range().contains(address))
-        .map(Part::pool);
+        .filter(poolRange -> poolRange.range().contains(address))
+        .map(PoolRange::pool);
   }
 
   /** Gives an address range to a pool, and removes those addresses from every other pool. */
   private void assign(IpRange range, String pool) {
-    IpAddress from = Objects.requireNonNullElse(parts.floorKey(range.first()), range.first());
-    for (Part other : List.copyOf(parts.subMap(from, true, range.last(), true).values())) {
+    IpAddress from = Objects.requireNonNullElse(poolRanges.floorKey(range.first()), range.first());
+    for (PoolRange other :
+        List.copyOf(poolRanges.subMap(from, true, range.last(), true).values())) {
       if (other.range().overlaps(range)) {
         changed.add(other.pool());
-        parts.remove(other.range().first());
+        poolRanges.remove(other.range().first());
         other
             .range()
             .without(range)
-            .forEach(rest -> parts.put(rest.first(), new Part(rest, other.pool())));
+            .forEach(rest -> poolRanges.put(rest.first(), new PoolRange(rest, other.pool())));
       }
     }
-    parts.put(range.first(), new Part(range, pool));
+    poolRanges.put(range.first(), new PoolRange(range, pool));
   }
 }

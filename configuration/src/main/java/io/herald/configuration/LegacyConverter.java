@@ -58,10 +58,10 @@ public final class LegacyConverter {
    * the result has only its problems.
    */
   public static Conversion convert(ConfigMapSource source, String namespace) {
-    ParseResult reading = ConfigMapReader.readInOrder(source);
-    return reading.isValid()
-        ? new LegacyConverter(source.ref(), namespace).convert(reading.parsed(), reading.problems())
-        : new Conversion(List.of(), reading.problems());
+    ParseResult result = ConfigMapReader.readInOrder(source);
+    return result.isValid()
+        ? new LegacyConverter(source.ref(), namespace).convert(result.parsed(), result.problems())
+        : new Conversion(List.of(), result.problems());
   }
 
   /**
@@ -81,27 +81,28 @@ public final class LegacyConverter {
     }
   }
 
-  private Conversion convert(Configuration read, List<ConfigurationProblem> found) {
+  private Conversion convert(Configuration parsed, List<ConfigurationProblem> found) {
     // Copy the ConfigMap's warnings, but report each problem only once, although both the ConfigMap
     // and the converted resources are validated. A missing BGP peer is reported for the converted
     // pool. An unusual address is reported for the ConfigMap, which has line numbers.
     found.stream().filter(warning -> !warning.field().endsWith(".protocol")).forEach(problems::add);
-    poolNames = names(read.pools().stream().map(AddressPool::name).toList(), "pool");
+    poolNames = names(parsed.pools().stream().map(AddressPool::name).toList(), "pool");
     profileNames =
-        names(read.bgp().bfdProfiles().stream().map(BfdProfile::name).toList(), "bfd-profile");
+        names(parsed.bgp().bfdProfiles().stream().map(BfdProfile::name).toList(), "bfd-profile");
     poolNames.forEach(this::warnIfRenamed);
-    Map<String, BgpCommunity> aliases = usable(read.bgp().communities());
+    Map<String, BgpCommunity> aliases = usable(parsed.bgp().communities());
     aliases.forEach((name, value) -> communityNames.putIfAbsent(value, name));
-    read.bgp().peers().forEach(this::peer);
-    read.pools().stream()
+    parsed.bgp().peers().forEach(this::peer);
+    parsed.pools().stream()
         .filter(pool -> !pool.ranges().isEmpty())
         .map(AddressPool::name)
         .forEach(written::add);
-    read.pools().forEach(this::pool);
-    read.bgp().advertisements().forEach(this::bgpAdvertisement);
-    read.l2Advertisements()
+    parsed.pools().forEach(this::pool);
+    parsed.bgp().advertisements().forEach(this::bgpAdvertisement);
+    parsed
+        .l2Advertisements()
         .forEach(ad -> advertisement("l2advertisement", "L2Advertisement", ad.pools(), Map.of()));
-    read.bgp().bfdProfiles().forEach(this::bfdProfile);
+    parsed.bgp().bfdProfiles().forEach(this::bfdProfile);
     communities(aliases);
     readBack().problems().stream()
         .filter(problem -> problem.isError() || !problem.field().startsWith("spec.addresses"))
@@ -140,13 +141,13 @@ public final class LegacyConverter {
     return usable;
   }
 
-  private void warnIfRenamed(String name, String now) {
-    if (!now.equals(name)) {
+  private void warnIfRenamed(String name, String newName) {
+    if (!newName.equals(name)) {
       problems.add(
           ConfigurationProblem.warning(
               source,
               "address-pools",
-              "pool \"" + Value.shorten(name) + "\" is called " + now + " as a custom resource",
+              "pool \"" + Value.shorten(name) + "\" is called " + newName + " as a custom resource",
               "use the new name in the address-pool annotations of its Services"));
     }
   }
@@ -174,13 +175,13 @@ public final class LegacyConverter {
   private static Map<String, String> names(List<String> given, String fallback) {
     Map<String, String> names = new LinkedHashMap<>();
     Set<String> taken = new HashSet<>();
-    for (String each : given) {
-      String wanted = resourceName(each, fallback);
+    for (String oldName : given) {
+      String wanted = resourceName(oldName, fallback);
       String name = wanted;
       for (int i = 2; !taken.add(name); i++) {
         name = truncate(wanted, MAX_NAME_LENGTH - 4) + "-" + i;
       }
-      names.put(each, name);
+      names.put(oldName, name);
     }
     return names;
   }

@@ -16,15 +16,15 @@ import java.util.stream.Stream;
  *
  * @param parsed all objects, including the invalid ones, in which a wrong field counts as absent
  * @param problems the errors and warnings
- * @param overlapping the objects whose address ranges overlap; all of them count as invalid
- * @param incomplete the names of the BGPAdvertisements that use a community alias with an invalid
- *     or ambiguous value
+ * @param overlappingPools the objects whose address ranges overlap; all of them count as invalid
+ * @param incompleteAdvertisements the names of the BGPAdvertisements that use a community alias
+ *     with an invalid or ambiguous value
  */
 public record ParseResult(
     Configuration parsed,
     List<ConfigurationProblem> problems,
-    Set<ObjectRef> overlapping,
-    Set<String> incomplete) {
+    Set<ObjectRef> overlappingPools,
+    Set<String> incompleteAdvertisements) {
 
   public ParseResult {
     problems = List.copyOf(problems);
@@ -58,7 +58,7 @@ public record ParseResult(
   /** Returns the names of the invalid objects of a kind. If two pools overlap, both are invalid. */
   Set<String> invalidNames(String kind) {
     return Stream.concat(
-            overlapping.stream(), invalidating().stream().map(ConfigurationProblem::object))
+            overlappingPools.stream(), invalidating().stream().map(ConfigurationProblem::object))
         .filter(object -> object.kind().equals(kind))
         .map(ObjectRef::name)
         .collect(Collectors.toSet());

@@ -34,7 +34,7 @@ final class PrematureRemovals {
   private final Configuration old;
   private final Configuration next;
   private final Configuration intended;
-  private final Set<Key> rejected;
+  private final Set<Key> errorCauses;
   private final Set<Key> withheld;
   private final Map<String, AddressPool> nextPools;
 
@@ -42,7 +42,7 @@ final class PrematureRemovals {
    * The names of the changed pools that have an error in their own fields. Their address ranges
    * cannot be trusted, so each of them may be meant to replace any other pool.
    */
-  private final Set<String> unreadable;
+  private final Set<String> malformedPools;
 
   private final Set<Key> found = new HashSet<>();
 
@@ -52,24 +52,24 @@ final class PrematureRemovals {
    * @param old the active configuration
    * @param next the configuration that would result from the changes that are accepted so far
    * @param intended the objects as they are in the API, including the invalid ones
-   * @param rejected the objects whose change causes an error
+   * @param errorCauses the objects whose change causes an error
    * @param withheld all objects whose change is left out of {@code next}, with or without an error
    */
   PrematureRemovals(
       Configuration old,
       Configuration next,
       ParseResult intended,
-      Set<Key> rejected,
+      Set<Key> errorCauses,
       Set<Key> withheld) {
     this.old = old;
     this.next = next;
     this.intended = intended.parsed();
-    this.rejected = rejected;
+    this.errorCauses = errorCauses;
     this.withheld = withheld;
     nextPools = byName(next.pools(), AddressPool::name);
-    unreadable =
-        UsableObjects.unreadablePools(intended).stream()
-            .filter(pool -> rejected.contains(new Key(POOL, pool)))
+    malformedPools =
+        SalvagedConfiguration.malformedPools(intended).stream()
+            .filter(pool -> errorCauses.contains(new Key(POOL, pool)))
             .collect(Collectors.toSet());
   }
 
@@ -105,7 +105,7 @@ final class PrematureRemovals {
       boolean losesNetwork = ConfigurationRules.losesNetworkAddresses(pool, next);
       if (overlap(lost, wanted)
           || (losesNetwork && networkPoolWithheld)
-          || (!unreadable.isEmpty() && (losesNetwork || !lost.isEmpty()))) {
+          || (!malformedPools.isEmpty() && (losesNetwork || !lost.isEmpty()))) {
         found.add(new Key(POOL, pool.name()));
       }
     }
@@ -120,10 +120,11 @@ final class PrematureRemovals {
     List<Predicate<AddressPool>> withheldAds = new ArrayList<>();
     intended.l2Advertisements().stream()
         .filter(
-            ad -> isWithheld(LAYER2, ad.name()) && !rejected.contains(new Key(LAYER2, ad.name())))
+            ad ->
+                isWithheld(LAYER2, ad.name()) && !errorCauses.contains(new Key(LAYER2, ad.name())))
         .forEach(ad -> withheldAds.add(ad::covers));
     intended.bgp().advertisements().stream()
-        .filter(ad -> isWithheld(BGP, ad.name()) && !rejected.contains(new Key(BGP, ad.name())))
+        .filter(ad -> isWithheld(BGP, ad.name()) && !errorCauses.contains(new Key(BGP, ad.name())))
         .forEach(ad -> withheldAds.add(ad::covers));
     return intended.pools().stream()
         .filter(
@@ -135,7 +136,7 @@ final class PrematureRemovals {
 
   private boolean mayReplace(AddressPool successor, AddressPool pool) {
     return successor.name().equals(pool.name())
-        || unreadable.contains(successor.name())
+        || malformedPools.contains(successor.name())
         || (successor.network().isUsed() && pool.network().isUsed())
         || overlap(successor.ranges(), pool.ranges());
   }
@@ -149,10 +150,10 @@ final class PrematureRemovals {
    *     announced yet
    */
   private void findLayer2(Set<String> affected) {
-    boolean anyRejected = rejected.stream().anyMatch(key -> key.kind().equals(LAYER2));
+    boolean anyError = errorCauses.stream().anyMatch(key -> key.kind().equals(LAYER2));
     Map<String, L2Advertisement> nextAds = byName(next.l2Advertisements(), L2Advertisement::name);
     List<AddressPool> pools =
-        old.pools().stream().filter(pool -> anyRejected || affected.contains(pool.name())).toList();
+        old.pools().stream().filter(pool -> anyError || affected.contains(pool.name())).toList();
     for (L2Advertisement ad : old.l2Advertisements()) {
       L2Advertisement nextAd = nextAds.get(ad.name());
       findUncovered(
@@ -163,12 +164,12 @@ final class PrematureRemovals {
   }
 
   private void findBgp(Set<String> affected) {
-    boolean anyRejected =
-        rejected.stream().anyMatch(key -> !Set.of(POOL, LAYER2).contains(key.kind()));
+    boolean anyError =
+        errorCauses.stream().anyMatch(key -> !Set.of(POOL, LAYER2).contains(key.kind()));
     Map<String, BgpAdvertisement> nextAds =
         byName(next.bgp().advertisements(), BgpAdvertisement::name);
     List<AddressPool> pools =
-        old.pools().stream().filter(pool -> anyRejected || affected.contains(pool.name())).toList();
+        old.pools().stream().filter(pool -> anyError || affected.contains(pool.name())).toList();
     Set<String> deletedPeers = peers(old, Set.of());
     deletedPeers.removeAll(peers(next, Set.of()));
     for (BgpAdvertisement ad : old.bgp().advertisements()) {
@@ -176,7 +177,7 @@ final class PrematureRemovals {
       BgpAdvertisement nextAd = nextAds.get(ad.name());
       findUncovered(
           key, pools.stream().filter(ad::covers), pool -> nextAd != null && nextAd.covers(pool));
-      if (anyRejected
+      if (anyError
           && nextAd != null
           && !peers(next, nextAd.peers()).containsAll(peers(old, ad.peers()))) {
         found.add(key);
@@ -189,7 +190,7 @@ final class PrematureRemovals {
             .forEach(peer -> found.add(new Key("BGPPeer", peer)));
       }
     }
-    if (anyRejected) {
+    if (anyError) {
       deletedPeers.forEach(peer -> found.add(new Key("BGPPeer", peer)));
     }
   }

@@ -50,9 +50,9 @@ final class Problems {
    * Runs code that parses this object, and records an unexpected exception as an error of the
    * object. A bug in the parser therefore invalidates one object, not the whole configuration.
    */
-  void within(Runnable reading) {
+  void runGuarded(Runnable parser) {
     try {
-      reading.run();
+      parser.run();
     } catch (RuntimeException | StackOverflowError e) {
       add(
           "",

@@ -47,25 +47,28 @@ final class References {
     return objects.getOrDefault(kind, Map.of());
   }
 
-  List<ConfigurationProblem> check(Configuration read) {
+  List<ConfigurationProblem> check(Configuration configuration) {
     List<ConfigurationProblem> problems = new ArrayList<>();
-    for (L2Advertisement ad : read.l2Advertisements()) {
+    for (L2Advertisement ad : configuration.l2Advertisements()) {
       problems.addAll(missing("L2Advertisement", ad.name(), ad.pools(), "IPAddressPool"));
     }
-    for (BgpAdvertisement ad : read.bgp().advertisements()) {
+    for (BgpAdvertisement ad : configuration.bgp().advertisements()) {
       problems.addAll(missing("BGPAdvertisement", ad.name(), ad.pools(), "IPAddressPool"));
       problems.addAll(missing("BGPAdvertisement", ad.name(), ad.peers(), "BGPPeer"));
     }
-    read.bgp().peers().forEach(peer -> checkProfile(peer, problems));
-    read.pools().forEach(pool -> problems.addAll(PoolNetworkReader.checkRouting(pool, read, this)));
-    read.pools().stream()
-        .filter(pool -> !pool.gateways().isEmpty() && read.isRouted(pool))
+    configuration.bgp().peers().forEach(peer -> checkProfile(peer, problems));
+    configuration
+        .pools()
+        .forEach(
+            pool -> problems.addAll(PoolNetworkReader.checkRouting(pool, configuration, this)));
+    configuration.pools().stream()
+        .filter(pool -> !pool.gateways().isEmpty() && configuration.isRouted(pool))
         .forEach(pool -> problems.add(GatewayReader.routed(ref("IPAddressPool", pool.name()))));
-    read.pools().stream()
-        .filter(pool -> read.l2Advertisements().stream().noneMatch(ad -> ad.covers(pool)))
-        .filter(pool -> read.bgp().peers().isEmpty() || !read.isAdvertised(pool))
+    configuration.pools().stream()
+        .filter(pool -> configuration.l2Advertisements().stream().noneMatch(ad -> ad.covers(pool)))
+        .filter(pool -> configuration.bgp().peers().isEmpty() || !configuration.isAdvertised(pool))
         .limit(Problems.MAX_PROBLEMS)
-        .forEach(pool -> problems.add(unannounced(pool, read.isAdvertised(pool))));
+        .forEach(pool -> problems.add(unannounced(pool, configuration.isAdvertised(pool))));
     return problems;
   }
 
@@ -74,14 +77,14 @@ final class References {
     String field = wantedKind.equals("BGPPeer") ? "spec.peers" : "spec.ipAddressPools";
     return new TreeSet<>(wanted)
         .stream()
-            .filter(one -> !of(wantedKind).containsKey(one))
+            .filter(missingName -> !of(wantedKind).containsKey(missingName))
             .limit(Problems.MAX_PROBLEMS)
             .map(
-                one ->
+                missingName ->
                     ConfigurationProblem.warning(
                         ref(kind, name),
                         field,
-                        "there is no " + wantedKind + " \"" + Value.shorten(one) + "\"",
+                        "there is no " + wantedKind + " \"" + Value.shorten(missingName) + "\"",
                         "create it, or remove the name; the rest still applies"))
             .toList();
   }

@@ -17,8 +17,8 @@ public final class Spelling {
     return known.stream()
         .sorted()
         .min(
-            Comparator.comparingInt((String one) -> distance(lower(one), lower(word)))
-                .thenComparingInt(one -> distance(one, word)))
+            Comparator.comparingInt((String candidate) -> distance(lower(candidate), lower(word)))
+                .thenComparingInt(candidate -> distance(candidate, word)))
         .orElseThrow();
   }
 
@@ -30,7 +30,7 @@ public final class Spelling {
     return Optional.of(known)
         .filter(words -> !words.isEmpty())
         .map(words -> nearest(word, words))
-        .filter(one -> 3 * distance(lower(one), lower(word)) <= one.length());
+        .filter(candidate -> 3 * distance(lower(candidate), lower(word)) <= candidate.length());
   }
 
   /** Returns whether the words are at most two edits apart, ignoring case. */

@@ -303,7 +303,7 @@ class ActiveConfigurationTest {
   }
 
   @Test
-  void rejectedPools_areExposed() {
+  void invalidPools_areExposed() {
     state.onInput(input(null, List.of(pool("a", "10.0.0.0/31")), List.of()));
     state.onInput(
         input(
@@ -311,7 +311,7 @@ class ActiveConfigurationTest {
             List.of(pool("a", "10.0.0.0/31"), pool("b", "10.0.0.0/24"), pool("c", "10.9.0.0/24")),
             List.of()));
 
-    assertThat(state.pending().rejectedPools())
+    assertThat(state.pending().invalidPools())
         .extracting(AddressPool::name)
         .containsExactly("a", "b");
   }

@@ -7,7 +7,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
 import io.herald.model.threads.Loop;
@@ -41,9 +41,9 @@ public final class ConnectionRules implements AutoCloseable {
   private final Nft nft;
   private final Loop loop = new Loop("herald-datapath", this::round);
   private final AtomicReference<Inputs> inputs = new AtomicReference<>(Inputs.NONE);
-  private volatile DataPathStatus status = DataPathStatus.STARTING;
+  private volatile NodeRulesStatus status = NodeRulesStatus.STARTING;
   private volatile Optional<Ruleset> activeRuleset = Optional.empty();
-  private volatile RingStatus rings = RingStatus.NONE;
+  private volatile RingStatus ringStatus = RingStatus.NONE;
   private volatile Runnable listener = () -> {};
 
   /** Used only by the thread of {@link #loop}, until that thread has ended. */
@@ -81,42 +81,42 @@ public final class ConnectionRules implements AutoCloseable {
       Nft nft,
       Supplier<Consumer<List<PathProbe>>> senders,
       Duration silentNodeTimeout) {
-    ConnectionRules path = new ConnectionRules(node, nft, senders, silentNodeTimeout);
-    path.loop.start();
-    return path;
+    ConnectionRules rules = new ConnectionRules(node, nft, senders, silentNodeTimeout);
+    rules.loop.start();
+    return rules;
   }
 
   /**
    * Replaces the allocator's table of spread addresses. The nftables rules follow asynchronously.
    */
   public void updateTable(List<SpreadAddress> table) {
-    update(now -> new Inputs(Optional.of(table), now.plan(), now.reports(), now.nodes()));
+    update(old -> new Inputs(Optional.of(table), old.plan(), old.reports(), old.nodes()));
   }
 
   /**
    * Returns the allocator's table of spread addresses, or an empty list if none has arrived yet.
    */
-  public List<SpreadAddress> table() {
+  public List<SpreadAddress> spreadAddresses() {
     return inputs.get().table().orElse(List.of());
   }
 
   /** Replaces the plan, which lists the layer 2 addresses whose connections must survive a move. */
-  public void plan(Plan plan) {
-    update(now -> new Inputs(now.table(), plan, now.reports(), now.nodes()));
+  public void updatePlan(Plan plan) {
+    update(old -> new Inputs(old.table(), plan, old.reports(), old.nodes()));
   }
 
-  public RingStatus rings() {
-    return rings;
+  public RingStatus ringStatus() {
+    return ringStatus;
   }
 
   /** Replaces the status reports of all speakers, which are keyed by node name. */
-  public void reports(Map<String, SpeakerReport> reports) {
-    update(now -> new Inputs(now.table(), now.plan(), reports, now.nodes()));
+  public void updateReports(Map<String, SpeakerReport> reports) {
+    update(old -> new Inputs(old.table(), old.plan(), reports, old.nodes()));
   }
 
   /** Replaces this speaker's view of which other nodes are up, down or failing a health check. */
-  public void nodes(NodeView nodes) {
-    update(now -> new Inputs(now.table(), now.plan(), now.reports(), nodes));
+  public void updateNodes(NodeView nodes) {
+    update(old -> new Inputs(old.table(), old.plan(), old.reports(), nodes));
   }
 
   private void update(UnaryOperator<Inputs> change) {
@@ -127,7 +127,7 @@ public final class ConnectionRules implements AutoCloseable {
   /**
    * Returns the status of these nftables rules, which this speaker publishes to the other speakers.
    */
-  public DataPathStatus status() {
+  public NodeRulesStatus status() {
     return status;
   }
 
@@ -163,15 +163,15 @@ public final class ConnectionRules implements AutoCloseable {
     Inputs current = inputs.get();
     boolean unfinished = reconciler.reconcile(current);
     activeRuleset = reconciler.activeRuleset().filter(active -> active.schema().spreads());
-    rings = reconciler.ringStatus();
-    DataPathStatus next = reconciler.status();
+    ringStatus = reconciler.ringStatus();
+    NodeRulesStatus next = reconciler.status();
     if (!next.equals(status)) {
       status = next;
       listener.run();
     }
     if (!unfinished && inputs.get().equals(current)) {
       progress.markIdle();
-      LockSupport.parkNanos(this, reconciler.pause());
+      LockSupport.parkNanos(this, reconciler.nanosUntilNextRound());
     }
   }
 
@@ -179,7 +179,7 @@ public final class ConnectionRules implements AutoCloseable {
    * Stops the thread and deletes the nftables rules, and blocks until that is done. Call this
    * method only if no replacement speaker will maintain the rules on this node.
    */
-  public void leave() {
+  public void stopAndDelete() {
     close();
     try {
       if (loop.join(Duration.ofSeconds(2))) {

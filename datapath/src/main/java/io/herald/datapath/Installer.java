@@ -80,7 +80,7 @@ final class Installer {
     InSync current =
         before instanceof InSync inSync && inSync.ruleset().schema().equals(target.schema())
             ? inSync
-            : new InSync(new Ruleset(target.schema(), existing()), now);
+            : new InSync(new Ruleset(target.schema(), existingTables()), now);
     Ruleset ruleset = current.ruleset();
     String declarations = ruleset.redeclaration();
     Optional<String> script = ruleset.advanceToward(target);
@@ -106,7 +106,7 @@ final class Installer {
     checkedAt -= CHECK_INTERVAL.toNanos();
   }
 
-  private Set<String> existing() throws IOException, InterruptedException {
+  private Set<String> existingTables() throws IOException, InterruptedException {
     Set<String> tables = nft.tables();
     log.atInfo()
         .addKeyValue("replacing", tables)

@@ -162,7 +162,7 @@ public final class Nft {
    * Reads the nftables set {@code probes}, in which the kernel records how far this node's test
    * packets for spread addresses got during the last 4 s.
    */
-  Set<ObservedProbe> sightings(String table, IpFamily family)
+  Set<ObservedProbe> observedProbes(String table, IpFamily family)
       throws IOException, InterruptedException {
     return ObservedProbe.parse(
         program.run("", "list", "set", Schema.tableFamily(family), table, "probes"));

@@ -7,7 +7,7 @@ import io.herald.datapath.rules.PathVerifier;
 import io.herald.datapath.rules.Ruleset;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.PathResult;
 import io.herald.model.report.PodReach;
 import java.io.IOException;
@@ -29,24 +29,24 @@ final class PathProber {
   private static final Duration INTERVAL = Duration.ofMillis(900);
 
   private final Nft nft;
-  private final Consumer<List<PathProbe>> wire;
+  private final Consumer<List<PathProbe>> sender;
   private final LongSupplier clock;
-  private final PathVerifier proof = new PathVerifier();
+  private final PathVerifier verifier = new PathVerifier();
   private @Nullable Ruleset probed;
   private long sentAt;
 
-  PathProber(Nft nft, Consumer<List<PathProbe>> wire, LongSupplier clock) {
+  PathProber(Nft nft, Consumer<List<PathProbe>> sender, LongSupplier clock) {
     this.nft = nft;
-    this.wire = wire;
+    this.sender = sender;
     this.clock = clock;
   }
 
-  Map<DataPathStatus.Path, PathResult> results() {
-    return proof.results();
+  Map<NodeRulesStatus.Path, PathResult> results() {
+    return verifier.results();
   }
 
   Map<IpAddress, PodReach> pods() {
-    return proof.pods();
+    return verifier.pods();
   }
 
   /**
@@ -54,7 +54,7 @@ final class PathProber {
    * addresses.
    */
   void reset() {
-    proof.reset();
+    verifier.reset();
   }
 
   /**
@@ -65,16 +65,16 @@ final class PathProber {
     long readAt = clock.getAsLong();
     if (!ruleset.equals(probed)) {
       probed = ruleset;
-      proof.forgetProbes();
+      verifier.discardSentProbes();
     } else if (readAt - sentAt < INTERVAL.toNanos()) {
       return;
     }
     Set<ObservedProbe> seen = new HashSet<>();
     for (IpFamily family : ruleset.schema().families()) {
-      seen.addAll(nft.sightings(ruleset.table(), family));
+      seen.addAll(nft.observedProbes(ruleset.table(), family));
     }
     sentAt = clock.getAsLong();
-    proof.evaluate(plan, seen, readAt, sentAt);
-    wire.accept(proof.startRound(plan, sentAt));
+    verifier.evaluate(plan, seen, readAt, sentAt);
+    sender.accept(verifier.startRound(plan, sentAt));
   }
 }

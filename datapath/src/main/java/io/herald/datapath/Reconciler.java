@@ -14,7 +14,7 @@ import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.CheckReport.KubeProxy;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
 import java.io.IOException;
@@ -174,8 +174,8 @@ final class Reconciler {
   private final BooleanSupplier tcpLoose;
   private final LongSupplier clock;
   private final Installer installer;
-  private final PathProber prober;
-  private final RingProber rings;
+  private final PathProber pathProber;
+  private final RingProber ringProber;
 
   private State state = new Unchecked();
   private Observation observed;
@@ -207,8 +207,8 @@ final class Reconciler {
     this.tcpLoose = tcpLoose;
     this.clock = clock;
     installer = new Installer(nft);
-    prober = new PathProber(nft, senders.get(), clock);
-    rings = new RingProber(silentNodeTimeout, senders.get(), clock);
+    pathProber = new PathProber(nft, senders.get(), clock);
+    ringProber = new RingProber(silentNodeTimeout, senders.get(), clock);
     LocalView view = LocalView.of(node, silentNodeTimeout);
     observed = new Observation(Inputs.NONE, HostState.PLAIN, Netfilter.DEFAULT, view, Set.of());
   }
@@ -219,18 +219,18 @@ final class Reconciler {
 
   /**
    * Returns the status of the nftables rules, which this speaker publishes to the other speakers.
-   * They treat {@link DataPathStatus#settled} as confirmation that the rules are loaded, so it is
+   * They treat {@link NodeRulesStatus#settled} as confirmation that the rules are loaded, so it is
    * false while new tables are being filled.
    */
-  DataPathStatus status() {
-    return new DataPathStatus(
+  NodeRulesStatus status() {
+    return new NodeRulesStatus(
             state.problem().isEmpty() ? spreadingProblem : state.problem(),
             state instanceof Ready && hasPassed(SETTLING_TIME, joinedAt, clock.getAsLong()),
             state instanceof Ready ready ? ready.installed() : Set.of(),
             observed.held(),
-            prober.results(),
+            pathProber.results(),
             false)
-        .withPods(prober.pods())
+        .withPods(pathProber.pods())
         .withRings(ringStatus().rings());
   }
 
@@ -239,7 +239,7 @@ final class Reconciler {
    */
   RingStatus ringStatus() {
     return hasRings()
-        ? new RingStatus(state.problem(), rings.reports(), rings.blocked())
+        ? new RingStatus(state.problem(), ringProber.reports(), ringProber.blocked())
         : new RingStatus(state.problem(), List.of(), List.of());
   }
 
@@ -256,14 +256,14 @@ final class Reconciler {
    * Returns how many nanoseconds the caller should wait before it calls {@link #reconcile} again,
    * unless the inputs change earlier.
    */
-  long pause() {
+  long nanosUntilNextRound() {
     boolean idle =
-        !rings.needsUpdate()
+        !ringProber.needsUpdate()
             && observed.inputs().table().filter(List::isEmpty).isPresent()
             && consecutiveFailures == 0
             && status().settled();
     long pause = (idle || !isSupported() ? RETRY_INTERVAL : ROUND_INTERVAL).toNanos();
-    return hasRings() && consecutiveFailures == 0 ? Math.min(pause, rings.dueIn()) : pause;
+    return hasRings() && consecutiveFailures == 0 ? Math.min(pause, ringProber.dueIn()) : pause;
   }
 
   /**
@@ -332,7 +332,7 @@ final class Reconciler {
           .log("this node cannot spread addresses, or keep connections when an address moves");
     }
     state = next;
-    prober.reset();
+    pathProber.reset();
   }
 
   /**
@@ -352,13 +352,13 @@ final class Reconciler {
   private boolean probeRings(Inputs next) throws IOException {
     SpeakerReport own = next.reports().get(node);
     List<Link> links = own == null ? List.of() : own.links();
-    return hasRings() && rings.probe(activeRuleset().orElseThrow(), next.nodes(), links);
+    return hasRings() && ringProber.probe(activeRuleset().orElseThrow(), next.nodes(), links);
   }
 
   /** Computes a new {@link Target} if the inputs or this node's own observations have changed. */
   private void observe(Inputs next, long now) {
     SpeakerReport own = next.reports().get(node);
-    if (own == null || own.dataPath().isEmpty()) {
+    if (own == null || own.nodeRules().isEmpty()) {
       return;
     }
     List<SpreadAddress> table = next.table().orElse(List.of());
@@ -366,22 +366,26 @@ final class Reconciler {
     // Read the sysctl nf_conntrack_tcp_loose in every round. If the nftables rules assume the wrong
     // value, the connections of an address that has moved hang.
     Netfilter netfilter = new Netfilter(tcpLoose.getAsBoolean(), canReject);
-    Set<String> blocked = table.isEmpty() ? Set.of() : rings.nonMembers();
-    Set<String> heard = observed.view().skippedSince().isEmpty() ? Set.of() : heard(next.nodes());
-    LocalView aged = observed.view().at(now).with(heard, blocked);
-    if (!rings.needsUpdate()
+    Set<String> blocked = table.isEmpty() ? Set.of() : ringProber.nonMembers();
+    Set<String> responsive =
+        observed.view().skippedSince().isEmpty() ? Set.of() : responsiveNodes(next.nodes());
+    LocalView aged = observed.view().at(now).withLiveness(responsive, blocked);
+    if (!ringProber.needsUpdate()
         && observed.equals(new Observation(next, host, netfilter, aged, observed.held()))) {
       return;
     }
     if (next.table().isPresent()
-        && (rings.needsUpdate()
+        && (ringProber.needsUpdate()
             || goal.isEmpty()
             || !next.plan().equals(observed.inputs().plan())
             || !next.reports().equals(observed.inputs().reports()))) {
-      rings.update(next, own);
+      ringProber.update(next, own);
     }
     LocalView view =
-        observed.view().next(table, next.reports(), next.nodes(), now).with(heard, blocked);
+        observed
+            .view()
+            .next(table, next.reports(), next.nodes(), now)
+            .withLiveness(responsive, blocked);
     Set<IpAddress> held =
         table.stream()
             .map(SpreadAddress::address)
@@ -390,7 +394,14 @@ final class Reconciler {
     observed = new Observation(next, host, netfilter, view, held);
     if (next.table().isPresent()) {
       Target target =
-          Target.of(table, rings.addresses(), rings.rings(), next.reports(), view, host, netfilter);
+          Target.of(
+              table,
+              ringProber.addresses(),
+              ringProber.rings(),
+              next.reports(),
+              view,
+              host,
+              netfilter);
       goal = Optional.of(new Unprobed(target));
     }
     // Record when this speaker joined a cluster with other speakers. Watching another node's
@@ -406,11 +417,14 @@ final class Reconciler {
    * these nodes must not be reset. A node that has come back gets no traffic until its speaker
    * reports that it is ready, which can take longer than the silent-node timeout.
    */
-  private Set<String> heard(NodeView nodes) {
-    Set<String> heard = new HashSet<>(nodes.names(entry -> entry.status() == NodeStatus.UP));
-    heard.removeAll(nodes.failures().keySet());
-    rings.rings().values().forEach(ring -> ring.members().forEach(peer -> heard.add(peer.node())));
-    return heard;
+  private Set<String> responsiveNodes(NodeView nodes) {
+    Set<String> responsive = new HashSet<>(nodes.names(entry -> entry.status() == NodeStatus.UP));
+    responsive.removeAll(nodes.failures().keySet());
+    ringProber
+        .rings()
+        .values()
+        .forEach(ring -> ring.members().forEach(peer -> responsive.add(peer.node())));
+    return responsive;
   }
 
   private HostState readHost(Duration maxAge, long now) {
@@ -448,9 +462,9 @@ final class Reconciler {
               ? probed.probes()
               : PathProbePlan.of(target, reports, observed.held());
       goal = Optional.of(new Probed(target, probes));
-      prober.probe(probes, activeRuleset().orElseThrow());
+      pathProber.probe(probes, activeRuleset().orElseThrow());
     } else {
-      prober.reset();
+      pathProber.reset();
     }
     return true;
   }

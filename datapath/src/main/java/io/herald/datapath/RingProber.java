@@ -3,8 +3,8 @@ package io.herald.datapath;
 import io.herald.datapath.netlink.NfTables;
 import io.herald.datapath.rules.Device;
 import io.herald.datapath.rules.LocalView;
+import io.herald.datapath.rules.MovableAddresses;
 import io.herald.datapath.rules.ObservedProbe;
-import io.herald.datapath.rules.OrdinaryAddresses;
 import io.herald.datapath.rules.PathProbe;
 import io.herald.datapath.rules.Ring;
 import io.herald.datapath.rules.RingVerifier;
@@ -62,9 +62,9 @@ final class RingProber {
   private static final Duration CLOCK_ERROR = Duration.ofMillis(30);
 
   private final Duration timeout;
-  private final Consumer<List<PathProbe>> wire;
+  private final Consumer<List<PathProbe>> sender;
   private final LongSupplier clock;
-  private final Map<LocalView.Path, RingVerifier> proofs = new HashMap<>();
+  private final Map<LocalView.LinkFamily, RingVerifier> verifiers = new HashMap<>();
   private Set<IpAddress> addresses = Set.of();
   private long sentAt;
   private boolean needsUpdate;
@@ -76,9 +76,9 @@ final class RingProber {
    *     no probes are sent, and the connections of addresses that are not spread do not survive a
    *     move
    */
-  RingProber(Duration timeout, Consumer<List<PathProbe>> wire, LongSupplier clock) {
+  RingProber(Duration timeout, Consumer<List<PathProbe>> sender, LongSupplier clock) {
     this.timeout = timeout;
-    this.wire = wire;
+    this.sender = sender;
     this.clock = clock;
     sentAt = clock.getAsLong() - INTERVAL.toNanos();
   }
@@ -88,25 +88,28 @@ final class RingProber {
    * this one. Call this method after the plan or a speaker's status report has changed.
    */
   void update(Reconciler.Inputs inputs, SpeakerReport own) {
-    OrdinaryAddresses next =
+    MovableAddresses next =
         timeout.isZero()
-            ? OrdinaryAddresses.NONE
-            : OrdinaryAddresses.of(inputs.plan(), own, inputs.reports().values());
+            ? MovableAddresses.NONE
+            : MovableAddresses.of(inputs.plan(), own, inputs.reports().values());
     addresses = next.addresses();
     needsUpdate = false;
-    proofs.forEach((path, proof) -> proof.update(Optional.ofNullable(next.segments().get(path))));
+    verifiers.forEach(
+        (path, verifier) -> verifier.update(Optional.ofNullable(next.segments().get(path))));
     next.segments()
         .forEach(
             (path, segment) ->
-                proofs.computeIfAbsent(
+                verifiers.computeIfAbsent(
                     path,
                     unused ->
                         new RingVerifier(own.node(), path, segment, inputs.nodes(), timeout)));
-    proofs.values().removeIf(proof -> addresses.isEmpty() || proof.ring().peers().isEmpty());
+    verifiers
+        .values()
+        .removeIf(verifier -> addresses.isEmpty() || verifier.ring().peers().isEmpty());
     // Remove the verifiers of interfaces that no longer exist. Their peers would never time out,
     // because a verifier's time advances only when probes are sent on its interface.
     Set<String> links = own.links().stream().map(Link::name).collect(Collectors.toSet());
-    proofs.keySet().removeIf(path -> !links.contains(path.link()));
+    verifiers.keySet().removeIf(path -> !links.contains(path.link()));
   }
 
   /**
@@ -121,9 +124,9 @@ final class RingProber {
     return addresses;
   }
 
-  Map<LocalView.Path, Ring> rings() {
-    Map<LocalView.Path, Ring> rings = new HashMap<>();
-    proofs.forEach((path, proof) -> rings.put(path, proof.ring()));
+  Map<LocalView.LinkFamily, Ring> rings() {
+    Map<LocalView.LinkFamily, Ring> rings = new HashMap<>();
+    verifiers.forEach((path, verifier) -> rings.put(path, verifier.ring()));
     return rings;
   }
 
@@ -132,7 +135,7 @@ final class RingProber {
    * family. The list is sorted by interface and family.
    */
   List<RingReport> reports() {
-    return reports(proof -> true);
+    return reports(verifier -> true);
   }
 
   /**
@@ -145,10 +148,10 @@ final class RingProber {
 
   private List<RingReport> reports(Predicate<RingVerifier> wanted) {
     List<RingReport> reports = new ArrayList<>();
-    proofs.forEach(
-        (path, proof) -> {
-          if (wanted.test(proof)) {
-            reports.add(new RingReport(path.link(), path.family(), proof.provedNodes()));
+    verifiers.forEach(
+        (path, verifier) -> {
+          if (wanted.test(verifier)) {
+            reports.add(new RingReport(path.link(), path.family(), verifier.verifiedNodes()));
           }
         });
     reports.sort(Comparator.comparing(RingReport::link).thenComparing(RingReport::family));
@@ -187,24 +190,24 @@ final class RingProber {
       boolean carrier =
           links.stream().anyMatch(link -> link.name().equals(device.name()) && link.carrier());
       for (IpFamily family : ruleset.schema().families()) {
-        RingVerifier proof = proofs.get(new LocalView.Path(device.name(), family));
-        if (proof != null) {
-          Ring before = proof.ring();
-          proof.evaluate(returned(ruleset, device, family), elapsed, nodes, carrier);
-          probes.addAll(proof.probes());
-          if (!proof.ring().equals(before)) {
+        RingVerifier verifier = verifiers.get(new LocalView.LinkFamily(device.name(), family));
+        if (verifier != null) {
+          Ring before = verifier.ring();
+          verifier.evaluate(returned(ruleset, device, family), elapsed, nodes, carrier);
+          probes.addAll(verifier.probes());
+          if (!verifier.ring().equals(before)) {
             changed = true;
             log.atInfo()
                 .addKeyValue("link", device.name())
                 .addKeyValue("family", family)
-                .addKeyValue("nodes", proof.provedNodes())
+                .addKeyValue("nodes", verifier.verifiedNodes())
                 .log("the nodes whose connections survive a move have changed");
           }
         }
       }
     }
     sentAt = clock.getAsLong();
-    wire.accept(probes);
+    sender.accept(probes);
     needsUpdate |= changed;
     return changed;
   }

@@ -27,19 +27,19 @@ public final class Shares implements Supplier<List<Shares.Share>> {
   public record Share(IpAddress address, double ratio, Traffic traffic) {}
 
   private final String node;
-  private final ConnectionRules path;
+  private final ConnectionRules rules;
   private List<Share> last = List.of();
   private long readAt = System.nanoTime() - MAX_AGE.toNanos();
 
-  public Shares(String node, ConnectionRules path) {
+  public Shares(String node, ConnectionRules rules) {
     this.node = node;
-    this.path = path;
+    this.rules = rules;
   }
 
   @Override
   public synchronized List<Share> get() {
     if (System.nanoTime() - readAt >= MAX_AGE.toNanos()) {
-      last = of(node, path.table(), path.traffic());
+      last = of(node, rules.spreadAddresses(), rules.traffic());
       readAt = System.nanoTime();
     }
     return last;

@@ -7,7 +7,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.PathResult;
 import io.herald.model.report.PathResult.Delivery;
 import io.herald.model.report.PodReach;
@@ -40,7 +40,7 @@ class ReconcilerTest {
   private int failuresToCome;
   private boolean tcpLoose = true;
   private Duration latency = Duration.ZERO;
-  private String sightings = ARRIVED + SEARCHED;
+  private String probeListing = ARRIVED + SEARCHED;
   private Optional<List<SpreadAddress>> table = Optional.of(ThreeNodes.addresses(120, true));
   private NodeStatus statusOfB = NodeStatus.UP;
   private final Reconciler reconciler =
@@ -76,7 +76,7 @@ class ReconcilerTest {
     }
     return arguments[1].equals("flowtables")
         ? tables.stream().map(name -> "table " + name + " {\n}\n").collect(Collectors.joining())
-        : sightings;
+        : probeListing;
   }
 
   /** What a caller of the reconciler can tell about its progress. */
@@ -173,16 +173,16 @@ class ReconcilerTest {
   }
 
   @Test
-  void pathResult_followsTheCurrentSightings() throws InterruptedException {
+  void pathResult_followsTheObservedProbes() throws InterruptedException {
     rounds(10);
     assertThat(deliveries()).containsExactly(Delivery.WORKS);
-    sightings = ARRIVED;
+    probeListing = ARRIVED;
     rounds(1);
     assertThat(deliveries()).containsExactly(Delivery.SEARCH_BLOCKED);
-    sightings = "";
+    probeListing = "";
     rounds(1);
     assertThat(deliveries()).containsExactly(Delivery.LOST);
-    sightings = ARRIVED + SEARCHED;
+    probeListing = ARRIVED + SEARCHED;
     rounds(1);
     assertThat(deliveries()).containsExactly(Delivery.WORKS);
   }
@@ -192,16 +192,16 @@ class ReconcilerTest {
       throws InterruptedException {
     IpAddress first = IpAddress.parse("10.9.0.1");
     rounds(10);
-    sightings = "10.9.0.1 . tcp . 50000 . 1:9";
+    probeListing = "10.9.0.1 . tcp . 50000 . 1:9";
     rounds(1);
     assertThat(reconciler.status().pods()).containsEntry(first, PodReach.REMOTE);
     // The kernel lists a reply for several rounds, but it counts only once.
     rounds(10);
     assertThat(reconciler.status().pods()).hasSize(8).containsEntry(first, PodReach.SILENT);
-    sightings = "10.9.0.1 . tcp . 50001 . 1:8";
+    probeListing = "10.9.0.1 . tcp . 50001 . 1:8";
     rounds(1);
     assertThat(reconciler.status().pods()).containsEntry(first, PodReach.LOCAL_ONLY);
-    sightings = "10.9.0.1 . tcp . 50002 . 1:9";
+    probeListing = "10.9.0.1 . tcp . 50002 . 1:9";
     rounds(1);
     assertThat(reconciler.status().pods()).containsEntry(first, PodReach.REMOTE);
   }
@@ -222,7 +222,7 @@ class ReconcilerTest {
   @Test
   void nodeThatIsBackBeforeItsSpeakerHasSettled_keepsItsConnections() throws InterruptedException {
     rounds(10);
-    reports.put("b", reports.get("b").withDataPath(Optional.of(DataPathStatus.STARTING)));
+    reports.put("b", reports.get("b").withNodeRules(Optional.of(NodeRulesStatus.STARTING)));
     statusOfB = NodeStatus.NODE_DOWN;
     rounds(3);
     assertThat(scripts)
@@ -246,10 +246,10 @@ class ReconcilerTest {
   }
 
   @Test
-  void sightingsThatExpireWhileNftIsSlow_failNoPath() throws InterruptedException {
+  void observedProbesThatExpireWhileNftIsSlow_failNoPath() throws InterruptedException {
     rounds(10);
     latency = Duration.ofSeconds(5);
-    sightings = "";
+    probeListing = "";
     rounds(10);
 
     assertThat(deliveries()).containsExactly(Delivery.WORKS);

@@ -12,8 +12,8 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.RingReport;
@@ -54,8 +54,8 @@ class RingProberTest {
     var status = ThreeNodes.SETTLED.withRings(List.of(new RingReport("eth0", IpFamily.IPV4, ring)));
     reports.put(
         node,
-        new SpeakerReport(node, new Lane(node + ":1#1"), all, false)
-            .withDataPath(Optional.of(status)));
+        new SpeakerReport(node, new MemberId(node + ":1#1"), all, false)
+            .withNodeRules(Optional.of(status)));
   }
 
   private void update() {
@@ -92,7 +92,7 @@ class RingProberTest {
     report("b", List.of(ringOfB.split(" ", -1)), "eth0");
     update();
 
-    Ring ring = prober.rings().get(new LocalView.Path("eth0", IpFamily.IPV4));
+    Ring ring = prober.rings().get(new LocalView.LinkFamily("eth0", IpFamily.IPV4));
 
     assertThat(ring.unexpectedSenders().stream().map(Ring.Peer::node).collect(Collectors.joining()))
         .isEqualTo(unexpected);

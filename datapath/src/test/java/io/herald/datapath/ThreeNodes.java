@@ -6,8 +6,8 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.plan.Lane;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.plan.MemberId;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Backend;
@@ -27,12 +27,12 @@ public final class ThreeNodes {
   public static final List<String> NODES = List.of("a", "b", "c");
   public static final Duration TIMEOUT = Duration.ofSeconds(5);
   public static final ServicePort WEB = new ServicePort("TCP", 80);
-  public static final DataPathStatus SETTLED = settled(Set.of());
+  public static final NodeRulesStatus SETTLED = settled(Set.of());
 
   private ThreeNodes() {}
 
-  public static DataPathStatus settled(Set<IpAddress> installed) {
-    return new DataPathStatus("", true, installed, Set.of(), Map.of(), false);
+  public static NodeRulesStatus settled(Set<IpAddress> installed) {
+    return new NodeRulesStatus("", true, installed, Set.of(), Map.of(), false);
   }
 
   public static Map<String, SpeakerReport> reports() {
@@ -42,8 +42,8 @@ public final class ThreeNodes {
           new Link("eth0", 2, new MacAddress(NODES.indexOf(node) + 1), true, true, List.of());
       reports.put(
           node,
-          new SpeakerReport(node, new Lane(node + ":1#1"), List.of(link), false)
-              .withDataPath(Optional.of(SETTLED)));
+          new SpeakerReport(node, new MemberId(node + ":1#1"), List.of(link), false)
+              .withNodeRules(Optional.of(SETTLED)));
     }
     return reports;
   }
@@ -55,7 +55,7 @@ public final class ThreeNodes {
   }
 
   public static List<SpreadAddress> addresses(int count, boolean verified) {
-    var proof = verified ? Backend.Proof.VERIFIED : Backend.Proof.PENDING;
+    var verification = verified ? Backend.Verification.VERIFIED : Backend.Verification.PENDING;
     List<Backend> backends =
         NODES.stream()
             .map(
@@ -64,7 +64,7 @@ public final class ThreeNodes {
                         node,
                         "eth0",
                         IpAddress.parse("10.0.0." + (NODES.indexOf(node) + 1)),
-                        proof,
+                        verification,
                         Backend.Share.ACTIVE))
             .toList();
     List<List<String>> buckets =

@@ -25,7 +25,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -80,12 +80,12 @@ public final class PoolAgent {
       String node,
       PoolWire wire,
       Predicate<IpAddress> planned,
-      Consumer<List<DhcpClient.Known>> leases) {}
+      Consumer<List<DhcpClient.LeaseInPool>> leases) {}
 
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final Setup setup;
-  private final Lane lane;
+  private final MemberId memberId;
   private final DhcpClient client;
   private final PrefixListener prefixes;
   private final ActorRef<ReplicaWriter.Command<PoolReport>> writer;
@@ -98,9 +98,9 @@ public final class PoolAgent {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
-    lane = Members.lane(Cluster.get(context.getSystem()).selfMember().uniqueAddress());
+    memberId = Members.memberId(Cluster.get(context.getSystem()).selfMember().uniqueAddress());
     client = new DhcpClient(setup.node(), new ClientNetwork(), new SecureRandom()::nextInt);
-    prefixes = new PrefixListener(setup.wire(), IpAddress.tryParse(lane.host()));
+    prefixes = new PrefixListener(setup.wire(), IpAddress.tryParse(memberId.host()));
     writer = context.spawn(ReplicaWriter.create(PoolReplicas.REPORTS, setup.node()), "writer");
     context.watch(writer);
   }
@@ -174,12 +174,12 @@ public final class PoolAgent {
     return Behaviors.same();
   }
 
-  private void report(Map<String, List<ObservedPrefix>> sightings) {
-    List<DhcpClient.Known> all = client.leases();
+  private void report(Map<String, List<ObservedPrefix>> observedPrefixes) {
+    List<DhcpClient.LeaseInPool> all = client.leases();
     setup.leases().accept(all);
     List<DhcpLease> own =
         all.stream()
-            .map(DhcpClient.Known::lease)
+            .map(DhcpClient.LeaseInPool::lease)
             .filter(lease -> lease.attempt().node().equals(setup.node()))
             .toList();
     if (!own.equals(ownResults)) {
@@ -193,10 +193,11 @@ public final class PoolAgent {
             .map(DhcpPool::subnet)
             .filter(subnet -> linkTo(subnet).isPresent())
             .toList();
-    var report = new PoolReport(lane, subnets, own, sightings);
+    var report = new PoolReport(memberId, subnets, own, observedPrefixes);
     writer.tell(
         new ReplicaWriter.Write<>(
-            Optional.of(report).filter(poolReport -> !poolReport.equals(PoolReport.empty(lane)))));
+            Optional.of(report)
+                .filter(poolReport -> !poolReport.equals(PoolReport.empty(memberId)))));
   }
 
   private static void logResult(DhcpLease lease) {
@@ -229,11 +230,11 @@ public final class PoolAgent {
   private final class ClientNetwork implements DhcpClient.Network {
     @Override
     public NavigableSet<String> speakersOn(Cidr subnet) {
-      Set<Lane> live = LiveMembers.of(context.getSystem()).lanes();
+      Set<MemberId> live = LiveMembers.of(context.getSystem()).memberIds();
       NavigableSet<String> nodes = new TreeSet<>();
       reports.forEach(
           (node, report) -> {
-            if (live.contains(report.lane()) && report.subnets().contains(subnet)) {
+            if (live.contains(report.memberId()) && report.subnets().contains(subnet)) {
               nodes.add(node);
             }
           });

@@ -16,7 +16,7 @@ import io.herald.model.json.Json;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpRange;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.state.NetworkStateJson;
 import java.util.HashMap;
 import java.util.List;
@@ -103,9 +103,9 @@ public final class PoolReplicas {
     JsonObject links = new JsonObject();
     report
         .prefixes()
-        .forEach((link, seen) -> links.add(link, Json.array(seen, PoolReplicas::writeSighting)));
+        .forEach((link, seen) -> links.add(link, Json.array(seen, PoolReplicas::writePrefix)));
     return Json.object(
-        field("lane", report.lane()),
+        field("lane", report.memberId()),
         field("subnets", report.subnets()),
         field("leases", Json.array(report.leases(), NetworkStateJson::write)),
         field("prefixes", links));
@@ -115,17 +115,16 @@ public final class PoolReplicas {
     JsonObject links = Json.child(json, "prefixes");
     Map<String, List<ObservedPrefix>> prefixes = new HashMap<>();
     for (String link : links.keySet()) {
-      prefixes.put(
-          link, Json.objects(links, link).stream().map(PoolReplicas::readSighting).toList());
+      prefixes.put(link, Json.objects(links, link).stream().map(PoolReplicas::readPrefix).toList());
     }
     return new PoolReport(
-        new Lane(Json.text(json, "lane")),
+        new MemberId(Json.text(json, "lane")),
         Json.texts(json, "subnets").stream().map(Cidr::parse).toList(),
         NetworkStateJson.leases(json),
         prefixes);
   }
 
-  private static JsonObject writeSighting(ObservedPrefix seen) {
+  private static JsonObject writePrefix(ObservedPrefix seen) {
     return Json.object(
         field("prefix", seen.prefix()),
         field("router", seen.router()),
@@ -134,7 +133,7 @@ public final class PoolReplicas {
         field("routed", seen.routed()));
   }
 
-  private static ObservedPrefix readSighting(JsonObject json) {
+  private static ObservedPrefix readPrefix(JsonObject json) {
     return new ObservedPrefix(
         Cidr.parse(Json.text(json, "prefix")),
         MacAddress.parse(Json.text(json, "router")),

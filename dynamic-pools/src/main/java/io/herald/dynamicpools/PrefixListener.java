@@ -51,15 +51,15 @@ final class PrefixListener {
         (link, frame) ->
             RouterAdvertisement.parse(frame)
                 .ifPresent(advertisement -> watch(link).onAdvertisement(advertisement, now)));
-    Map<String, List<ObservedPrefix>> sightings = new HashMap<>();
+    Map<String, List<ObservedPrefix>> observedPrefixes = new HashMap<>();
     links.forEach(
         (name, link) -> {
           if (watch(link.name()).onTick(now)) {
             wire.solicitRouters(link);
           }
-          sightings.put(name, watch(link.name()).sightings());
+          observedPrefixes.put(name, watch(link.name()).observedPrefixes());
         });
-    return sightings;
+    return observedPrefixes;
   }
 
   private Optional<Link> find(String name) {

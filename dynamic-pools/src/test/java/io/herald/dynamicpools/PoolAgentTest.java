@@ -22,7 +22,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +69,7 @@ class PoolAgentTest implements PoolWire {
     await().until(() -> cluster.state().members().nonEmpty());
 
     DhcpLease marker = granted(1, "dead");
-    Lane gone = new Lane("127.0.0.2:1#1");
+    MemberId gone = new MemberId("127.0.0.2:1#1");
     write(
         "report",
         ReplicaWriter.create(PoolReplicas.REPORTS, "dead"),
@@ -88,7 +88,7 @@ class PoolAgentTest implements PoolWire {
                 "survivor",
                 this,
                 address -> true,
-                known -> carrier = known.contains(new DhcpClient.Known("lan", marker)))),
+                known -> carrier = known.contains(new DhcpClient.LeaseInPool("lan", marker)))),
         "agent",
         Props.empty());
 

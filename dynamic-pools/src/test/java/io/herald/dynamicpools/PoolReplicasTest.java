@@ -16,7 +16,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.IpRange;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.state.NetworkStateJson;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -44,7 +44,7 @@ class PoolReplicasTest {
     var seen = new ObservedPrefix(Cidr.parse("2001:db8::/64"), mac(), 1L << 40, true, true);
     var report =
         new PoolReport(
-            new Lane("10.0.0.1:7946#-5"),
+            new MemberId("10.0.0.1:7946#-5"),
             List.of(SUBNET),
             leases,
             Map.of("", List.of(seen), "eth1", List.of()));
@@ -72,7 +72,7 @@ class PoolReplicasTest {
   private DhcpLease lease() {
     var time = Instant.parse("2030-01-01T00:00:00Z").plusSeconds(random.nextInt(100_000));
     return DhcpLease.requested(mac(), name() + "/" + name(), time)
-        .assuming(address())
+        .withUnconfirmedAddress(address())
         .granted(address(), new DhcpLease.Grant(address(), mac(), time, 0xffff_ffffL), name())
         .failed(name(), name());
   }

@@ -242,7 +242,7 @@ public final class HealthMonitor {
     updateUnreachable();
     // Fetch the heartbeat status of the speakers whose reports have changed. Their heartbeats may
     // have arrived earlier, and were ignored if no report gave a node name for their address.
-    heartbeats.show(
+    heartbeats.withPeers(
         peers ->
             self.tell(
                 new PeerSnapshot(
@@ -300,12 +300,12 @@ public final class HealthMonitor {
       // answered, so only the speaker's process is missing.
       boolean silent = suspected.reason() == Suspicion.SILENT;
       recordStatus(peer, silent ? HeartbeatStatus.SILENT : HeartbeatStatus.NO_PROCESS, 0);
-    } else if (observation instanceof Observation.Forgotten) {
+    } else if (observation instanceof Observation.Expired) {
       // Let Akka's failure detector decide about this peer. Its heartbeats have stopped, but this
       // speaker was not watching it and so has not probed its node.
       recordStatus(peer, HeartbeatStatus.UNKNOWN, 0);
       tracker.record(new NodeEvidence.Unreachable(unreachable));
-    } else if (observation instanceof Observation.Noted message) {
+    } else if (observation instanceof Observation.MessageReceived message) {
       onClaims(peer, message.content());
     } else if (observation instanceof Observation.ForeignCluster) {
       setup.onForeignHost().accept(peer.getAddress().getHostAddress());
@@ -364,7 +364,7 @@ public final class HealthMonitor {
   }
 
   private void updateKeys() {
-    Optional<MeshKeys> current = setup.keys().now();
+    Optional<MeshKeys> current = setup.keys().current();
     if (!current.equals(signingKeys)) {
       signingKeys = current;
       current.ifPresent(heartbeats::updateKeys);

@@ -1,6 +1,6 @@
 package io.herald.health;
 
-import io.herald.health.liveness.Kubelet;
+import io.herald.health.liveness.KubeletResult;
 import io.herald.health.liveness.NodeStates;
 import io.herald.health.probe.KubeletProbes;
 import io.herald.model.report.SpeakerReport;
@@ -86,7 +86,7 @@ public final class HealthTracker {
       // answered. Such an error must not count against the probed node.
       probes
           .probe(report)
-          .exceptionally(failure -> Kubelet.ANSWERS)
+          .exceptionally(failure -> KubeletResult.ANSWERS)
           .thenAccept(
               result -> results.accept(new NodeEvidence.KubeletProbed(report.node(), result)));
     }

@@ -42,7 +42,7 @@ record LanCheck(LanProbes lan, HeartbeatPort heartbeat, NodeIdentity silent, lon
             result ->
                 heartbeat
                     .service()
-                    .show(peers -> receiver.accept(isHeard(result) ? Lan.HEARD : unanswered)));
+                    .withPeers(peers -> receiver.accept(isHeard(result) ? Lan.HEARD : unanswered)));
   }
 
   private boolean isHeard(LanProbes.Result result) {

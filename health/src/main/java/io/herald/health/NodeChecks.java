@@ -9,7 +9,7 @@ import io.herald.health.forwarding.ForwardingCheck;
 import io.herald.health.forwarding.ProbeWire;
 import io.herald.health.forwarding.ProxyAnswer;
 import io.herald.health.forwarding.Topology;
-import io.herald.health.liveness.Forwarding;
+import io.herald.health.liveness.ForwardingResult;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.CheckReport;
@@ -83,7 +83,7 @@ public final class NodeChecks {
   private Topology topology;
   private Duration tickInterval = Duration.ZERO;
   private Outcome outcome = Outcome.NONE;
-  private Map<String, Forwarding> results = Map.of();
+  private Map<String, ForwardingResult> results = Map.of();
 
   private NodeChecks(
       ActorContext<Command> context,
@@ -111,7 +111,7 @@ public final class NodeChecks {
     wire.onReply(replies::add);
     NodeFeed.of(context.getSystem())
         .subscribe(context.messageAdapter(NodeView.class, NodesChanged::new));
-    tickEvery(ForwardingCheck.RESTING_TICK);
+    tickEvery(ForwardingCheck.NORMAL_TICK);
     timers.startTimerWithFixedDelay(Timer.CHECK_KUBE_PROXY, Duration.ZERO, KUBE_PROXY_INTERVAL);
   }
 
@@ -181,7 +181,7 @@ public final class NodeChecks {
     }
     tickEvery(check.tick(now));
     podProbes.accept(check.podProbes());
-    Map<String, Forwarding> next = check.results(now);
+    Map<String, ForwardingResult> next = check.results(now);
     if (!next.equals(results)) {
       results = next;
       health.accept(new NodeEvidence.ForwardingChecked(next));

@@ -1,7 +1,7 @@
 package io.herald.health;
 
-import io.herald.health.liveness.Forwarding;
-import io.herald.health.liveness.Kubelet;
+import io.herald.health.liveness.ForwardingResult;
+import io.herald.health.liveness.KubeletResult;
 import io.herald.health.liveness.NodeStates;
 import io.herald.health.liveness.OwnConnectivity;
 import io.herald.model.nodes.HeartbeatStatus;
@@ -124,7 +124,7 @@ public sealed interface NodeEvidence {
    * The results of this speaker's forwarding check for the nodes whose speakers are down, by node
    * name.
    */
-  record ForwardingChecked(Map<String, Forwarding> results) implements NodeEvidence {
+  record ForwardingChecked(Map<String, ForwardingResult> results) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
       nodes.forwarding(results);
@@ -132,7 +132,7 @@ public sealed interface NodeEvidence {
   }
 
   /** The result of a TLS handshake with a node's kubelet. */
-  record KubeletProbed(String node, Kubelet result) implements NodeEvidence {
+  record KubeletProbed(String node, KubeletResult result) implements NodeEvidence {
     @Override
     public void addTo(NodeStates nodes) {
       nodes.kubelet(node, result);

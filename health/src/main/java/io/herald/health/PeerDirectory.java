@@ -53,12 +53,13 @@ final class PeerDirectory {
     Set<InetSocketAddress> changed =
         next.values().stream()
             .filter(report -> !report.equals(reports.get(report.node())))
-            .map(report -> addressOfHost(report.lane().host()))
+            .map(report -> addressOfHost(report.memberId().host()))
             .collect(Collectors.toSet());
     reports = next;
     nodesByAddress.clear();
     next.values()
-        .forEach(report -> nodesByAddress.put(addressOfHost(report.lane().host()), report.node()));
+        .forEach(
+            report -> nodesByAddress.put(addressOfHost(report.memberId().host()), report.node()));
     return changed;
   }
 
@@ -140,7 +141,7 @@ final class PeerDirectory {
   }
 
   private InetSocketAddress addressOf(String node) {
-    return addressOfHost(reports.get(node).lane().host());
+    return addressOfHost(reports.get(node).memberId().host());
   }
 
   private InetSocketAddress addressOfHost(String host) {

@@ -12,7 +12,7 @@ import com.typesafe.config.ConfigFactory;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.health.heartbeat.HeartbeatSettings;
 import io.herald.health.heartbeat.MeshKey;
-import io.herald.health.liveness.Kubelet;
+import io.herald.health.liveness.KubeletResult;
 import io.herald.health.neighbor.LanProbes;
 import io.herald.health.peers.ClaimSender;
 import io.herald.health.peers.HeartbeatKeys;
@@ -22,7 +22,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.nodes.SpeakerlessNode;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -170,7 +170,7 @@ class HealthMonitorTest {
     }
 
     @Override
-    public CompletionStage<Kubelet> probe(SpeakerReport node) {
+    public CompletionStage<KubeletResult> probe(SpeakerReport node) {
       return new CompletableFuture<>();
     }
   }
@@ -178,7 +178,8 @@ class HealthMonitorTest {
   private static Map<String, SpeakerReport> reports(String... nodes) {
     return Stream.of(nodes)
         .map(
-            node -> new SpeakerReport(node, new Lane("127.0.0." + node + ":1#1"), List.of(), false))
+            node ->
+                new SpeakerReport(node, new MemberId("127.0.0." + node + ":1#1"), List.of(), false))
         .collect(Collectors.toMap(SpeakerReport::node, report -> report));
   }
 }

@@ -6,13 +6,13 @@ import io.herald.kubernetes.client.Fence;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.client.Timeouts;
 import io.herald.kubernetes.lease.KubernetesLease;
-import io.herald.kubernetes.objects.ConfigurationStateWriter;
-import io.herald.kubernetes.objects.EventWriter;
-import io.herald.kubernetes.objects.ReportWriter;
-import io.herald.kubernetes.objects.StatusWriter;
 import io.herald.kubernetes.secrets.ExtrasReader;
 import io.herald.kubernetes.secrets.PasswordReader;
 import io.herald.kubernetes.watch.ClusterWatch;
+import io.herald.kubernetes.writers.ConfigurationStateWriter;
+import io.herald.kubernetes.writers.EventWriter;
+import io.herald.kubernetes.writers.ReportWriter;
+import io.herald.kubernetes.writers.StatusWriter;
 import io.herald.model.api.AllocatorLease;
 import io.herald.model.api.ClusterListener;
 import io.herald.model.api.ConfigurationReport;
@@ -140,8 +140,8 @@ public final class KubernetesConnection implements KubernetesApi {
     return problems;
   }
 
-  public Duration silence() {
-    return connection.reachability().silence();
+  public Duration timeSinceLastResponse() {
+    return connection.reachability().timeSinceLastResponse();
   }
 
   @Override
@@ -160,14 +160,14 @@ public final class KubernetesConnection implements KubernetesApi {
         new ActiveConfiguration(
             configMap,
             System::nanoTime,
-            lease.inheritedNote().equals(FROM_RESOURCES),
-            () -> !states.exist(),
-            resources -> lease.leave(resources ? FROM_RESOURCES : FROM_CONFIG_MAP),
+            lease.previousConfigurationSource().equals(FROM_RESOURCES),
+            () -> !states.anyStateExists(),
+            resources -> lease.setConfigurationSource(resources ? FROM_RESOURCES : FROM_CONFIG_MAP),
             listener.memory());
     ClusterWatch started = new ClusterWatch(connection, settings, configuration, listener);
     watches.add(started);
     if (lease.term() > 0) {
-      states.begin();
+      states.recordAllocatorNode();
     }
     started.start();
     return () -> stop(started);
@@ -217,7 +217,7 @@ public final class KubernetesConnection implements KubernetesApi {
     statuses.close();
     states.close();
     reports.close();
-    if (statuses.hasCutOff()) {
+    if (statuses.hasInterruptedWrite()) {
       lease.abandon();
     } else {
       lease.close();

@@ -25,9 +25,9 @@ public final class RecordingListener implements ClusterListener {
   }
 
   @Override
-  public void onReachable(boolean now) {
+  public void onReachable(boolean isReachable) {
     enter();
-    reachable.add(now);
+    reachable.add(isReachable);
     inside.decrementAndGet();
   }
 

@@ -6,9 +6,9 @@ import io.herald.kubernetes.FakeApiServer.Answer;
 import io.herald.kubernetes.client.ApiConnection;
 import io.herald.kubernetes.client.Fence;
 import io.herald.kubernetes.client.Kubeconfig;
-import io.herald.kubernetes.objects.ConfigurationStateWriter;
 import io.herald.kubernetes.secrets.ExtrasReader;
 import io.herald.kubernetes.secrets.PasswordReader;
+import io.herald.kubernetes.writers.ConfigurationStateWriter;
 import io.herald.model.api.PasswordAnswer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +40,7 @@ class SlowServerTest {
       var password = new PasswordReader(connection, "ns").read("peer").toCompletableFuture();
       var extras = new ExtrasReader(connection, "ns").read().toCompletableFuture();
 
-      assertThat(states.exist()).isTrue();
+      assertThat(states.anyStateExists()).isTrue();
       assertThat(password.get()).isEqualTo(PasswordAnswer.found("abc"));
       assertThat(extras.get().text()).contains("line");
     }

@@ -11,8 +11,8 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.typed.Cluster;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.DeadNodeCommand;
-import io.herald.actors.replication.Replicas;
 import io.herald.actors.replication.ReplicatedReports;
+import io.herald.actors.replication.ReplicationActors;
 import io.herald.actors.supervision.FailureInterceptor;
 import io.herald.announcer.AnnouncementController;
 import io.herald.announcer.ControllerCommand;
@@ -39,7 +39,7 @@ import io.herald.model.json.Records;
 import io.herald.model.state.StateDocument.UnreachableMember;
 import io.herald.model.threads.Threads;
 import io.herald.packets.capture.PolledCaptures;
-import io.herald.speaker.adapters.LabWire;
+import io.herald.speaker.adapters.InMemoryAddressWire;
 import io.herald.speaker.adapters.MembershipRelay;
 import io.herald.speaker.adapters.OwnReport;
 import io.herald.speaker.adapters.PoolWireAdapter;
@@ -59,7 +59,7 @@ import java.util.function.Consumer;
 
 /**
  * The root actor of a speaker's actor system, which starts Herald's other actors and connects them
- * to each other and to the {@link ProcessParts}. It starts with the actor system, before the
+ * to each other and to the {@link LongLivedComponents}. It starts with the actor system, before the
  * speaker is a cluster member. If one of its children ends, the guardian fails, and {@link
  * SpeakerProcess} replaces the whole actor system.
  *
@@ -94,12 +94,12 @@ public final class SpeakerGuardian {
   private final ActorSystem<?> system;
   private final EssentialChildren children;
   private final SpeakerContext speaker;
-  private final ProcessParts components;
+  private final LongLivedComponents components;
   private final Settings settings;
   private final String node;
 
   private SpeakerGuardian(
-      ActorContext<Command> context, SpeakerContext speaker, ProcessParts components) {
+      ActorContext<Command> context, SpeakerContext speaker, LongLivedComponents components) {
     this.context = context;
     this.system = context.getSystem();
     this.children = new EssentialChildren(context);
@@ -114,7 +114,7 @@ public final class SpeakerGuardian {
    * actor system stops.
    */
   public static Behavior<Command> create(
-      SpeakerContext speaker, ProcessParts components, Consumer<Throwable> failed) {
+      SpeakerContext speaker, LongLivedComponents components, Consumer<Throwable> failed) {
     return Behaviors.intercept(
         () -> new FailureInterceptor<>(Command.class, failed),
         Behaviors.setup(context -> new SpeakerGuardian(context, speaker, components).start()));
@@ -122,7 +122,7 @@ public final class SpeakerGuardian {
 
   private Behavior<Command> start() {
     var readiness =
-        new StandbyReadiness(components.clusterState, node, () -> OwnReport.lane(system));
+        new StandbyReadiness(components.clusterState, node, () -> OwnReport.memberId(system));
     readiness.register(speaker.state());
     var claimSender = new ClaimSender(components.heartbeat());
     var health = startHealthMonitor(claimSender);
@@ -160,7 +160,7 @@ public final class SpeakerGuardian {
       ClaimSender claimSender,
       StandbyReadiness readiness) {
     var takeover = takeoverGate();
-    var reporter = children.spawn(Replicas.reporter(node), "reporter");
+    var reporter = children.spawn(ReplicationActors.reporter(node), "reporter");
     var ownReport =
         children.spawn(
             OwnReport.create(settings, components.heartbeat(), components.nodeRules(), reporter),
@@ -174,7 +174,7 @@ public final class SpeakerGuardian {
               controller.tell(new ControllerCommand.HealthChanged(next));
               components.updateNodes(next.view());
             },
-            claims -> controller.tell(new ControllerCommand.ClaimsHeard(claims, true))));
+            claims -> controller.tell(new ControllerCommand.ClaimsReceived(claims, true))));
     var checks = startChecks(health, ownReport);
     new ReplicaRelay(
             controller,
@@ -208,14 +208,14 @@ public final class SpeakerGuardian {
       AnnouncementController.Receivers receivers,
       TakeoverGate takeover,
       ActorRef<OwnReport.Command> ownReport) {
-    Runnable onLaneStarted =
+    Runnable onShardStarted =
         () -> {
-          takeover.recordLane();
-          ownReport.tell(OwnReport.Event.LANE_STARTED);
+          takeover.recordShardStarted();
+          ownReport.tell(OwnReport.Event.SHARD_STARTED);
         };
     return children.spawn(
         AnnouncementController.create(
-            node, components.addresses(), receivers, components.speakerState, onLaneStarted),
+            node, components.addresses(), receivers, components.speakerState, onShardStarted),
         "announcers");
   }
 
@@ -240,10 +240,10 @@ public final class SpeakerGuardian {
         new HealthMonitor.Setup(
             components.heartbeat(),
             claimSender,
-            new HeartbeatKeys(speaker.keys()::forHeartbeat),
+            new HeartbeatKeys(speaker.keys()::heartbeatKeys),
             new KubeletClient(components.heartbeat().local().getAddress()),
             lan(),
-            speaker.cluster()::foreign);
+            speaker.cluster()::addForeignHost);
     var health =
         children.spawn(
             HealthMonitor.create(
@@ -267,12 +267,12 @@ public final class SpeakerGuardian {
 
   private void connectWire(WireRelay relay) {
     components.wireEvents.listen(relay);
-    relay.linksChanged(components.wire().map(Wire::links).orElse(LabWire.LINKS));
+    relay.linksChanged(components.wire().map(Wire::links).orElse(InMemoryAddressWire.LINKS));
   }
 
   private void startReplication(
       StandbyReadiness readiness, TakeoverGate takeover, ActorRef<HealthMonitor.Command> health) {
-    children.spawn(Replicas.hurryPlan(), "plan-notices");
+    children.spawn(ReplicationActors.flushOnNotice(), "plan-notices");
     children.spawn(
         ReplicatedReports.SPEAKERS.follow(components.clusterState::updateSpeakers), "reports");
     var receivers =
@@ -313,7 +313,7 @@ public final class SpeakerGuardian {
             declaredDead ->
                 components
                     .nodeRules()
-                    .ifPresent(rules -> rules.served().updateDeadNodes(declaredDead)),
+                    .ifPresent(rules -> rules.addressRules().updateDeadNodes(declaredDead)),
             evidenceTo(health)),
         components.heartbeat().local(),
         lan(),

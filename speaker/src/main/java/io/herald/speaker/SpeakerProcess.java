@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * Runs one speaker: its long-lived components, and one actor system at a time. An actor system can
  * join a cluster only once, so the process starts a new one whenever it has to join again.
  *
- * <p>{@link #run} opens the {@link ProcessParts}, starts an actor system and waits for it to
+ * <p>{@link #run} opens the {@link LongLivedComponents}, starts an actor system and waits for it to
  * terminate. After {@link #stop}, it closes the components and returns. After {@link #rejoin}, a
  * new actor system joins the given cluster. After any other termination, such as removal from the
  * cluster, a join timeout or the failure of an actor, a new actor system looks for a cluster with
@@ -95,7 +95,7 @@ public final class SpeakerProcess implements SpeakerControl {
    * Completes when the current actor system has used up its time to terminate, which ends the wait
    * for a stuck one. Each actor system gets a new future.
    */
-  private volatile CompletableFuture<Done> overdue = new CompletableFuture<>();
+  private volatile CompletableFuture<Done> terminationDeadline = new CompletableFuture<>();
 
   private volatile @Nullable Throwable failure;
   private volatile boolean wasUp;
@@ -135,7 +135,7 @@ public final class SpeakerProcess implements SpeakerControl {
     context.keys().open(this::isStopping);
     PodDiscovery.listEarly(context.settings(), context.knownSpeakers());
     UpdateTrial.start(context.settings(), context.state());
-    try (var components = ProcessParts.open(context)) {
+    try (var components = LongLivedComponents.open(context)) {
       StatusRegistration.register(context, components);
       boolean first = true;
       while (startNext(components, first)) {
@@ -195,15 +195,15 @@ public final class SpeakerProcess implements SpeakerControl {
   }
 
   private void shutDown(ActorSystem<?> system, ShutdownReason reason) {
-    var deadline = overdue;
+    var deadline = terminationDeadline;
     long seconds =
         reason == ShutdownReason.STOP ? EXIT_TIMEOUT_SECONDS : TERMINATION_TIMEOUT_SECONDS;
     CoordinatedShutdown.get(system)
         .runAll(reason)
-        .whenComplete((done, fault) -> expire(deadline, seconds));
+        .whenComplete((done, fault) -> startTimeout(deadline, seconds));
   }
 
-  private static Done expire(CompletableFuture<Done> deadline, long seconds) {
+  private static Done startTimeout(CompletableFuture<Done> deadline, long seconds) {
     deadline.completeOnTimeout(Done.getInstance(), seconds, TimeUnit.SECONDS);
     return Done.getInstance();
   }
@@ -212,7 +212,7 @@ public final class SpeakerProcess implements SpeakerControl {
    * Starts the next actor system and returns true, or returns false if the process is stopping. A
    * failed start is retried every second, unless it is the {@code first} of this process.
    */
-  private boolean startNext(ProcessParts components, boolean first) {
+  private boolean startNext(LongLivedComponents components, boolean first) {
     while (true) {
       try {
         synchronized (lock) {
@@ -242,7 +242,7 @@ public final class SpeakerProcess implements SpeakerControl {
         : new StartException(ExitCode.SOFTWARE, "cannot start: " + cause.getMessage(), cause);
   }
 
-  private ActorSystem<SpeakerGuardian.Command> start(ProcessParts components) {
+  private ActorSystem<SpeakerGuardian.Command> start(LongLivedComponents components) {
     AkkaInternals.requireCheckedVersion();
     var settings = context.settings();
     var setup =
@@ -268,7 +268,7 @@ public final class SpeakerProcess implements SpeakerControl {
         .log("starting");
     metrics.started();
     failure = null;
-    overdue = new CompletableFuture<>();
+    terminationDeadline = new CompletableFuture<>();
     return ActorSystem.create(
         SpeakerGuardian.create(context, components, cause -> failure = cause),
         AkkaConfig.SYSTEM,
@@ -279,12 +279,14 @@ public final class SpeakerProcess implements SpeakerControl {
     Cluster.get(system).registerOnMemberUp(() -> wasUp = true);
     // Limit the time for termination also when Akka itself starts the shutdown, as it does when
     // this member is removed from the cluster.
-    var deadline = overdue;
+    var deadline = terminationDeadline;
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
             "start the termination timeout",
-            () -> CompletableFuture.completedFuture(expire(deadline, TERMINATION_TIMEOUT_SECONDS)));
+            () ->
+                CompletableFuture.completedFuture(
+                    startTimeout(deadline, TERMINATION_TIMEOUT_SECONDS)));
     MetricsPort.open(system, context.settings(), context.metrics());
     ManagementPort.open(system, context.settings().network());
     if (seeds.isEmpty()) {
@@ -308,9 +310,9 @@ public final class SpeakerProcess implements SpeakerControl {
     }
     var shutdown = CoordinatedShutdown.get(running);
     var ended = running.getWhenTerminated().toCompletableFuture().handle(SpeakerProcess::onEnd);
-    CompletableFuture.anyOf(ended, overdue).join();
+    CompletableFuture.anyOf(ended, terminationDeadline).join();
     if (!ended.isDone()) {
-      giveUp(running);
+      onTerminationTimeout(running);
     }
     boolean asked;
     synchronized (lock) {
@@ -334,7 +336,7 @@ public final class SpeakerProcess implements SpeakerControl {
    * Logs the remaining actors of an actor system that has not terminated in time. Throws unless the
    * process is stopping anyway, because no new actor system can start while the old one is running.
    */
-  private void giveUp(ActorSystem<?> running) {
+  private void onTerminationTimeout(ActorSystem<?> running) {
     log.atError()
         .addKeyValue("left", AkkaInternals.actorTree(running))
         .log("the actor system does not terminate");
@@ -364,8 +366,9 @@ public final class SpeakerProcess implements SpeakerControl {
     }
     if (failed != null) {
       failed.terminate();
-      expire(overdue, TERMINATION_TIMEOUT_SECONDS);
-      CompletableFuture.anyOf(failed.getWhenTerminated().toCompletableFuture(), overdue).join();
+      startTimeout(terminationDeadline, TERMINATION_TIMEOUT_SECONDS);
+      CompletableFuture.anyOf(failed.getWhenTerminated().toCompletableFuture(), terminationDeadline)
+          .join();
     }
   }
 

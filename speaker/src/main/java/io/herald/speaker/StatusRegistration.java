@@ -36,12 +36,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Makes the {@link ProcessParts} visible to operators and to the kubelet. It registers their health
- * conditions for {@code /ready} and {@code /alive}, their metrics, their sections of {@code
+ * Makes the {@link LongLivedComponents} visible to operators and to the kubelet. It registers their
+ * health conditions for {@code /ready} and {@code /alive}, their metrics, their sections of {@code
  * /state}, and their problems. That happens once in the life of the process.
  */
 final class StatusRegistration {
-  private final ProcessParts components;
+  private final LongLivedComponents components;
   private final Settings settings;
   private final String node;
   private final StateRegistry state;
@@ -50,7 +50,7 @@ final class StatusRegistration {
   private final Optional<Wire> wire;
   private final PeerViews peers;
 
-  private StatusRegistration(SpeakerContext context, ProcessParts components) {
+  private StatusRegistration(SpeakerContext context, LongLivedComponents components) {
     this.components = components;
     settings = context.settings();
     node = settings.node().name();
@@ -61,7 +61,7 @@ final class StatusRegistration {
     peers = new PeerViews(components.heartbeat().service());
   }
 
-  static void register(SpeakerContext context, ProcessParts components) {
+  static void register(SpeakerContext context, LongLivedComponents components) {
     var registration = new StatusRegistration(context, components);
     registration.healthConditions(context.keys());
     registration.metrics();
@@ -113,7 +113,8 @@ final class StatusRegistration {
             (formerOwner, family) ->
                 components
                     .nodeRules()
-                    .filter(rules -> rules.spreading().rings().reaches(formerOwner, family))
+                    .filter(
+                        rules -> rules.connectionRules().ringStatus().reaches(formerOwner, family))
                     .isPresent(),
             message -> NodeEvents.warn(settings, "PrematureTakeover", message),
             System::nanoTime);
@@ -131,12 +132,12 @@ final class StatusRegistration {
   }
 
   private void nodeRules(NodeRules rules) {
-    var shares = new Shares(node, rules.spreading());
+    var shares = new Shares(node, rules.connectionRules());
     Supplier<String> spreadProblem =
         () -> settings.spread().enabled() ? rules.status().problem() : "";
-    speakerState.served(() -> forwardedAddresses(rules.spreading()));
+    speakerState.forwardedAddresses(() -> forwardedAddresses(rules.connectionRules()));
     SpreadMetrics.register(registrar, shares, spreadProblem);
-    SpreadMetrics.registerAddressRules(registrar, rules.served()::status);
+    SpreadMetrics.registerAddressRules(registrar, rules.addressRules()::status);
     StateSections.registerSpread(state, shares, spreadProblem);
     StateSections.registerNodeRules(state, node, rules, spreadProblem);
   }
@@ -148,10 +149,11 @@ final class StatusRegistration {
    */
   private List<IpAddress> forwardedAddresses(ConnectionRules rules) {
     Stream<IpAddress> planned =
-        rules.rings().rings().isEmpty()
+        rules.ringStatus().rings().isEmpty()
             ? Stream.empty()
             : components.clusterState.plan().assignments().keySet().stream();
-    return Stream.concat(rules.table().stream().map(SpreadAddress::address), planned).toList();
+    return Stream.concat(rules.spreadAddresses().stream().map(SpreadAddress::address), planned)
+        .toList();
   }
 
   private void bgp(NodeBgp bgp) {

@@ -2,9 +2,9 @@
  * The speaker process.
  *
  * <p>The command {@code herald speaker} runs a {@link io.herald.speaker.SpeakerProcess}. It owns
- * the long-lived {@link io.herald.speaker.ProcessParts} and a replaceable actor system. An actor
- * system cannot move to another cluster, so a speaker that was removed from its cluster, or that
- * has to join another one, starts a new actor system while it keeps answering ARP and NDP.
+ * the long-lived {@link io.herald.speaker.LongLivedComponents} and a replaceable actor system. An
+ * actor system cannot move to another cluster, so a speaker that was removed from its cluster, or
+ * that has to join another one, starts a new actor system while it keeps answering ARP and NDP.
  *
  * <p>{@link io.herald.speaker.SpeakerGuardian} is the root of each actor system.
  */

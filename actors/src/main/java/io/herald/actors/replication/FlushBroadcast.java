@@ -41,13 +41,16 @@ public final class FlushBroadcast {
     ActorRef<Receptionist.Listing> listings =
         context.messageAdapter(
             Receptionist.Listing.class,
-            listing -> new Followers(listing.getServiceInstances(PlanParts.FOLLOWERS)));
-    context.getSystem().receptionist().tell(Receptionist.subscribe(PlanParts.FOLLOWERS, listings));
+            listing -> new Followers(listing.getServiceInstances(PlanReplica.FOLLOWERS)));
+    context
+        .getSystem()
+        .receptionist()
+        .tell(Receptionist.subscribe(PlanReplica.FOLLOWERS, listings));
   }
 
   private static Behavior<Command> broadcasting(Set<ActorRef<PlanPublished>> followers) {
     return Behaviors.receive(Command.class)
-        .onMessage(Followers.class, now -> broadcasting(now.all()))
+        .onMessage(Followers.class, changed -> broadcasting(changed.all()))
         .onMessage(
             Trigger.class,
             tell -> {

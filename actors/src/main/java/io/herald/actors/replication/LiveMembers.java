@@ -9,7 +9,7 @@ import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.nodes.NodeFeed;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -57,14 +57,14 @@ public final class LiveMembers implements Extension {
    * Returns the IDs of the cluster members that Akka can reach, except those whose speaker process
    * has stopped sending heartbeats or has been replaced.
    */
-  public Set<Lane> lanes() {
+  public Set<MemberId> memberIds() {
     CurrentClusterState state = cluster.state();
     Set<String> lost = lostHosts();
     return Members.byAge(state).stream()
         .filter(
             member ->
                 !state.getUnreachable().contains(member) && !lost.contains(Members.host(member)))
-        .map(member -> Members.lane(member.uniqueAddress()))
+        .map(member -> Members.memberId(member.uniqueAddress()))
         .collect(Collectors.toSet());
   }
 

@@ -9,7 +9,7 @@ import akka.cluster.Member;
 import akka.cluster.UniqueAddress;
 import akka.cluster.typed.Subscribe;
 import io.herald.model.net.Hosts;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,9 +35,9 @@ public final class Members {
    * Returns Herald's ID for a cluster member, which is also the ID of the shard that holds the
    * member's announcers.
    */
-  public static Lane lane(UniqueAddress member) {
+  public static MemberId memberId(UniqueAddress member) {
     Address address = member.address();
-    return new Lane(
+    return new MemberId(
         address.getHost().orElseThrow()
             + ":"
             + address.getPort().orElseThrow()

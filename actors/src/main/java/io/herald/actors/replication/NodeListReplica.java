@@ -3,7 +3,7 @@ package io.herald.actors.replication;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
-import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.actors.serialization.ReplicatedCodecs;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.plan.PlanVersion;
 import java.util.function.Consumer;
@@ -40,7 +40,7 @@ public final class NodeListReplica {
                 data.selfUniqueAddress(),
                 "list",
                 new PlanVersion(list.term(), ++sequence),
-                ReplicatedBytes.NODE_LIST.write(list),
+                ReplicatedCodecs.NODE_LIST.write(list),
                 LiveMembers.of(system).write(ReplicatedTable.TIMEOUT),
                 system.ignoreRef()));
   }
@@ -49,6 +49,6 @@ public final class NodeListReplica {
    * Returns an actor that passes the current list of Nodes, and every later one, to the listener.
    */
   public static Behavior<?> follow(Consumer<NodeList> listener) {
-    return TABLE.follow((name, bytes) -> listener.accept(ReplicatedBytes.NODE_LIST.read(bytes)));
+    return TABLE.follow((name, bytes) -> listener.accept(ReplicatedCodecs.NODE_LIST.read(bytes)));
   }
 }

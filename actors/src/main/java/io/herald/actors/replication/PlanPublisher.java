@@ -9,7 +9,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.ddata.SelfUniqueAddress;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
-import io.herald.model.plan.PartedPlan;
+import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +70,7 @@ public final class PlanPublisher {
   private final MessageSizes sizes;
   private final ActorRef<FlushBroadcast.Command> flushBroadcast;
   private Plan latestPlan = Plan.EMPTY;
-  private Optional<PartedPlan> published = Optional.empty();
+  private Optional<MultipartPlan> published = Optional.empty();
   private int unconfirmedParts;
   private boolean hasRead;
 
@@ -97,7 +97,7 @@ public final class PlanPublisher {
     ActorRef<Command> me = context.getSelf();
     // Spawn and watch the child that reports each replicated plan. This actor does not handle
     // Terminated, so it fails too if that child stops.
-    context.watch(context.spawn(PlanParts.follow(plan -> me.tell(new Changed(plan))), "replica"));
+    context.watch(context.spawn(PlanReplica.follow(plan -> me.tell(new Changed(plan))), "replica"));
     read(0);
   }
 
@@ -175,12 +175,12 @@ public final class PlanPublisher {
       return Behaviors.same();
     }
     latestPlan = publish.plan();
-    PartedPlan plan = PartedPlan.of(latestPlan, published);
+    MultipartPlan plan = MultipartPlan.of(latestPlan, published);
     published = Optional.of(plan);
     List<Integer> parts = plan.changed();
     unconfirmedParts = parts.size();
     for (int part : parts) {
-      write(PlanParts.TABLE.part(part, plan.parts().get(part)));
+      write(PlanReplica.TABLE.part(part, plan.parts().get(part)));
     }
     if (parts.isEmpty()) {
       return publishHead();
@@ -192,11 +192,11 @@ public final class PlanPublisher {
   private Behavior<Command> publishHead() {
     timers.cancel(Event.HEAD);
     unconfirmedParts = 0;
-    published.ifPresent(plan -> write(PlanParts.TABLE.head(plan.head())));
+    published.ifPresent(plan -> write(PlanReplica.TABLE.head(plan.head())));
     return Behaviors.same();
   }
 
-  private void write(PartedTable.Piece piece) {
+  private void write(MultipartValue.Piece piece) {
     onSize.accept(sizes.record(piece.key(), piece.bytes().length));
     replicator.tell(
         piece.update(
@@ -215,7 +215,7 @@ public final class PlanPublisher {
       log.atDebug()
           .addKeyValue("response", answer.response())
           .log("plan not confirmed by every speaker yet");
-    } else if (key.equals(PlanParts.TABLE.headKey().id())) {
+    } else if (key.equals(PlanReplica.TABLE.headKey().id())) {
       flushBroadcast.tell(FlushBroadcast.Trigger.WRITTEN);
     } else if (unconfirmedParts > 0 && --unconfirmedParts == 0) {
       return publishHead();

@@ -4,7 +4,7 @@ import akka.actor.typed.ActorSystem;
 import akka.cluster.ddata.Key;
 import akka.cluster.ddata.LWWRegister;
 import akka.cluster.ddata.typed.javadsl.Replicator;
-import io.herald.model.plan.PartedPlan;
+import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanAssembly;
 import io.herald.model.plan.PlanVersion;
@@ -21,7 +21,8 @@ import java.util.concurrent.CompletionStage;
 public final class PlanReader {
 
   private static final int BATCH_SIZE = 16;
-  private static final PartedTable<PartedPlan.Head, PartedPlan.Part> TABLE = PlanParts.TABLE;
+  private static final MultipartValue<MultipartPlan.Head, MultipartPlan.Part> TABLE =
+      PlanReplica.TABLE;
   private static final Replicator.ReadConsistency LOCAL = Replicator.readLocal();
 
   private final ActorSystem<?> system;
@@ -82,13 +83,14 @@ public final class PlanReader {
     if (numbers.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    int some = Math.min(BATCH_SIZE, numbers.size());
+    int batchSize = Math.min(BATCH_SIZE, numbers.size());
     return CompletableFuture.allOf(
-            numbers.subList(0, some).stream()
+            numbers.subList(0, batchSize).stream()
                 .map(number -> readPart(assembly, TABLE.partKey(number), consistency))
                 .map(CompletionStage::toCompletableFuture)
                 .toArray(CompletableFuture<?>[]::new))
-        .thenCompose(unused -> parts(assembly, numbers.subList(some, numbers.size()), consistency));
+        .thenCompose(
+            unused -> parts(assembly, numbers.subList(batchSize, numbers.size()), consistency));
   }
 
   private CompletionStage<Void> readPart(

@@ -121,8 +121,8 @@ public final class ReplicaWriter<R> {
   private Behavior<Command<R>> onMessage(Command<R> message) {
     if (message instanceof Write<R> next) {
       onWrite(next.value());
-    } else if (message instanceof Stored<R> now) {
-      onStored(now.register());
+    } else if (message instanceof Stored<R> update) {
+      onStored(update.register());
     } else if (message instanceof Pause) {
       paused = true;
     } else if (message instanceof Written) {

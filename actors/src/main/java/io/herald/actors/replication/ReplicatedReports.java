@@ -11,7 +11,7 @@ import akka.cluster.ddata.SelfUniqueAddress;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.serialization.Codec;
-import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.actors.serialization.ReplicatedCodecs;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.RouterReport;
 import java.io.IOException;
@@ -41,11 +41,11 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
   public static final String SPEAKER_PREFIX = "speaker-";
 
   public static final ReplicatedReports<SpeakerReport> SPEAKERS =
-      new ReplicatedReports<>(new ReplicatedTable(SPEAKER_PREFIX), ReplicatedBytes.SPEAKER);
+      new ReplicatedReports<>(new ReplicatedTable(SPEAKER_PREFIX), ReplicatedCodecs.SPEAKER);
 
   /** The speakers' reports about the BGP routers (FRR) on their nodes. */
   public static final ReplicatedReports<RouterReport> ROUTERS =
-      new ReplicatedReports<>(new ReplicatedTable("router-"), ReplicatedBytes.ROUTER);
+      new ReplicatedReports<>(new ReplicatedTable("router-"), ReplicatedCodecs.ROUTER);
 
   /**
    * How long a new subscriber collects reports before it first calls its listener. Akka's
@@ -59,7 +59,7 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
    * is alive behind a network partition, it keeps rewriting its report, so the report returns when
    * the partition heals.
    */
-  public Replicator.Update<LWWRegister<byte[]>> forget(
+  public Replicator.Update<LWWRegister<byte[]>> remove(
       SelfUniqueAddress self,
       String node,
       Replicator.WriteConsistency consistency,
@@ -68,10 +68,10 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
   }
 
   /**
-   * Returns whether a replicated key and its data are the tombstone that {@link #forget} leaves in
+   * Returns whether a replicated key and its data are the tombstone that {@link #remove} leaves in
    * place of a node's report.
    */
-  public boolean isForgotten(String key, ReplicatedData data) {
+  public boolean isTombstone(String key, ReplicatedData data) {
     return key.startsWith(table.prefix())
         && data instanceof LWWRegister<?> register
         && register.getValue() instanceof byte[] bytes

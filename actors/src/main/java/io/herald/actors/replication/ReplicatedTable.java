@@ -61,7 +61,7 @@ public record ReplicatedTable(String prefix) {
      * @param bytes the value, or {@link #NOTHING} if the entry was removed
      * @throws IOException if the bytes cannot be decoded
      */
-    void take(String name, byte[] bytes) throws IOException;
+    void accept(String name, byte[] bytes) throws IOException;
   }
 
   public Key<LWWRegister<byte[]>> key(String name) {
@@ -139,9 +139,9 @@ public record ReplicatedTable(String prefix) {
                 if (message instanceof Replicator.Changed<?> changed) {
                   pass(changed.key(), register(changed), listener);
                   if (!due.getAndSet(true)) {
-                    context.getSelf().tell(Mailbox.READ);
+                    context.getSelf().tell(Mailbox.BATCH_END);
                   }
-                } else if (message == Mailbox.READ) {
+                } else if (message == Mailbox.BATCH_END) {
                   due.set(false);
                   after.run();
                 }
@@ -156,7 +156,7 @@ public record ReplicatedTable(String prefix) {
      * queued behind the changes that are already in the mailbox, and so marks the end of that group
      * of changes.
      */
-    READ
+    BATCH_END
   }
 
   @SuppressWarnings("unchecked")
@@ -170,7 +170,7 @@ public record ReplicatedTable(String prefix) {
    */
   void pass(Key<?> key, LWWRegister<byte[]> register, Listener listener) {
     try {
-      listener.take(key.id().substring(prefix.length()), register.getValue());
+      listener.accept(key.id().substring(prefix.length()), register.getValue());
     } catch (IOException | IllegalArgumentException e) {
       log.atWarn()
           .addKeyValue("key", key.id())

@@ -193,7 +193,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
     replicator.tell(new Replicator.GetReplicaCount(sentReplyTo));
   }
 
-  private void write(PlanVersion version, PartedTable.Piece piece) {
+  private void write(PlanVersion version, MultipartValue.Piece piece) {
     latestVersion = version;
     sizes.record(piece.key(), piece.bytes().length);
     pendingWrites++;

@@ -6,8 +6,8 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.serialization.Codec;
-import io.herald.actors.serialization.ReplicatedBytes;
-import io.herald.model.noderules.ServedAddress;
+import io.herald.actors.serialization.ReplicatedCodecs;
+import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.routing.Neighbors;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.spread.SpreadAddress;
@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
  *     entries but never an address, and returns them unchanged if nothing more can be dropped
  */
 public record TableReplica<S, E extends AddressEntry>(
-    PartedTable<Table.Head<S>, Table.Part<E>> pieces, UnaryOperator<List<E>> shorten) {
+    MultipartValue<Table.Head<S>, Table.Part<E>> pieces, UnaryOperator<List<E>> shorten) {
   /** The replicated table of the BGP neighbors and of the addresses that are announced to them. */
   public static final TableReplica<Neighbors, RoutedAddress> ROUTING =
       of(
           "routing-",
-          ReplicatedBytes.ROUTING_HEAD,
-          ReplicatedBytes.ROUTING_PART,
+          ReplicatedCodecs.ROUTING_HEAD,
+          ReplicatedCodecs.ROUTING_PART,
           RoutedAddress::withoutFurtherServices);
 
   /**
@@ -50,8 +50,8 @@ public record TableReplica<S, E extends AddressEntry>(
   public static final TableReplica<Done, SpreadAddress> SPREAD =
       of(
           "spread-",
-          ReplicatedBytes.SPREAD_HEAD,
-          ReplicatedBytes.SPREAD_PART,
+          ReplicatedCodecs.SPREAD_HEAD,
+          ReplicatedCodecs.SPREAD_PART,
           SpreadAddress::withShorterLists);
 
   /**
@@ -59,11 +59,11 @@ public record TableReplica<S, E extends AddressEntry>(
    * it to skip dead pods, answer ping, use virtual MAC addresses and send replies to gateways. The
    * allocator writes it only if some speaker loads the node rules.
    */
-  public static final TableReplica<Done, ServedAddress> SERVED =
+  public static final TableReplica<Done, NodeRulesAddress> NODE_RULES =
       of(
           "served-",
-          ReplicatedBytes.SPREAD_HEAD,
-          ReplicatedBytes.SERVED_PART,
+          ReplicatedCodecs.SPREAD_HEAD,
+          ReplicatedCodecs.NODE_RULES_PART,
           UnaryOperator.identity());
 
   private static <S, E extends AddressEntry> TableReplica<S, E> of(
@@ -72,7 +72,7 @@ public record TableReplica<S, E extends AddressEntry>(
       Codec<Table.Part<E>> parts,
       UnaryOperator<List<E>> shorten) {
     return new TableReplica<>(
-        new PartedTable<>(new ReplicatedTable(prefix), heads, parts), shorten);
+        new MultipartValue<>(new ReplicatedTable(prefix), heads, parts), shorten);
   }
 
   /**
@@ -81,14 +81,14 @@ public record TableReplica<S, E extends AddressEntry>(
    * @param entries the entries that readers will decode. They lack some details if the part had to
    *     be shortened to fit into a message
    */
-  public record Encoded<E>(PartedTable.Piece piece, List<E> entries) {}
+  public record Encoded<E>(MultipartValue.Piece piece, List<E> entries) {}
 
   /**
    * Encodes one part of the table. If the result exceeds {@code limit} bytes, details are dropped
    * from the entries until it fits, or until nothing more can be dropped.
    */
   public Encoded<E> encode(int number, Table.Part<E> part, int limit) {
-    PartedTable.Piece piece = pieces.part(number, part);
+    MultipartValue.Piece piece = pieces.part(number, part);
     if (piece.bytes().length > limit) {
       List<E> shorter = shorten.apply(part.entries());
       if (!shorter.equals(part.entries())) {

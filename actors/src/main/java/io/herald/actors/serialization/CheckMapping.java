@@ -96,8 +96,8 @@ final class CheckMapping {
 
   static CheckReport fromProto(io.herald.actors.serialization.proto.CheckReport report) {
     Map<IpAddress, String> servedElsewhere = new HashMap<>();
-    for (ServedElsewhere each : report.getServedElsewhereList()) {
-      servedElsewhere.put(ProtoMapping.fromProto(each.getAddress()), each.getNode());
+    for (ServedElsewhere served : report.getServedElsewhereList()) {
+      servedElsewhere.put(ProtoMapping.fromProto(served.getAddress()), served.getNode());
     }
     return new CheckReport(
         numbered(RESULTS, report.getResultValue(), Result.UNKNOWN),

@@ -63,10 +63,10 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
           // both. The replicated data of a cluster that was upgraded from the first release still
           // contains such objects, and one unreadable value makes Akka drop the whole message that
           // carries it.
-          new Kind<>("P1", Plan.class, ReplicatedBytes.PLAN),
-          new Kind<>("S1", SpeakerReport.class, ReplicatedBytes.SPEAKER),
-          new Kind<>("H1", AnnouncerCommand.HandOverRequest.class, hand()),
-          new Kind<>("K1", AnnouncerCommand.HandOverDone.class, handOk()),
+          new Kind<>("P1", Plan.class, ReplicatedCodecs.PLAN),
+          new Kind<>("S1", SpeakerReport.class, ReplicatedCodecs.SPEAKER),
+          new Kind<>("H1", AnnouncerCommand.HandOverRequest.class, handOverRequest()),
+          new Kind<>("K1", AnnouncerCommand.HandOverDone.class, handOverDone()),
           new Kind<>("A1", AllocatorCommand.Announced.class, announced()),
           new Kind<>("X1", AllocatorCommand.Conflict.class, conflict()),
           new Kind<>("Q1", ProbeRequest.class, probeRequest()),
@@ -136,25 +136,25 @@ public final class HeraldSerializer extends SerializerWithStringManifest {
     return new Codec<>(unused -> NOTHING, unused -> message);
   }
 
-  private Codec<AnnouncerCommand.HandOverRequest> hand() {
+  private Codec<AnnouncerCommand.HandOverRequest> handOverRequest() {
     return Codec.of(
-        hand ->
+        request ->
             Hand.newBuilder()
-                .setAssignment(ProtoMapping.toProto(hand.assignment()))
-                .setReplyTo(resolver().toSerializationFormat(hand.replyTo()))
+                .setAssignment(ProtoMapping.toProto(request.assignment()))
+                .setReplyTo(resolver().toSerializationFormat(request.replyTo()))
                 .build(),
         Hand.parser(),
-        hand ->
+        request ->
             new AnnouncerCommand.HandOverRequest(
-                ProtoMapping.fromProto(hand.getAssignment()),
-                resolver().resolveActorRef(hand.getReplyTo())));
+                ProtoMapping.fromProto(request.getAssignment()),
+                resolver().resolveActorRef(request.getReplyTo())));
   }
 
-  private static Codec<AnnouncerCommand.HandOverDone> handOk() {
+  private static Codec<AnnouncerCommand.HandOverDone> handOverDone() {
     return Codec.of(
-        handOk -> HandOk.newBuilder().setClaim(ProtoMapping.toProto(handOk.claim())).build(),
+        done -> HandOk.newBuilder().setClaim(ProtoMapping.toProto(done.claim())).build(),
         HandOk.parser(),
-        handOk -> new AnnouncerCommand.HandOverDone(ProtoMapping.fromProto(handOk.getClaim())));
+        done -> new AnnouncerCommand.HandOverDone(ProtoMapping.fromProto(done.getClaim())));
   }
 
   private static Codec<AllocatorCommand.Announced> announced() {

@@ -15,9 +15,9 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
-import io.herald.model.plan.PartedPlan;
+import io.herald.model.plan.MemberId;
+import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.CheckReport;
@@ -54,7 +54,7 @@ final class ProtoMapping {
             plan.getProbeTargetsList().stream().map(CheckMapping::fromProto).toList());
   }
 
-  static PlanHead toProto(PartedPlan.Head head) {
+  static PlanHead toProto(MultipartPlan.Head head) {
     PlanHead.Builder builder =
         PlanHead.newBuilder()
             .setTerm(head.version().term())
@@ -66,8 +66,8 @@ final class ProtoMapping {
     return builder.build();
   }
 
-  static PartedPlan.Head fromProto(PlanHead head) {
-    return new PartedPlan.Head(
+  static MultipartPlan.Head fromProto(PlanHead head) {
+    return new MultipartPlan.Head(
         new PlanVersion(head.getTerm(), head.getSequence()),
         head.getPartsList().stream().map(ProtoMapping::fromProto).toList(),
         head.getPoolsList().stream().map(ProtoMapping::fromProto).toList(),
@@ -75,7 +75,7 @@ final class ProtoMapping {
         head.hasOnly() ? Optional.of(fromProto(head.getOnly())) : Optional.empty());
   }
 
-  static PlanPart toProto(PartedPlan.Part part) {
+  static PlanPart toProto(MultipartPlan.Part part) {
     return PlanPart.newBuilder()
         .setVersion(toProto(part.version()))
         .setCount(part.count())
@@ -83,8 +83,8 @@ final class ProtoMapping {
         .build();
   }
 
-  static PartedPlan.Part fromProto(PlanPart part) {
-    return new PartedPlan.Part(
+  static MultipartPlan.Part fromProto(PlanPart part) {
+    return new MultipartPlan.Part(
         fromProto(part.getVersion()),
         part.getCount(),
         part.getAssignmentsList().stream().map(ProtoMapping::fromProto).toList());
@@ -148,7 +148,7 @@ final class ProtoMapping {
     var builder =
         io.herald.actors.serialization.proto.SpeakerReport.newBuilder()
             .setNode(report.node())
-            .setLane(report.lane().id())
+            .setLane(report.memberId().id())
             .setLeaving(report.leaving())
             .setProcess(report.process())
             .addAllLinks(report.links().stream().map(ProtoMapping::toProto).toList());
@@ -156,18 +156,18 @@ final class ProtoMapping {
       builder.setChecks(CheckMapping.toProto(report.checks()));
     }
     report.failure().map(CheckMapping::toProto).ifPresent(builder::setFailure);
-    report.dataPath().map(SpreadMapping::toProto).ifPresent(builder::setDataPath);
+    report.nodeRules().map(SpreadMapping::toProto).ifPresent(builder::setDataPath);
     return builder.build();
   }
 
   static SpeakerReport fromProto(io.herald.actors.serialization.proto.SpeakerReport report) {
     return new SpeakerReport(
             report.getNode(),
-            new Lane(report.getLane()),
+            new MemberId(report.getLane()),
             report.getLinksList().stream().map(ProtoMapping::fromProto).toList(),
             report.getLeaving(),
             report.getProcess())
-        .withDataPath(
+        .withNodeRules(
             report.hasDataPath()
                 ? Optional.of(SpreadMapping.fromProto(report.getDataPath()))
                 : Optional.empty())

@@ -12,14 +12,14 @@ import io.herald.actors.serialization.proto.SpreadPart;
 import io.herald.actors.serialization.proto.VerifiedRing;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.PathResult;
 import io.herald.model.report.PodReach;
 import io.herald.model.report.RingReport;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Backend;
-import io.herald.model.spread.Backend.Proof;
 import io.herald.model.spread.Backend.Share;
+import io.herald.model.spread.Backend.Verification;
 import io.herald.model.spread.Ports;
 import io.herald.model.spread.SpreadAddress;
 import io.herald.model.table.Table;
@@ -126,8 +126,8 @@ final class SpreadMapping {
         .setLink(backend.link())
         .setNextHop(ProtoMapping.toProto(backend.nextHop()))
         .setVerified(backend.pathVerified())
-        .setOneWay(backend.proof() == Proof.ONE_WAY)
-        .setFailed(backend.proof() == Proof.FAILED)
+        .setOneWay(backend.verification() == Verification.ONE_WAY)
+        .setFailed(backend.verification() == Verification.FAILED)
         .setDraining(backend.share() == Share.DRAINING)
         .setActive(backend.share() == Share.ACTIVE)
         .build();
@@ -135,8 +135,8 @@ final class SpreadMapping {
 
   private static Backend fromProto(SpreadBackend backend) {
     Share idle = backend.getDraining() ? Share.DRAINING : Share.NONE;
-    Proof verified = backend.getOneWay() ? Proof.ONE_WAY : Proof.VERIFIED;
-    Proof unverified = backend.getFailed() ? Proof.FAILED : Proof.PENDING;
+    Verification verified = backend.getOneWay() ? Verification.ONE_WAY : Verification.VERIFIED;
+    Verification unverified = backend.getFailed() ? Verification.FAILED : Verification.PENDING;
     return new Backend(
         backend.getNode(),
         backend.getLink(),
@@ -145,7 +145,7 @@ final class SpreadMapping {
         backend.getActive() ? Share.ACTIVE : idle);
   }
 
-  static DataPath toProto(DataPathStatus status) {
+  static DataPath toProto(NodeRulesStatus status) {
     Map<String, Integer> ringNodes = new LinkedHashMap<>();
     List<VerifiedRing> rings =
         status.rings().stream().map(ring -> toProto(ring, ringNodes)).toList();
@@ -161,7 +161,7 @@ final class SpreadMapping {
                 .sorted(Comparator.comparing(entry -> entry.getKey().toString()))
                 .map(entry -> toProto(entry.getKey(), entry.getValue()))
                 .toList())
-        .setVirtualMacs(ServedMapping.toProto(status.virtualMacs()))
+        .setVirtualMacs(NodeRulesAddressMapping.toProto(status.virtualMacs()))
         .setReturnsProbes(!status.legacy())
         .addAllPods(
             status.pods().entrySet().stream()
@@ -191,7 +191,7 @@ final class SpreadMapping {
         ring.getNodesList().stream().map(nodes::get).toList());
   }
 
-  private static ProbedPath toProto(DataPathStatus.Path path, PathResult result) {
+  private static ProbedPath toProto(NodeRulesStatus.Path path, PathResult result) {
     return ProbedPath.newBuilder()
         .setLink(path.link())
         .setIpv6(path.family() == IpFamily.IPV6)
@@ -199,29 +199,29 @@ final class SpreadMapping {
         .setPort(path.port().port())
         .setDelivery(ProbedPath.Delivery.valueOf(result.delivery().name()))
         .setAccepted(result.accepted())
-        .setWayBack(ProbedPath.Exit.valueOf(result.wayBack().name()))
+        .setWayBack(ProbedPath.Exit.valueOf(result.returnPath().name()))
         .build();
   }
 
-  static DataPathStatus fromProto(DataPath status) {
-    Map<DataPathStatus.Path, PathResult> paths = new HashMap<>();
+  static NodeRulesStatus fromProto(DataPath status) {
+    Map<NodeRulesStatus.Path, PathResult> paths = new HashMap<>();
     for (ProbedPath path : status.getPathsList()) {
       paths.put(
-          new DataPathStatus.Path(
+          new NodeRulesStatus.Path(
               path.getLink(),
               path.getIpv6() ? IpFamily.IPV6 : IpFamily.IPV4,
               new ServicePort(path.getProtocol(), path.getPort())),
           new PathResult(
               fromProto(path.getDelivery()), path.getAccepted(), fromProto(path.getWayBack())));
     }
-    return new DataPathStatus(
+    return new NodeRulesStatus(
         status.getProblem(),
         status.getSettled(),
         status.getInstalledList().stream().map(ProtoMapping::fromProto).collect(Collectors.toSet()),
         status.getHeldList().stream().map(ProtoMapping::fromProto).collect(Collectors.toSet()),
         paths,
         !status.getReturnsProbes(),
-        ServedMapping.fromProto(status.getVirtualMacs()),
+        NodeRulesAddressMapping.fromProto(status.getVirtualMacs()),
         pods(status),
         status.getRingsList().stream()
             .map(ring -> fromProto(ring, status.getRingNodesList()))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.serialization.proto.NodeFailure;
 import io.herald.model.net.IpAddress;
-import io.herald.model.plan.PartedPlan;
+import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanAssembly;
 import io.herald.model.plan.PlanVersion;
@@ -88,7 +88,8 @@ class CheckMappingTest {
     PlanAssembly assembly = new PlanAssembly();
 
     assembly.add(
-        ProtoMapping.fromProto(ProtoMapping.toProto(PartedPlan.of(plan, Optional.empty()).head())));
+        ProtoMapping.fromProto(
+            ProtoMapping.toProto(MultipartPlan.of(plan, Optional.empty()).head())));
 
     assertThat(assembly.planAfter(PlanVersion.NONE)).contains(plan);
   }

@@ -29,8 +29,8 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.ProbeTarget;
@@ -96,7 +96,7 @@ class HeraldSerializerTest {
         Plan.EMPTY,
         new SpeakerReport(
             "k8s-node",
-            new Lane("192.168.1.12:7946#42"),
+            new MemberId("192.168.1.12:7946#42"),
             List.of(
                 new Link(
                     "eth0",
@@ -121,7 +121,7 @@ class HeraldSerializerTest {
                 ProbeTarget.ofApiServer(V4, 443),
                 new ProbeTarget(V4, 80, Set.of()),
                 new ProbeTarget(V6, 443, Set.of("a", "b")))),
-        new SpeakerReport("a", new Lane("192.168.1.12:7946#42"), List.of(), false)
+        new SpeakerReport("a", new MemberId("192.168.1.12:7946#42"), List.of(), false)
             .withChecks(
                 Optional.of(NodeFailure.of(NodeFailure.Check.FORWARDING)),
                 new CheckReport(
@@ -133,7 +133,7 @@ class HeraldSerializerTest {
                             "b", "eth0", V4, true, Optional.of("c"), Set.of(IpFamily.IPV6)),
                         new SilentPath("c", "eth0", V6, false, Optional.empty(), Set.of())),
                     List.of(new ProbeTarget(V6, 80, Set.of())))),
-        new SpeakerReport("k8s-node", new Lane("192.168.1.12:7946#42"), List.of(), false, -5),
+        new SpeakerReport("k8s-node", new MemberId("192.168.1.12:7946#42"), List.of(), false, -5),
         new Claims(List.of(CLAIM.markedInDoubt(true))),
         new Announced(List.of(CLAIM, new Claim(V6, "k8s-node", 2, false))),
         Plan.of(new PlanVersion(3, 14), List.of(ASSIGNMENT.retiring(true)), List.of()),
@@ -200,14 +200,14 @@ class HeraldSerializerTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("firstRelease")
   void bytes_matchTheFirstRelease(String manifest, String hex, Object message) throws Exception {
-    byte[] now = serializer().toBinary(message);
+    byte[] written = serializer().toBinary(message);
 
     assertThat(serializer().manifest(message)).isEqualTo(manifest);
     if (message instanceof Plan) {
       // The size of gzip output differs between Java versions.
-      assertThat(unzipped(now)).isEqualTo(unzipped(HexFormat.of().parseHex(hex)));
+      assertThat(unzipped(written)).isEqualTo(unzipped(HexFormat.of().parseHex(hex)));
     } else if (!(message instanceof HandOverRequest)) {
-      assertThat(HexFormat.of().formatHex(now)).isEqualTo(hex);
+      assertThat(HexFormat.of().formatHex(written)).isEqualTo(hex);
     }
   }
 

@@ -22,13 +22,13 @@ import io.herald.model.nodes.NodeList;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
-import io.herald.model.plan.PartedPlan;
+import io.herald.model.plan.MemberId;
+import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.CheckReport;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.Neighbors;
 import io.herald.model.routing.Offer;
@@ -116,17 +116,17 @@ class ReleasedMessagesTest {
   @ParameterizedTest
   @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
   void plan(String release) throws IOException {
-    PartedPlan.Head small = value(release, "PlanHead", ReplicatedBytes.PLAN_HEAD);
+    MultipartPlan.Head small = value(release, "PlanHead", ReplicatedCodecs.PLAN_HEAD);
     assertThat(small.version()).isEqualTo(VERSION);
     assertThat(small.pools())
         .containsExactly(IpRange.parse("192.168.1.210-192.168.1.220"), IpRange.parse("fd00::/64"));
     assertAssignment(release, small.singlePart().orElseThrow().assignments().get(0));
 
-    PartedPlan.Head large = value(release, "PlanHeadOfParts", ReplicatedBytes.PLAN_HEAD);
+    MultipartPlan.Head large = value(release, "PlanHeadOfParts", ReplicatedCodecs.PLAN_HEAD);
     assertThat(large.parts()).containsExactly(new PlanVersion(3, 12), VERSION);
     assertThat(large.singlePart()).isEmpty();
 
-    PartedPlan.Part part = value(release, "PlanPart", ReplicatedBytes.PLAN_PART);
+    MultipartPlan.Part part = value(release, "PlanPart", ReplicatedCodecs.PLAN_PART);
     assertThat(part.version()).isEqualTo(new PlanVersion(3, 12));
     assertThat(part.count()).isEqualTo(2);
     assertAssignment(release, part.assignments().get(0));
@@ -135,9 +135,9 @@ class ReleasedMessagesTest {
   @ParameterizedTest
   @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
   void speakerReport(String release) throws IOException {
-    SpeakerReport report = value(release, "SpeakerReport", ReplicatedBytes.SPEAKER);
+    SpeakerReport report = value(release, "SpeakerReport", ReplicatedCodecs.SPEAKER);
     assertThat(report.node()).isEqualTo("n1");
-    assertThat(report.lane()).isEqualTo(new Lane("192.168.1.12:7946#42"));
+    assertThat(report.memberId()).isEqualTo(new MemberId("192.168.1.12:7946#42"));
     assertThat(report.leaving()).isTrue();
     assertThat(report.process()).isEqualTo(-5);
     Link link = report.links().get(0);
@@ -154,7 +154,7 @@ class ReleasedMessagesTest {
   @ParameterizedTest
   @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
   void routingHead(String release) throws IOException {
-    Table.Head<Neighbors> head = value(release, "RoutingHead", ReplicatedBytes.ROUTING_HEAD);
+    Table.Head<Neighbors> head = value(release, "RoutingHead", ReplicatedCodecs.ROUTING_HEAD);
     assertThat(List.of(head.version(), head.first()))
         .containsExactly(VERSION, new PlanVersion(3, 1));
     assertThat(head.shared().extraConfiguration()).isEqualTo("ip forwarding");
@@ -196,7 +196,7 @@ class ReleasedMessagesTest {
   @ParameterizedTest
   @ValueSource(strings = {"60071ebb", "97b6f8d2", "91a824d9"})
   void routingPartAndRouterReport(String release) throws IOException {
-    Table.Part<RoutedAddress> part = value(release, "RoutingPart", ReplicatedBytes.ROUTING_PART);
+    Table.Part<RoutedAddress> part = value(release, "RoutingPart", ReplicatedCodecs.ROUTING_PART);
     assertThat(part.version()).isEqualTo(VERSION);
     assertThat(part.entries().get(0).address()).isEqualTo(ADDRESS);
     assertThat(part.entries().get(0).service()).isEqualTo(new ServiceKey("shop", "web"));
@@ -207,7 +207,7 @@ class ReleasedMessagesTest {
     assertThat(offer.peers()).containsExactly("router");
     assertThat(offer.nodes()).containsExactly("n1", "n2");
 
-    RouterReport report = value(release, "RouterReport", ReplicatedBytes.ROUTER);
+    RouterReport report = value(release, "RouterReport", ReplicatedCodecs.ROUTER);
     assertThat(report.node()).isEqualTo("n1");
     assertThat(report.problem()).isEqualTo("bgpd is down");
     assertThat(report.refusedExtras()).containsExactly("no such line");
@@ -242,33 +242,33 @@ class ReleasedMessagesTest {
 
   @Test
   void probeTargets_areThoseOfTenants() throws IOException {
-    assertThat(value("91a824d9", "PlanHeadWithTargets", ReplicatedBytes.PLAN_HEAD).probeTargets())
+    assertThat(value("91a824d9", "PlanHeadWithTargets", ReplicatedCodecs.PLAN_HEAD).probeTargets())
         .containsExactly(new ProbeTarget(ADDRESS, 443, Set.of("n1", "n2"), false));
   }
 
   @Test
-  void speakerReport_keepsItsFailureAndDataPath_butNotItsFailedPaths() throws IOException {
+  void speakerReport_keepsItsFailureAndNodeRules_butNotItsFailedPaths() throws IOException {
     SpeakerReport report =
-        ReplicatedBytes.SPEAKER.read(bytes("91a824d9", "SpeakerReportWithChecks"));
+        ReplicatedCodecs.SPEAKER.read(bytes("91a824d9", "SpeakerReportWithChecks"));
     assertThat(report.failure())
         .contains(new NodeFailure(NodeFailure.Check.FORWARDING, Set.of(IpFamily.IPV6)));
-    assertThat(report.dataPath())
-        .contains(new DataPathStatus("no nft", true, Set.of(ADDRESS), Set.of(), Map.of(), true));
+    assertThat(report.nodeRules())
+        .contains(new NodeRulesStatus("no nft", true, Set.of(ADDRESS), Set.of(), Map.of(), true));
     assertThat(report.checks()).isEqualTo(CheckReport.NONE);
 
     // The release reported failed probes in field 7. Any user's Service can cause those, so they
     // are not read.
-    assertThat(ReplicatedBytes.SPEAKER.read(bytes("91a824d9", "SpeakerReportWithFailedPaths")))
+    assertThat(ReplicatedCodecs.SPEAKER.read(bytes("91a824d9", "SpeakerReportWithFailedPaths")))
         .isEqualTo(report);
   }
 
   @Test
   void spreading() throws IOException {
-    var head = value("91a824d9", "SpreadHead", ReplicatedBytes.SPREAD_HEAD);
+    var head = value("91a824d9", "SpreadHead", ReplicatedCodecs.SPREAD_HEAD);
     assertThat(List.of(head.version(), head.first()))
         .containsExactly(VERSION, new PlanVersion(3, 1));
 
-    var part = value("91a824d9", "SpreadPart", ReplicatedBytes.SPREAD_PART);
+    var part = value("91a824d9", "SpreadPart", ReplicatedCodecs.SPREAD_PART);
     assertThat(part.version()).isEqualTo(VERSION);
     SpreadAddress spread = part.entries().get(0);
     assertThat(spread)
@@ -280,16 +280,20 @@ class ReleasedMessagesTest {
                 "n1",
                 "eth0",
                 IpAddress.parse("192.168.1.11"),
-                Backend.Proof.VERIFIED,
+                Backend.Verification.VERIFIED,
                 Share.ACTIVE),
             new Backend(
                 "n2",
                 "eth1",
                 IpAddress.parse("192.168.1.12"),
-                Backend.Proof.VERIFIED,
+                Backend.Verification.VERIFIED,
                 Share.DRAINING),
             new Backend(
-                "n3", "eth0", IpAddress.parse("192.168.1.13"), Backend.Proof.PENDING, Share.NONE));
+                "n3",
+                "eth0",
+                IpAddress.parse("192.168.1.13"),
+                Backend.Verification.PENDING,
+                Share.NONE));
     assertThat(spread.buckets())
         .hasSize(SpreadAddress.BUCKETS)
         .startsWith(List.of("n1"), List.of("n1", "n2"));
@@ -298,7 +302,7 @@ class ReleasedMessagesTest {
   @Test
   void nodeListAndKubeletCheck() throws IOException {
     var entry = new NodeList.Entry(List.of(IpAddress.parse("192.168.1.11")), true);
-    assertThat(value("91a824d9", "ListedNodes", ReplicatedBytes.NODE_LIST))
+    assertThat(value("91a824d9", "ListedNodes", ReplicatedCodecs.NODE_LIST))
         .isEqualTo(new NodeList(3, Map.of("n1", entry)));
     assertThat(SERIALIZER.fromBinary(bytes("91a824d9", "E1"), "E1"))
         .extracting("kubelet")

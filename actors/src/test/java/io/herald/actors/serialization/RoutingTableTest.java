@@ -39,7 +39,7 @@ class RoutingTableTest {
         .satisfies(
             part ->
                 assertThat(
-                        ReplicatedBytes.ROUTING_PART.write(
+                        ReplicatedCodecs.ROUTING_PART.write(
                             new Table.Part<>(new PlanVersion(1, 1), part)))
                     .hasSizeLessThan(1000));
   }

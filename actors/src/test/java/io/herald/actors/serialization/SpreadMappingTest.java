@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.PlanVersion;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.PathResult;
 import io.herald.model.report.PodReach;
 import io.herald.model.report.RingReport;
@@ -34,10 +34,11 @@ class SpreadMappingTest {
         Stream.of(Backend.Share.values())
             .flatMap(
                 share ->
-                    Stream.of(Backend.Proof.values())
+                    Stream.of(Backend.Verification.values())
                         .map(
-                            proof ->
-                                new Backend(share.name(), "eth0", ADDRESS.next(), proof, share)))
+                            verification ->
+                                new Backend(
+                                    share.name(), "eth0", ADDRESS.next(), verification, share)))
             .toList();
     List<List<String>> buckets =
         IntStream.range(0, SpreadAddress.BUCKETS)
@@ -59,35 +60,36 @@ class SpreadMappingTest {
                 new SpreadAddress(
                     ADDRESS.next(), false, true, 0, Ports.UNKNOWN, true, List.of(), buckets)));
 
-    assertThat(ReplicatedBytes.SPREAD_PART.read(ReplicatedBytes.SPREAD_PART.write(part)))
+    assertThat(ReplicatedCodecs.SPREAD_PART.read(ReplicatedCodecs.SPREAD_PART.write(part)))
         .isEqualTo(part);
   }
 
   @Test
-  void report_distinguishesAStartingDataPathFromNone() throws IOException {
+  void report_distinguishesStartingNodeRulesFromNone() throws IOException {
     var paths =
         Map.of(
-            new DataPathStatus.Path("eth0", IpFamily.IPV4, new ServicePort("TCP", 80)),
+            new NodeRulesStatus.Path("eth0", IpFamily.IPV4, new ServicePort("TCP", 80)),
             new PathResult(PathResult.Delivery.WORKS, true, PathResult.Exit.OTHER_LINK),
-            new DataPathStatus.Path("eth1", IpFamily.IPV6, new ServicePort("UDP", 53)),
+            new NodeRulesStatus.Path("eth1", IpFamily.IPV6, new ServicePort("UDP", 53)),
             PathResult.failed(PathResult.Delivery.SEARCH_BLOCKED));
     for (var status :
         List.of(
-            Optional.<DataPathStatus>empty(),
-            Optional.of(DataPathStatus.STARTING),
+            Optional.<NodeRulesStatus>empty(),
+            Optional.of(NodeRulesStatus.STARTING),
             Optional.of(
-                DataPathStatus.STARTING.withRings(
+                NodeRulesStatus.STARTING.withRings(
                     List.of(
                         new RingReport("eth0", IpFamily.IPV4, List.of("b", "c")),
                         new RingReport("eth0", IpFamily.IPV6, List.of("c"))))),
             Optional.of(
-                DataPathStatus.STARTING.withPods(
+                NodeRulesStatus.STARTING.withPods(
                     Map.of(ADDRESS, PodReach.SILENT, ADDRESS.next(), PodReach.REMOTE))),
             Optional.of(
-                new DataPathStatus(
+                new NodeRulesStatus(
                     "no nft", true, Set.of(ADDRESS), Set.of(ADDRESS.next()), paths, false)))) {
-      var report = new SpeakerReport("a", new Lane("a:1#1"), List.of(), false).withDataPath(status);
-      assertThat(ReplicatedBytes.SPEAKER.read(ReplicatedBytes.SPEAKER.write(report)))
+      var report =
+          new SpeakerReport("a", new MemberId("a:1#1"), List.of(), false).withNodeRules(status);
+      assertThat(ReplicatedCodecs.SPEAKER.read(ReplicatedCodecs.SPEAKER.write(report)))
           .isEqualTo(report);
     }
   }

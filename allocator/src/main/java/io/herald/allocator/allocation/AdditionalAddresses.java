@@ -45,7 +45,7 @@ final class AdditionalAddresses {
      * @param held the addresses that the Service already has, which are from {@code pool}
      * @param take must reserve each address at once, or the next search would find the same one
      */
-    void add(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take);
+    void add(ManagedService managed, List<IpAddress> held, String pool, Consumer<IpAddress> take);
   }
 
   private final MultiAddressGate gate;
@@ -63,51 +63,51 @@ final class AdditionalAddresses {
    * rules for Services without additional addresses can be applied to it. For each family, that is
    * the address that the Service requests, or else the first one that it may keep.
    */
-  Subject first(Subject subject) {
-    List<IpAddress> current = subject.current();
-    if (current.isEmpty() || Stack.of(current).isPresent()) {
-      return subject;
+  ManagedService withPrimaryAddresses(ManagedService managed) {
+    List<IpAddress> current = managed.current();
+    if (current.isEmpty() || IpStack.of(current).isPresent()) {
+      return managed;
     }
-    List<IpAddress> requested = subject.request().addresses();
+    List<IpAddress> requested = managed.request().addresses();
     if (!requested.isEmpty() && current.containsAll(requested)) {
-      return subject.withAddresses(current.stream().filter(requested::contains).toList());
+      return managed.withAddresses(current.stream().filter(requested::contains).toList());
     }
-    Set<IpFamily> families = families(subject.service().clusterIps());
+    Set<IpFamily> families = families(managed.service().clusterIps());
     Map<IpFamily, IpAddress> first = new EnumMap<>(IpFamily.class);
     current.stream()
         .filter(address -> families.contains(address.family()))
-        .filter(address -> pool(subject.service(), address).isPresent())
+        .filter(address -> pool(managed.service(), address).isPresent())
         .forEach(address -> first.putIfAbsent(address.family(), address));
     current.stream()
         .filter(address -> families.contains(address.family()))
         .forEach(address -> first.putIfAbsent(address.family(), address));
-    return subject.withAddresses(current.stream().filter(first::containsValue).toList());
+    return managed.withAddresses(current.stream().filter(first::containsValue).toList());
   }
 
   /**
    * Returns the addresses that the Service keeps, in the order of its status: those in {@code
    * held}, and as many of its other current addresses as it still requests and may still use.
    *
-   * @param subject the Service with all its current addresses
+   * @param managed the Service with all its current addresses
    * @param held the addresses that this allocation pass has already given it, from {@code pool}
    */
-  List<IpAddress> retainedAddresses(Subject subject, List<IpAddress> held, String pool) {
-    int max = max(subject.service());
+  List<IpAddress> retainedAddresses(ManagedService managed, List<IpAddress> held, String pool) {
+    int max = maxPerFamily(managed.service());
     if (max == 1) {
       return held;
     }
     List<IpAddress> retained = new ArrayList<>(held);
-    for (IpAddress address : subject.current()) {
+    for (IpAddress address : managed.current()) {
       if (!retained.contains(address)
-          && hasRoom(subject, retained, address, max)
-          && pool(subject.service(), address).filter(pool::equals).isPresent()) {
+          && hasRoom(managed, retained, address, max)
+          && pool(managed.service(), address).filter(pool::equals).isPresent()) {
         retained.add(address);
       }
     }
     if (retained.size() == held.size()) {
       return held;
     }
-    List<IpAddress> ordered = new ArrayList<>(subject.current());
+    List<IpAddress> ordered = new ArrayList<>(managed.current());
     ordered.retainAll(retained);
     retained.removeAll(ordered);
     ordered.addAll(0, retained);
@@ -115,7 +115,7 @@ final class AdditionalAddresses {
   }
 
   /** Returns how many addresses of each family the Service may keep. */
-  private int max(Service service) {
+  private int maxPerFamily(Service service) {
     if (gate == MultiAddressGate.REMOVE) {
       return 1;
     }
@@ -142,15 +142,16 @@ final class AdditionalAddresses {
    * metallb.io/loadBalancerIPs} and does not have yet. Publishes a warning for each one that is
    * unavailable or not in {@code pool}.
    */
-  void addRequested(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
-    Service service = subject.service();
-    for (IpAddress address : missingAddresses(subject, held)) {
+  void addRequested(
+      ManagedService managed, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
+    Service service = managed.service();
+    for (IpAddress address : missingAddresses(managed, held)) {
       if (gate != MultiAddressGate.ALLOW) {
         warn(service, "", "Herald does not assign %s yet".formatted(address), UPDATE_ADVICE);
         continue;
       }
       Choice choice =
-          chooser.choose(service, subject.request().only(address), Stack.of(address.family()));
+          chooser.choose(service, managed.request().only(address), IpStack.of(address.family()));
       if (choice instanceof Choice.None none) {
         Unassigned why = Unassigned.of(service, none);
         warn(
@@ -163,13 +164,13 @@ final class AdditionalAddresses {
               service,
               "",
               "Herald cannot assign %s: it is not in pool %s"
-                  .formatted(address, Texts.quoted(pool)),
+                  .formatted(address, MetalLbFormat.quoted(pool)),
               "name only addresses of one pool in "
                   + Annotations.PREFIX
                   + Annotations.LOAD_BALANCER_IPS);
         }
       } else {
-        events.unchanged(service);
+        events.keepPublished(service);
       }
     }
   }
@@ -178,8 +179,8 @@ final class AdditionalAddresses {
    * Returns the additional addresses that the Service requests by name and that are not in {@code
    * held}. If one of them is unavailable, Herald does not allocate another in its place.
    */
-  private static List<IpAddress> missingAddresses(Subject subject, List<IpAddress> held) {
-    return subject.request().additional().stream()
+  private static List<IpAddress> missingAddresses(ManagedService managed, List<IpAddress> held) {
+    return managed.request().additional().stream()
         .filter(address -> !held.contains(address))
         .toList();
   }
@@ -188,8 +189,8 @@ final class AdditionalAddresses {
    * Passes free addresses of {@code pool} to {@code take} until the Service has as many of each IP
    * family as {@code herald.io/addresses} requests. Publishes a warning if there are too few.
    */
-  void add(Subject subject, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
-    Service service = subject.service();
+  void add(ManagedService managed, List<IpAddress> held, String pool, Consumer<IpAddress> take) {
+    Service service = managed.service();
     Optional<Integer> count = requestedCount(service);
     if (count.isEmpty()) {
       Annotations.addresses(service).ifPresent(text -> warnOfInvalidCount(service, text));
@@ -197,11 +198,11 @@ final class AdditionalAddresses {
     }
     for (IpFamily family : families(held)) {
       long present = count(held, family);
-      long reserved = count(missingAddresses(subject, held), family);
+      long reserved = count(missingAddresses(managed, held), family);
       while (present + reserved < count.get()) {
         Choice next =
             gate == MultiAddressGate.ALLOW
-                ? chooser.chooseAdditional(service, subject.request(), family, pool)
+                ? chooser.chooseAdditional(service, managed.request(), family, pool)
                 : new Choice.Later();
         if (next instanceof Choice.None none && none.waits()) {
           events.waiting(service, Unassigned.of(service, none));
@@ -221,7 +222,7 @@ final class AdditionalAddresses {
     warn(
         service,
         FIELD,
-        "is " + Texts.quoted(text),
+        "is " + MetalLbFormat.quoted(text),
         "write how many addresses the Service is to have, 1 to " + MAX_ADDRESSES);
   }
 
@@ -232,7 +233,7 @@ final class AdditionalAddresses {
         FIELD,
         "asks for %d addresses, and the Service has %d of %s".formatted(count, present, family),
         gate == MultiAddressGate.ALLOW
-            ? "add addresses to pool " + Texts.quoted(pool) + ", or ask for fewer"
+            ? "add addresses to pool " + MetalLbFormat.quoted(pool) + ", or ask for fewer"
             : UPDATE_ADVICE);
   }
 
@@ -247,8 +248,8 @@ final class AdditionalAddresses {
   }
 
   private static boolean hasRoom(
-      Subject subject, List<IpAddress> held, IpAddress address, int max) {
-    List<IpAddress> missing = missingAddresses(subject, held);
+      ManagedService managed, List<IpAddress> held, IpAddress address, int max) {
+    List<IpAddress> missing = missingAddresses(managed, held);
     long present = count(held, address.family());
     long reserved = missing.contains(address) ? 0 : count(missing, address.family());
     return present > 0 && present + reserved < max;

@@ -30,26 +30,28 @@ final class AddressChooser {
   private final PoolIndex pools;
   private final PendingPools pendingPools;
   private final AddressTable table;
-  private final NetworkAddresses network;
+  private final DynamicPoolRules dynamicPools;
 
   AddressChooser(PoolIndex pools, ClusterSnapshot snapshot, AddressTable table) {
     this.pools = pools;
     pendingPools = new PendingPools(snapshot);
     this.table = table;
-    network = new NetworkAddresses(table, snapshot);
+    dynamicPools = new DynamicPoolRules(table, snapshot);
   }
 
   /** Returns the Services that wait for a DHCP lease, by the name of the pool. */
   Map<String, Set<ServiceKey>> waitingForLeases() {
-    return network.waiting();
+    return dynamicPools.waiting();
   }
 
   /**
    * Returns a refusal if {@code address} is unused, but its DHCP lease was obtained for another
    * Service. Returns empty otherwise.
    */
-  Optional<Choice.None> reservation(Service service, IpAddress address) {
-    return pools.covering(address).flatMap(pool -> network.reservation(pool, service, address));
+  Optional<Choice.None> refusalIfLeased(Service service, IpAddress address) {
+    return pools
+        .covering(address)
+        .flatMap(pool -> dynamicPools.refusalIfLeased(pool, service, address));
   }
 
   /**
@@ -58,15 +60,17 @@ final class AddressChooser {
    *
    * @param stack the IP families of the Service's cluster IPs
    */
-  Choice choose(Service service, Request request, Stack stack) {
+  Choice choose(Service service, Request request, IpStack stack) {
     Choice choice = chooseInActivePools(service, request, stack);
     if (!(choice instanceof Choice.None none)) {
       return choice;
     }
-    return pendingPools.isSoon() ? new Choice.Later() : pendingPools.explain(none, request);
+    return pendingPools.willActivateSoon()
+        ? new Choice.Later()
+        : pendingPools.explain(none, request);
   }
 
-  private Choice chooseInActivePools(Service service, Request request, Stack stack) {
+  private Choice chooseInActivePools(Service service, Request request, IpStack stack) {
     if (!request.addresses().isEmpty()) {
       return chooseSpecific(service, request, stack);
     }
@@ -95,19 +99,20 @@ final class AddressChooser {
               "add addresses to a pool that has autoAssign and allows this Service; none has addresses of every family in the Service's spec.ipFamilies";
           default -> "add addresses to a pool that has autoAssign and allows this Service";
         };
-    return new Choice.None(cause, "no available IPs", fix + occupied(pools.automaticFor(service)));
+    return new Choice.None(
+        cause, "no available IPs", fix + recordShortage(pools.automaticFor(service)));
   }
 
-  private Cause shortage(Service service, Stack stack) {
+  private Cause shortage(Service service, IpStack stack) {
     if (pools.automaticFor(service).findAny().isEmpty()) {
       return Cause.POOL_NOT_FOR_SERVICE;
     }
-    return pools.automaticFor(service).anyMatch(pool -> has(pool, stack))
+    return pools.automaticFor(service).anyMatch(pool -> hasFamilies(pool, stack))
         ? Cause.POOL_FULL
         : Cause.WRONG_FAMILY;
   }
 
-  static boolean has(AddressPool pool, Stack stack) {
+  static boolean hasFamilies(AddressPool pool, IpStack stack) {
     return switch (stack) {
       case IPV4 -> pool.has(IpFamily.IPV4);
       case IPV6 -> pool.has(IpFamily.IPV6);
@@ -123,20 +128,20 @@ final class AddressChooser {
     return checkAddresses(service, addresses, true);
   }
 
-  private Choice checkAddresses(Service service, List<IpAddress> addresses, boolean has) {
+  private Choice checkAddresses(Service service, List<IpAddress> addresses, boolean alreadyHas) {
     Optional<AddressPool> pool = pools.owning(addresses);
     if (pool.isEmpty()) {
       return new Choice.None(
           Cause.OUTSIDE_POOLS,
-          Texts.quoted(addresses) + " is not allowed in config",
+          MetalLbFormat.quoted(addresses) + " is not allowed in config",
           "add it to a pool, or ask for an address of a pool in " + WHERE_REQUESTED);
     }
-    if (!pools.isFor(pool.get(), service)) {
+    if (!pools.allows(pool.get(), service)) {
       return incompatible(pool.get());
     }
     SharingKey key = SharingKey.of(service);
     return addresses.stream()
-        .flatMap(address -> objection(service, address, key, has).stream())
+        .flatMap(address -> refusal(service, address, key, alreadyHas).stream())
         .findFirst()
         .<Choice>map(none -> none)
         .orElseGet(() -> new Choice.Found(addresses, pool.get().name()));
@@ -144,33 +149,33 @@ final class AddressChooser {
 
   /** Finds one more address in the pool of the Service's other addresses. */
   Choice chooseAdditional(Service service, Request request, IpFamily family, String pool) {
-    return search(service, request, pools.named(pool)::stream, Stack.of(family))
-        .orElseGet(() -> exhausted(pool, Stack.of(family)));
+    return search(service, request, pools.named(pool)::stream, IpStack.of(family))
+        .orElseGet(() -> exhausted(pool, IpStack.of(family)));
   }
 
-  private Optional<Choice.None> objection(
-      Service service, IpAddress address, SharingKey key, boolean has) {
-    return occupation(address, has)
+  private Optional<Choice.None> refusal(
+      Service service, IpAddress address, SharingKey key, boolean alreadyHas) {
+    return refusalIfOccupied(address, alreadyHas)
         .or(() -> table.conflict(address, service.key(), key, service.ports()))
-        .or(() -> has ? Optional.empty() : table.unknownPorts(address, service.ports()))
-        .or(() -> has ? Optional.empty() : reservation(service, address));
+        .or(() -> alreadyHas ? Optional.empty() : table.unknownPorts(address, service.ports()))
+        .or(() -> alreadyHas ? Optional.empty() : refusalIfLeased(service, address));
   }
 
   /**
    * Returns a refusal if a node or another host on the network uses the address, and records that a
    * Service waits for that address.
    *
-   * @param has whether the Service already has the address. If so, a node that uses the address is
-   *     no reason to refuse it
+   * @param alreadyHas whether the Service already has the address. If so, a node that uses the
+   *     address is no reason to refuse it
    */
-  private Optional<Choice.None> occupation(IpAddress address, boolean has) {
+  private Optional<Choice.None> refusalIfOccupied(IpAddress address, boolean alreadyHas) {
     Optional<Occupant> occupant =
-        table.occupant(address).filter(host -> !(has && host.node().isPresent()));
+        table.occupant(address).filter(host -> !(alreadyHas && host.node().isPresent()));
     if (occupant.isEmpty()) {
       return Optional.empty();
     }
     table.recordAwaited(address);
-    String error = table.occupied(address).orElseThrow();
+    String error = table.describeOccupant(address).orElseThrow();
     String otherAddress = "ask for another address in " + WHERE_REQUESTED;
     return Optional.of(
         occupant.get().node().isPresent()
@@ -190,15 +195,15 @@ final class AddressChooser {
   boolean mayKeepAlone(Service service, List<IpAddress> addresses, String pool) {
     return pools
             .owning(addresses)
-            .filter(owner -> owner.name().equals(pool) && pools.isFor(owner, service))
+            .filter(owner -> owner.name().equals(pool) && pools.allows(owner, service))
             .isPresent()
-        && addresses.stream().allMatch(address -> occupation(address, true).isEmpty());
+        && addresses.stream().allMatch(address -> refusalIfOccupied(address, true).isEmpty());
   }
 
-  private Choice chooseSpecific(Service service, Request request, Stack stack) {
+  private Choice chooseSpecific(Service service, Request request, IpStack stack) {
     List<IpAddress> wanted = request.addresses();
-    String requested = "requested loadBalancer IP(s) " + Texts.quoted(wanted);
-    if (!Stack.of(wanted).equals(Optional.of(stack))
+    String requested = "requested loadBalancer IP(s) " + MetalLbFormat.quoted(wanted);
+    if (!IpStack.of(wanted).equals(Optional.of(stack))
         && !pools.isIndependentIpv6(wanted, service, request.pool())) {
       return new Choice.None(
           Cause.WRONG_FAMILY,
@@ -212,7 +217,7 @@ final class AddressChooser {
             .flatMap(address -> pools.ofSuffix(address, service, request.pool()).stream())
             .findFirst();
     if (withoutPrefix.isPresent()) {
-      return NetworkAddresses.awaitPrefix(withoutPrefix.get());
+      return DynamicPoolRules.awaitPrefix(withoutPrefix.get());
     }
     Choice choice = checkAddresses(service, wanted, false);
     if (choice instanceof Choice.Found found
@@ -226,21 +231,21 @@ final class AddressChooser {
     if (choice instanceof Choice.Found && !pendingPools.allows(service, wanted, request.pool())) {
       return new Choice.None(
           Cause.OUTSIDE_POOLS,
-          Texts.quoted(wanted) + " is not allowed in config",
+          MetalLbFormat.quoted(wanted) + " is not allowed in config",
           "ask for an address of a pool in " + WHERE_REQUESTED);
     }
     return choice;
   }
 
-  private Choice chooseFrom(String name, Service service, Request request, Stack stack) {
+  private Choice chooseFrom(String name, Service service, Request request, IpStack stack) {
     Optional<AddressPool> pool = pools.named(name);
     if (pool.isEmpty()) {
       return new Choice.None(
           Cause.UNKNOWN_POOL,
-          "unknown pool " + Texts.quoted(name),
+          "unknown pool " + MetalLbFormat.quoted(name),
           "correct the annotation " + POOL_ANNOTATION + ", or create the pool");
     }
-    if (!pools.isFor(pool.get(), service)) {
+    if (!pools.allows(pool.get(), service)) {
       return incompatible(pool.get());
     }
     return search(service, request, pool::stream, stack).orElseGet(() -> exhausted(name, stack));
@@ -253,10 +258,10 @@ final class AddressChooser {
    * wait if the pool has an address of either family, and gets the other family later.
    */
   private Optional<Choice> search(
-      Service service, Request request, Supplier<Stream<AddressPool>> candidates, Stack stack) {
-    List<Stack> acceptable = alternatives(service, stack);
-    for (Stack wanted : acceptable) {
-      List<Stack> meanwhile = wanted == Stack.DUAL ? acceptable : List.of();
+      Service service, Request request, Supplier<Stream<AddressPool>> candidates, IpStack stack) {
+    List<IpStack> acceptable = acceptableStacks(service, stack);
+    for (IpStack wanted : acceptable) {
+      List<IpStack> meanwhile = wanted == IpStack.DUAL ? acceptable : List.of();
       Optional<Choice> choice =
           candidates
               .get()
@@ -271,7 +276,7 @@ final class AddressChooser {
   }
 
   private Optional<? extends Choice> findOrAwait(
-      Service service, Request request, AddressPool pool, Stack wanted, List<Stack> meanwhile) {
+      Service service, Request request, AddressPool pool, IpStack wanted, List<IpStack> meanwhile) {
     Optional<Choice.Found> found = find(service, request, pool, wanted);
     Optional<Choice.None> wait =
         found.isPresent() ? Optional.empty() : await(service, pool, wanted);
@@ -290,17 +295,17 @@ final class AddressChooser {
    * from a DHCP lease or an IPv6 prefix. Returns the reason for waiting, or empty if the Service
    * should not wait for this pool.
    */
-  Optional<Choice.None> await(Service service, AddressPool pool, Stack stack) {
+  Optional<Choice.None> await(Service service, AddressPool pool, IpStack stack) {
     if (!pool.network().isUsed() || !pendingPools.mayGrow(pool)) {
       return Optional.empty();
     }
     List<IpFamily> missing =
         Stream.of(IpFamily.values())
-            .filter(family -> stack == Stack.DUAL || stack == Stack.of(family))
+            .filter(family -> stack == IpStack.DUAL || stack == IpStack.of(family))
             .filter(family -> find(service, pool, family).isEmpty())
             .toList();
-    return missing.stream().allMatch(family -> network.isExpected(pool, service, family))
-        ? missing.stream().findFirst().map(family -> network.await(pool, service, family))
+    return missing.stream().allMatch(family -> dynamicPools.isExpected(pool, service, family))
+        ? missing.stream().findFirst().map(family -> dynamicPools.await(pool, service, family))
         : Optional.empty();
   }
 
@@ -309,24 +314,24 @@ final class AddressChooser {
    * Service with {@code PreferDualStack} accepts both families, then its first family, then the
    * other one. Any other Service accepts only {@code stack}.
    */
-  static List<Stack> alternatives(Service service, Stack stack) {
-    if (stack != Stack.DUAL || service.ipFamilyPolicy() != IpFamilyPolicy.PREFER_DUAL_STACK) {
+  static List<IpStack> acceptableStacks(Service service, IpStack stack) {
+    if (stack != IpStack.DUAL || service.ipFamilyPolicy() != IpFamilyPolicy.PREFER_DUAL_STACK) {
       return List.of(stack);
     }
     IpFamily preferred =
         service.ipFamilies().isEmpty() ? IpFamily.IPV4 : service.ipFamilies().get(0);
-    return List.of(Stack.DUAL, Stack.of(preferred), Stack.of(preferred.other()));
+    return List.of(IpStack.DUAL, IpStack.of(preferred), IpStack.of(preferred.other()));
   }
 
   private Optional<Choice.Found> find(
-      Service service, Request request, AddressPool pool, Stack stack) {
+      Service service, Request request, AddressPool pool, IpStack stack) {
     return pendingPools.remainingParts(pool, service, request.pool()).stream()
         .flatMap(part -> find(service, part, stack).stream())
         .findFirst();
   }
 
   /** Finds addresses in {@code pool}, without checking that the pool allows this Service. */
-  Optional<Choice.Found> find(Service service, AddressPool pool, Stack stack) {
+  Optional<Choice.Found> find(Service service, AddressPool pool, IpStack stack) {
     return switch (stack) {
       case IPV4 -> find(service, pool, IpFamily.IPV4).map(address -> found(pool, address));
       case IPV6 -> find(service, pool, IpFamily.IPV6).map(address -> found(pool, address));
@@ -346,7 +351,7 @@ final class AddressChooser {
   private Optional<IpAddress> find(Service service, AddressPool pool, IpFamily family) {
     boolean leased = family == IpFamily.IPV4 && pool.network().provides(family);
     return table.firstFor(
-        leased ? network.usablePart(pool, service) : pool,
+        leased ? dynamicPools.usablePart(pool, service) : pool,
         family,
         SharingKey.of(service),
         Set.copyOf(service.ports()));
@@ -359,14 +364,14 @@ final class AddressChooser {
         "let spec.serviceAllocation of that pool allow this Service, or ask for another pool or address");
   }
 
-  private Choice.None exhausted(String pool, Stack stack) {
-    boolean isOfFamily = pools.named(pool).filter(found -> has(found, stack)).isPresent();
+  private Choice.None exhausted(String pool, IpStack stack) {
+    boolean isOfFamily = pools.named(pool).filter(found -> hasFamilies(found, stack)).isPresent();
     return new Choice.None(
         isOfFamily ? Cause.POOL_FULL : Cause.WRONG_FAMILY,
-        "no available IPs in pool " + Texts.quoted(pool) + " for " + stack + " IPFamily",
+        "no available IPs in pool " + MetalLbFormat.quoted(pool) + " for " + stack + " IPFamily",
         "add addresses to the pool's spec.addresses, or name another pool in the annotation "
             + POOL_ANNOTATION
-            + occupied(pools.named(pool).stream()));
+            + recordShortage(pools.named(pool).stream()));
   }
 
   /**
@@ -375,11 +380,11 @@ final class AddressChooser {
    * it seems to have room: a host uses one of its addresses, or the pool has reached its limit of
    * DHCP leases.
    */
-  private String occupied(Stream<AddressPool> searched) {
+  private String recordShortage(Stream<AddressPool> searched) {
     List<AddressPool> all = searched.toList();
     all.forEach(table::recordExhausted);
     return all.stream()
-        .flatMap(pool -> table.occupied(pool).or(() -> network.limit(pool)).stream())
+        .flatMap(pool -> table.describeOccupant(pool).or(() -> dynamicPools.limit(pool)).stream())
         .findFirst()
         .map(text -> "; " + text)
         .orElse("");

@@ -34,10 +34,10 @@ final class AddressTable {
       return services.values().stream().allMatch(holder -> holder.allows(key));
     }
 
-    Optional<Choice.None> obstacle(ServiceKey service, SharingKey key) {
+    Optional<Choice.None> sharingConflict(ServiceKey service, SharingKey key) {
       for (Map.Entry<ServiceKey, SharingKey> holder : services.entrySet()) {
         if (!holder.getKey().equals(service) && !holder.getValue().allows(key)) {
-          return Optional.of(key.obstacle(holder.getKey(), holder.getValue()));
+          return Optional.of(key.explainMismatch(holder.getKey(), holder.getValue()));
         }
       }
       return Optional.empty();
@@ -98,29 +98,31 @@ final class AddressTable {
    * Returns a message such as {@code "10.0.0.1" is in use by node "n2"}, or empty if no host on the
    * network uses the address.
    */
-  Optional<String> occupied(IpAddress address) {
-    return occupant(address).map(occupant -> Texts.quoted(address) + " is in use by " + occupant);
+  Optional<String> describeOccupant(IpAddress address) {
+    return occupant(address)
+        .map(occupant -> MetalLbFormat.quoted(address) + " is in use by " + occupant);
   }
 
   /**
    * Returns a message that names the pool's lowest address that a host on the network uses, and
    * that host. Returns empty if there is no such address.
    */
-  Optional<String> occupied(AddressPool pool) {
+  Optional<String> describeOccupant(AddressPool pool) {
     return occupantMessages.computeIfAbsent(
         pool,
         searched ->
             quarantined.keySet().stream()
                 .filter(searched::contains)
                 .min(Comparator.naturalOrder())
-                .flatMap(address -> occupied(address).map(text -> text + probing(address))));
+                .flatMap(
+                    address -> describeOccupant(address).map(text -> text + probingHint(address))));
   }
 
   /**
    * Returns text to append to an error message, which tells the user that Herald keeps probing the
    * address until the host that uses it is gone. Returns an empty string if that host is a node.
    */
-  private String probing(IpAddress address) {
+  private String probingHint(IpAddress address) {
     return occupant(address).flatMap(Occupant::node).isPresent() ? "" : "; " + Occupant.PROBING;
   }
 
@@ -162,17 +164,17 @@ final class AddressTable {
     if (use == null) {
       return Optional.empty();
     }
-    Optional<Choice.None> obstacle = use.obstacle(service, key);
-    if (obstacle.isPresent()) {
+    Optional<Choice.None> mismatch = use.sharingConflict(service, key);
+    if (mismatch.isPresent()) {
       String others =
           use.services.keySet().stream().map(ServiceKey::toString).collect(Collectors.joining(","));
       return Optional.of(
           new Choice.None(
               Unassigned.Cause.NOT_SHARED,
               "can't change sharing key for %s, address also in use by %s"
-                  .formatted(Texts.quoted(service), others),
-              obstacle.get().error(),
-              obstacle.get().fix() + ", or ask for another address than " + address));
+                  .formatted(MetalLbFormat.quoted(service), others),
+              mismatch.get().error(),
+              mismatch.get().fix() + ", or ask for another address than " + address));
     }
     return ports.stream()
         .filter(port -> !port.equals(ServicePort.UNREAD))
@@ -182,7 +184,7 @@ final class AddressTable {
             port ->
                 new Choice.None(
                     Unassigned.Cause.PORT_IN_USE,
-                    "port " + port + " is already in use on " + Texts.quoted(address),
+                    "port " + port + " is already in use on " + MetalLbFormat.quoted(address),
                     "by " + use.ports.get(port),
                     "change the port in spec.ports of one of the two Services, or ask for another address"));
   }
@@ -204,7 +206,7 @@ final class AddressTable {
     return Optional.of(
         new Choice.None(
             Unassigned.Cause.PORT_IN_USE,
-            "%s cannot be shared".formatted(Texts.quoted(address)),
+            "%s cannot be shared".formatted(MetalLbFormat.quoted(address)),
             "%s has more than %d ports, too many to compare"
                 .formatted(whose, ServicePort.MAX_PORTS),
             "list fewer ports in its spec.ports, or ask for another address"));

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  *
  * <p>{@code Service.status} is the source of truth. A Service keeps the addresses in its status as
  * long as the configuration and its own requests allow them, and all such addresses are reserved
- * before any new one is allocated. The {@link Ledger} adds only what the watch does not show yet.
- * {@link Subject.Priority} decides between Services that have the same address.
+ * before any new one is allocated. The {@link AllocationState} adds only what the watch does not
+ * show yet. {@link ManagedService.Priority} decides between Services that have the same address.
  *
  * <p>These rules differ from MetalLB's on purpose:
  *
@@ -48,11 +48,12 @@ public final class Allocation {
    * nothing, whether or not its snapshot shows the status writes yet. If the snapshot has no
    * configuration, all Services stay as they are.
    *
-   * @param ledger the state from the previous allocation pass, or {@link Ledger#EMPTY} at first
+   * @param previous the state from the previous allocation pass, or {@link AllocationState#EMPTY}
+   *     at first
    */
   public static AllocationResult reconcile(
-      ClusterSnapshot snapshot, Ledger ledger, AllocationSettings settings) {
-    return reconcile(snapshot, ledger, settings, OptionalLong.empty());
+      ClusterSnapshot snapshot, AllocationState previous, AllocationSettings settings) {
+    return reconcile(snapshot, previous, settings, OptionalLong.empty());
   }
 
   /**
@@ -63,13 +64,16 @@ public final class Allocation {
    * @param nanos the current {@link System#nanoTime}, or empty to resolve such conflicts at once
    */
   public static AllocationResult reconcile(
-      ClusterSnapshot snapshot, Ledger ledger, AllocationSettings settings, OptionalLong nanos) {
+      ClusterSnapshot snapshot,
+      AllocationState previous,
+      AllocationSettings settings,
+      OptionalLong nanos) {
     return snapshot
         .configuration()
         .map(
             configuration ->
-                new AllocationPass(snapshot, configuration, ledger, settings, nanos).run())
-        .orElseGet(() -> unchanged(snapshot, ledger, settings));
+                new AllocationPass(snapshot, configuration, previous, settings, nanos).run())
+        .orElseGet(() -> unchanged(snapshot, previous, settings));
   }
 
   /**
@@ -98,7 +102,7 @@ public final class Allocation {
    *
    * @param held the addresses that each Service has
    */
-  public static List<PoolVerdict> judgePools(
+  public static List<PoolVerdict> checkPools(
       Service service,
       ClusterSnapshot snapshot,
       Map<ServiceKey, List<IpAddress>> held,
@@ -107,12 +111,12 @@ public final class Allocation {
         .map(
             valid ->
                 new PoolChecker(valid.pools(), snapshot, held, settings.quarantined(), service))
-        .flatMap(judge -> judge.verdicts().stream())
+        .flatMap(checker -> checker.verdicts().stream())
         .toList();
   }
 
   private static AllocationResult unchanged(
-      ClusterSnapshot snapshot, Ledger ledger, AllocationSettings settings) {
+      ClusterSnapshot snapshot, AllocationState previous, AllocationSettings settings) {
     Map<ServiceKey, List<IpAddress>> held = new HashMap<>();
     for (Service service : snapshot.services().values()) {
       if (isOurs(service, settings.loadBalancerClass()) && !service.ingress().isEmpty()) {
@@ -120,7 +124,7 @@ public final class Allocation {
       }
     }
     return new AllocationResult(
-        ledger,
+        previous,
         List.of(),
         List.of(),
         held,
@@ -130,7 +134,7 @@ public final class Allocation {
         Map.of(),
         Map.of(),
         Set.of(),
-        Remarks.NONE);
+        AllocationWarnings.NONE);
   }
 
   /** Returns the specific addresses that a Service asks for, or none if its request is invalid. */

@@ -1,6 +1,6 @@
 package io.herald.allocator.allocation;
 
-import io.herald.allocator.allocation.Ledger.PublishedEvent;
+import io.herald.allocator.allocation.AllocationState.PublishedEvent;
 import io.herald.model.api.Event;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.Configuration;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 final class AllocationPass {
 
   private final ClusterSnapshot snapshot;
-  private final Ledger ledger;
+  private final AllocationState previous;
   private final AllocationSettings settings;
   private final PoolIndex pools;
   private final AddressTable table;
@@ -39,11 +39,11 @@ final class AllocationPass {
   private final EventRecorder events;
   private final ForeignAddresses foreignAddresses;
   private final AdditionalAddresses additionalAddresses;
-  private final NetworkChanges networkChanges;
+  private final DynamicPoolChanges dynamicPoolChanges;
   private final SharingGrace grace;
 
-  private final Map<ServiceKey, Holding> holdings = new HashMap<>();
-  private final Map<ServiceKey, PendingWrite> decisions = new HashMap<>();
+  private final Map<ServiceKey, AllocatedAddresses> allocations = new HashMap<>();
+  private final Map<ServiceKey, PendingWrite> pendingWrites = new HashMap<>();
   private final Set<IpAddress> adopted = new HashSet<>();
   private final Map<ServiceKey, Unassigned> unassigned = new HashMap<>();
   private final List<StatusUpdate> writes = new ArrayList<>();
@@ -51,39 +51,41 @@ final class AllocationPass {
   AllocationPass(
       ClusterSnapshot snapshot,
       Configuration configuration,
-      Ledger ledger,
+      AllocationState previous,
       AllocationSettings settings,
       OptionalLong nanos) {
     this.snapshot = snapshot;
-    this.ledger = ledger;
+    this.previous = previous;
     this.settings = settings;
     pools = new PoolIndex(configuration.pools(), snapshot.namespaceLabels());
     table = new AddressTable(settings.quarantined());
     chooser = new AddressChooser(pools, snapshot, table);
-    events = new EventRecorder(ledger.publishedEvents(), settings.node());
+    events = new EventRecorder(previous.publishedEvents(), settings.node());
     foreignAddresses = new ForeignAddresses(settings, chooser, table, events);
     additionalAddresses = new AdditionalAddresses(settings.gate(), chooser, events);
-    networkChanges = new NetworkChanges(pools, ledger, events);
-    grace = new SharingGrace(ledger, table, nanos);
+    dynamicPoolChanges = new DynamicPoolChanges(pools, previous, events);
+    grace = new SharingGrace(previous, table, nanos);
   }
 
   AllocationResult run() {
-    List<Subject> managedServices = new ArrayList<>();
+    List<ManagedService> managedServices = new ArrayList<>();
     List<Service> others = new ArrayList<>();
     for (Service service : snapshot.services().values()) {
       if (!service.loadBalancer()) {
-        clearFormer(service);
+        clearFormerLoadBalancer(service);
       } else if (Allocation.isOurs(service, settings.loadBalancerClass())) {
-        managedServices.add(networkChanges.renumber(Subject.of(service, ledger)));
+        managedServices.add(dynamicPoolChanges.renumber(ManagedService.of(service, previous)));
       } else {
         others.add(service);
       }
     }
-    managedServices.sort(Subject.ORDER);
+    managedServices.sort(ManagedService.ORDER);
     decide(managedServices, others);
-    managedServices.forEach(this::warnOfUnread);
-    managedServices.forEach(this::finish);
-    Ledger next = new Ledger(holdings, decisions, events.published(), foreignAddresses.announced());
+    managedServices.forEach(this::warnOfOversizedFields);
+    managedServices.forEach(this::updateStatus);
+    AllocationState next =
+        new AllocationState(
+            allocations, pendingWrites, events.published(), foreignAddresses.announced());
     return new AllocationResult(
         next,
         writes,
@@ -95,7 +97,7 @@ final class AllocationPass {
         foreignAddresses.refusalReasons(),
         chooser.waitingForLeases(),
         table.awaitedAddresses(),
-        events.remarks());
+        events.warnings());
   }
 
   /**
@@ -104,14 +106,14 @@ final class AllocationPass {
    * controllers and {@code externalIPs}, a missing second IP family, addresses requested by name,
    * and finally any free address.
    */
-  private void decide(List<Subject> managedServices, List<Service> others) {
-    List<Subject> keeping = new ArrayList<>();
-    List<Subject> waiting = new ArrayList<>();
+  private void decide(List<ManagedService> managedServices, List<Service> others) {
+    List<ManagedService> keeping = new ArrayList<>();
+    List<ManagedService> waiting = new ArrayList<>();
     adoptCurrentAddresses(managedServices, keeping, waiting);
     reserveForeignAddresses(others);
     keeping.forEach(this::addMissingFamily);
-    waiting.sort(Subject.WAITING_ORDER);
-    List<Subject> all = Stream.concat(keeping.stream(), waiting.stream()).toList();
+    waiting.sort(ManagedService.WAITING_ORDER);
+    List<ManagedService> all = Stream.concat(keeping.stream(), waiting.stream()).toList();
     allocateRequested(waiting, all);
     allocateAutomatically(waiting, all);
   }
@@ -121,22 +123,24 @@ final class AllocationPass {
    * {@code keeping}. Adds the Services that need new addresses to {@code waiting}.
    */
   private void adoptCurrentAddresses(
-      List<Subject> services, List<Subject> keeping, List<Subject> waiting) {
+      List<ManagedService> services, List<ManagedService> keeping, List<ManagedService> waiting) {
     grace.recordEdits(services);
-    List<Map.Entry<Subject, Holding>> deferred = new ArrayList<>();
-    Consumer<Subject> judge =
-        subject ->
-            (adopt(withoutLostLease(additionalAddresses.first(subject))) ? keeping : waiting)
-                .add(subject);
-    for (Subject subject : services) {
-      if (subject.priority() == Subject.Priority.IN_FLIGHT) {
-        keepInFlight(subject);
-      } else if (stack(subject).isPresent()) {
-        warnOfStatus(subject);
+    List<Map.Entry<ManagedService, AllocatedAddresses>> deferred = new ArrayList<>();
+    Consumer<ManagedService> adoptOrQueue =
+        managed ->
+            (adopt(withoutLostLease(additionalAddresses.withPrimaryAddresses(managed)))
+                    ? keeping
+                    : waiting)
+                .add(managed);
+    for (ManagedService managed : services) {
+      if (managed.priority() == ManagedService.Priority.IN_FLIGHT) {
+        keepInFlight(managed);
+      } else if (stack(managed).isPresent()) {
+        warnOfSurplusAddresses(managed);
         grace
-            .defer(subject, before -> mayKeepAlone(subject, before))
+            .defer(managed, before -> mayKeepAlone(managed, before))
             .ifPresentOrElse(
-                kept -> deferred.add(Map.entry(subject, kept)), () -> judge.accept(subject));
+                kept -> deferred.add(Map.entry(managed, kept)), () -> adoptOrQueue.accept(managed));
       }
     }
     // Reserve additional addresses only after each Service's first ones, so that no Service loses
@@ -144,11 +148,11 @@ final class AllocationPass {
     keeping.forEach(this::keepAdditional);
     // Handle the Services whose sharing conflict is in its grace period last, so that their
     // conflicts cost no other Service an address.
-    for (Map.Entry<Subject, Holding> entry : deferred) {
+    for (Map.Entry<ManagedService, AllocatedAddresses> entry : deferred) {
       if (grace.haveNoNewUser(entry.getValue().addresses())) {
         keepDeferred(entry.getKey(), entry.getValue());
       } else {
-        judge.accept(entry.getKey());
+        adoptOrQueue.accept(entry.getKey());
       }
     }
     keeping.forEach(this::reportLost);
@@ -164,7 +168,8 @@ final class AllocationPass {
     others.stream()
         .filter(service -> !Annotations.announcesForeign(service))
         .forEach(this::reserveForeign);
-    foreignAddresses.reserve(snapshot.services().values(), holdings, ledger.foreignAddresses());
+    foreignAddresses.reserve(
+        snapshot.services().values(), allocations, previous.foreignAddresses());
     others.forEach(this::reserveForeign);
   }
 
@@ -172,40 +177,40 @@ final class AllocationPass {
    * Allocates the addresses that Services request by name. This precedes automatic allocation,
    * which could otherwise give such an address to a Service that accepts any.
    */
-  private void allocateRequested(List<Subject> waiting, List<Subject> all) {
-    waiting.stream().filter(Subject::isSpecific).forEach(this::allocate);
+  private void allocateRequested(List<ManagedService> waiting, List<ManagedService> all) {
+    waiting.stream().filter(ManagedService::isSpecific).forEach(this::allocate);
     all.stream()
-        .filter(subject -> !subject.request().additional().isEmpty())
-        .sorted(Subject.WAITING_ORDER)
-        .forEach(subject -> addAdditional(subject, additionalAddresses::addRequested));
+        .filter(managed -> !managed.request().additional().isEmpty())
+        .sorted(ManagedService.WAITING_ORDER)
+        .forEach(managed -> addAdditional(managed, additionalAddresses::addRequested));
   }
 
   /**
    * Allocates free addresses to the Services that accept any. Every Service gets its first address
    * before any Service gets an additional one.
    */
-  private void allocateAutomatically(List<Subject> waiting, List<Subject> all) {
-    waiting.stream().filter(subject -> !subject.isSpecific()).forEach(this::allocate);
+  private void allocateAutomatically(List<ManagedService> waiting, List<ManagedService> all) {
+    waiting.stream().filter(managed -> !managed.isSpecific()).forEach(this::allocate);
     all.stream()
-        .filter(subject -> Annotations.addresses(subject.service()).isPresent())
-        .sorted(Subject.WAITING_ORDER)
-        .forEach(subject -> addAdditional(subject, additionalAddresses::add));
+        .filter(managed -> Annotations.addresses(managed.service()).isPresent())
+        .sorted(ManagedService.WAITING_ORDER)
+        .forEach(managed -> addAdditional(managed, additionalAddresses::add));
   }
 
-  private void keepAdditional(Subject subject) {
-    Holding holding = holdings.get(subject.key());
+  private void keepAdditional(ManagedService managed) {
+    AllocatedAddresses allocated = allocations.get(managed.key());
     // Return early unless the Service has addresses that are not reserved yet. Hardly any Service
     // does, since most have only one address per IP family.
-    if (holding == null || holding.addresses().containsAll(subject.current())) {
+    if (allocated == null || allocated.addresses().containsAll(managed.current())) {
       return;
     }
     List<IpAddress> all =
-        additionalAddresses.retainedAddresses(subject, holding.addresses(), holding.pool());
-    hold(subject, new Choice.Found(all, holding.pool()));
-    for (IpAddress address : subject.current()) {
-      if (all.contains(address) && !holding.addresses().contains(address)) {
-        warnOfOccupant(subject, address);
-        if (subject.priority() == Subject.Priority.STATUS) {
+        additionalAddresses.retainedAddresses(managed, allocated.addresses(), allocated.pool());
+    hold(managed, new Choice.Found(all, allocated.pool()));
+    for (IpAddress address : managed.current()) {
+      if (all.contains(address) && !allocated.addresses().contains(address)) {
+        warnOfOccupant(managed, address);
+        if (managed.priority() == ManagedService.Priority.STATUS) {
           adopted.add(address);
         }
       }
@@ -216,38 +221,40 @@ final class AllocationPass {
    * Publishes an event for each address that a Service may no longer use, although it keeps other
    * addresses.
    */
-  private void reportLost(Subject subject) {
-    Holding holding = holdings.get(subject.key());
-    for (IpAddress address : subject.current()) {
-      if (holding != null
-          && !holding.addresses().contains(address)
-          && chooser.checkAddresses(subject.service(), List.of(address))
+  private void reportLost(ManagedService managed) {
+    AllocatedAddresses allocated = allocations.get(managed.key());
+    for (IpAddress address : managed.current()) {
+      if (allocated != null
+          && !allocated.addresses().contains(address)
+          && chooser.checkAddresses(managed.service(), List.of(address))
               instanceof Choice.None none) {
-        reportLoss(subject, none);
+        reportLoss(managed, none);
       }
     }
   }
 
-  private void reportLoss(Subject subject, Choice.None none) {
-    events.lost(subject.service(), Unassigned.of(subject.service(), none).reason());
+  private void reportLoss(ManagedService managed, Choice.None none) {
+    events.lost(managed.service(), Unassigned.of(managed.service(), none).reason());
   }
 
-  private void addAdditional(Subject subject, AdditionalAddresses.Search search) {
-    keepAdditional(subject);
-    Holding holding = holdings.get(subject.key());
-    if (holding == null) {
+  private void addAdditional(ManagedService managed, AdditionalAddresses.Search search) {
+    keepAdditional(managed);
+    AllocatedAddresses allocated = allocations.get(managed.key());
+    if (allocated == null) {
       return;
     }
-    List<IpAddress> all = new ArrayList<>(holding.addresses());
+    List<IpAddress> all = new ArrayList<>(allocated.addresses());
     search.add(
-        subject,
-        holding.addresses(),
-        holding.pool(),
+        managed,
+        allocated.addresses(),
+        allocated.pool(),
         address -> {
           all.add(address);
-          hold(subject, new Choice.Found(all, holding.pool()));
+          hold(managed, new Choice.Found(all, allocated.pool()));
           events.oneTime(
-              subject.service(), "IPAllocated", "Assigned additional IP " + Texts.quoted(address));
+              managed.service(),
+              "IPAllocated",
+              "Assigned additional IP " + MetalLbFormat.quoted(address));
         });
   }
 
@@ -255,7 +262,7 @@ final class AllocationPass {
    * Removes the addresses from the status of a Service that is no longer of type LoadBalancer, if
    * Herald may have allocated them.
    */
-  private void clearFormer(Service service) {
+  private void clearFormerLoadBalancer(Service service) {
     boolean wasOurs = Annotations.allocatedFrom(service).isPresent();
     boolean mayBeOurs = settings.loadBalancerClass().isEmpty();
     if (wasOurs || (mayBeOurs && !service.ingress().isEmpty())) {
@@ -267,11 +274,11 @@ final class AllocationPass {
    * Publishes a warning if the Service has more labels or ports than Herald reads. The Service
    * keeps its addresses.
    */
-  private void warnOfUnread(Subject subject) {
-    Service service = subject.service();
+  private void warnOfOversizedFields(ManagedService managed) {
+    Service service = managed.service();
     if (Labels.areUnread(service.labels())) {
       warn(
-          subject,
+          managed,
           "ServiceNotRead",
           ("metadata.labels has more than %d labels or %d characters, too many to read: the Service"
                   + " keeps the address that it has, but gets no new one from a pool with serviceSelectors;"
@@ -280,7 +287,7 @@ final class AllocationPass {
     }
     if (service.ports().contains(ServicePort.UNREAD)) {
       warn(
-          subject,
+          managed,
           "ServiceNotRead",
           ("spec.ports has more than %d ports, too many to compare: the Service keeps the address"
                   + " that it has, but no further Service can share it; use fewer ports")
@@ -288,32 +295,32 @@ final class AllocationPass {
     }
   }
 
-  private void keepInFlight(Subject subject) {
-    Service service = subject.service();
-    PendingWrite decision = ledger.decisions().get(subject.key());
-    decisions.put(subject.key(), decision);
-    events.unchanged(service);
-    decision.pool().ifPresent(pool -> hold(subject, new Choice.Found(decision.ingress(), pool)));
+  private void keepInFlight(ManagedService managed) {
+    Service service = managed.service();
+    PendingWrite pending = previous.pendingWrites().get(managed.key());
+    pendingWrites.put(managed.key(), pending);
+    events.keepPublished(service);
+    pending.pool().ifPresent(pool -> hold(managed, new Choice.Found(pending.ingress(), pool)));
   }
 
   /**
    * Lets a Service keep its addresses although an edit has made it conflict with the Services that
    * share them. Those may be about to get the same edit (see {@link SharingGrace}).
    */
-  private void keepDeferred(Subject subject, Holding holding) {
-    Service service = subject.service();
-    holdings.put(subject.key(), holding);
-    for (IpAddress address : holding.addresses()) {
-      table.reserve(address, subject.key(), SharingKey.of(service), service.ports());
+  private void keepDeferred(ManagedService managed, AllocatedAddresses allocated) {
+    Service service = managed.service();
+    allocations.put(managed.key(), allocated);
+    for (IpAddress address : allocated.addresses()) {
+      table.reserve(address, managed.key(), SharingKey.of(service), service.ports());
     }
-    events.unchanged(service);
+    events.keepPublished(service);
   }
 
-  private boolean mayKeepAlone(Subject subject, Holding holding) {
-    Request request = subject.request();
-    return request.pool().map(holding.pool()::equals).orElse(true)
-        && holding.addresses().containsAll(request.addresses())
-        && chooser.mayKeepAlone(subject.service(), holding.addresses(), holding.pool());
+  private boolean mayKeepAlone(ManagedService managed, AllocatedAddresses allocated) {
+    Request request = managed.request();
+    return request.pool().map(allocated.pool()::equals).orElse(true)
+        && allocated.addresses().containsAll(request.addresses())
+        && chooser.mayKeepAlone(managed.service(), allocated.addresses(), allocated.pool());
   }
 
   /**
@@ -321,12 +328,12 @@ final class AllocationPass {
    * cluster IPs are missing or unsuitable, records why the Service gets no address and returns
    * empty.
    */
-  private Optional<Stack> stack(Subject subject) {
-    Service service = subject.service();
+  private Optional<IpStack> stack(ManagedService managed) {
+    Service service = managed.service();
     List<IpAddress> clusterIps = service.clusterIps();
     if (clusterIps.isEmpty()) {
       unassigned.put(
-          subject.key(),
+          managed.key(),
           new Unassigned(
               Unassigned.Cause.IMPOSSIBLE_REQUEST,
               "spec.clusterIP",
@@ -336,22 +343,23 @@ final class AllocationPass {
     }
     if (service.ipFamilyPolicy() == IpFamilyPolicy.REQUIRE_DUAL_STACK && clusterIps.size() < 2) {
       refuse(
-          subject,
+          managed,
           "not enough clusterips",
           new Unassigned(
               Unassigned.Cause.WRONG_FAMILY,
               "spec.ipFamilyPolicy",
-              "Service requires dual stack but not enough clusterips " + Texts.plain(clusterIps),
+              "Service requires dual stack but not enough clusterips "
+                  + MetalLbFormat.plain(clusterIps),
               "set spec.ipFamilyPolicy to PreferDualStack, or give the cluster addresses of both families"));
       return Optional.empty();
     }
-    Optional<Stack> stack = Stack.of(clusterIps);
+    Optional<IpStack> stack = IpStack.of(clusterIps);
     if (stack.isEmpty()) {
       String error =
           "Failed to retrieve ClusterIPs IPFamily for %s: %s"
-              .formatted(Texts.quoted(clusterIps), Stack.problem(clusterIps));
+              .formatted(MetalLbFormat.quoted(clusterIps), IpStack.problem(clusterIps));
       refuse(
-          subject,
+          managed,
           "noclusterIPsIPFamily",
           new Unassigned(
               Unassigned.Cause.IMPOSSIBLE_REQUEST,
@@ -366,9 +374,9 @@ final class AllocationPass {
    * Records why a Service gets no address, and publishes a warning event. The event has exactly
    * MetalLB's error text, because users' alerts match on it.
    */
-  private void refuse(Subject subject, String reason, Unassigned why) {
-    warn(subject, reason, why.error());
-    unassigned.put(subject.key(), why);
+  private void refuse(ManagedService managed, String reason, Unassigned why) {
+    warn(managed, reason, why.error());
+    unassigned.put(managed.key(), why);
   }
 
   /**
@@ -376,62 +384,62 @@ final class AllocationPass {
    * after the loss of a DHCP lease. A dual-stack Service would otherwise lose both addresses. This
    * applies only to pools that get their addresses from DHCP or an IPv6 prefix.
    */
-  private Subject withoutLostLease(Subject subject) {
-    if (!pools.followNetwork()) {
-      return subject;
+  private ManagedService withoutLostLease(ManagedService managed) {
+    if (!pools.hasDynamicPools()) {
+      return managed;
     }
     List<IpAddress> kept =
-        subject.current().stream().filter(address -> pools.covering(address).isPresent()).toList();
-    return isIndependentIpv6(subject, kept) ? subject.withAddresses(kept) : subject;
+        managed.current().stream().filter(address -> pools.covering(address).isPresent()).toList();
+    return isIndependentIpv6(managed, kept) ? managed.withAddresses(kept) : managed;
   }
 
-  private boolean isIndependentIpv6(Subject subject, List<IpAddress> addresses) {
-    return pools.isIndependentIpv6(addresses, subject.service(), subject.request().pool());
+  private boolean isIndependentIpv6(ManagedService managed, List<IpAddress> addresses) {
+    return pools.isIndependentIpv6(addresses, managed.service(), managed.request().pool());
   }
 
   /** Reserves the Service's current addresses if it may keep them, and returns whether it may. */
-  private boolean adopt(Subject subject) {
-    Service service = subject.service();
-    List<IpAddress> current = subject.current();
-    if (current.isEmpty() || !hasRightFamilies(subject)) {
+  private boolean adopt(ManagedService managed) {
+    Service service = managed.service();
+    List<IpAddress> current = managed.current();
+    if (current.isEmpty() || !hasRightFamilies(managed)) {
       return false;
     }
     Choice choice = chooser.checkAddresses(service, current);
     if (choice instanceof Choice.None none) {
-      reportLoss(subject, none);
+      reportLoss(managed, none);
       return false;
     }
     Choice.Found found = (Choice.Found) choice;
-    Request request = subject.request();
+    Request request = managed.request();
     if (request.problem().isPresent()) {
-      reportInvalid(subject, request.problem().get());
-    } else if (!meets(subject, found)) {
+      reportInvalid(managed, request.problem().get());
+    } else if (!meetsRequest(managed, found)) {
       return false;
     }
-    hold(subject, found);
-    current.forEach(address -> warnOfOccupant(subject, address));
-    if (subject.priority() == Subject.Priority.STATUS) {
+    hold(managed, found);
+    current.forEach(address -> warnOfOccupant(managed, address));
+    if (managed.priority() == ManagedService.Priority.STATUS) {
       adopted.addAll(found.addresses());
     }
     return true;
   }
 
   /** Publishes a warning if an address that the Service keeps is also on an interface of a node. */
-  private void warnOfOccupant(Subject subject, IpAddress address) {
+  private void warnOfOccupant(ManagedService managed, IpAddress address) {
     Optional<Occupant> occupant = table.occupant(address);
     if (occupant.isEmpty()) {
       return;
     }
-    String occupied = table.occupied(address).orElseThrow();
+    String occupied = table.describeOccupant(address).orElseThrow();
     if (occupant.get().secondaryAddress()) {
       warn(
-          subject,
+          managed,
           "AddressConflict",
           occupied
               + " as well: some program has put it on an interface; the Service keeps it; remove it from that interface or from the pool");
     } else {
       warn(
-          subject,
+          managed,
           "NodeAddressInUse",
           occupied
               + " as its own address; the Service keeps it, but no other node can take it"
@@ -439,12 +447,12 @@ final class AllocationPass {
     }
   }
 
-  private boolean meets(Subject subject, Choice.Found found) {
-    Request request = subject.request();
+  private boolean meetsRequest(ManagedService managed, Choice.Found found) {
+    Request request = managed.request();
     boolean rightPool = request.pool().map(found.pool()::equals).orElse(true);
     return rightPool
         && (request.addresses().isEmpty()
-            || (isIndependentIpv6(subject, request.addresses())
+            || (isIndependentIpv6(managed, request.addresses())
                 && found.addresses().containsAll(request.addresses()))
             || new HashSet<>(request.addresses()).equals(new HashSet<>(found.addresses())));
   }
@@ -453,26 +461,26 @@ final class AllocationPass {
    * Publishes MetalLB's warning if a Service's status has several addresses of one IP family,
    * although the Service does not request them with {@code herald.io/addresses}.
    */
-  private void warnOfStatus(Subject subject) {
-    List<IpAddress> current = subject.current();
-    if (subject.priority() == Subject.Priority.STATUS
-        && Annotations.addresses(subject.service()).isEmpty()
-        && Stack.of(current).isEmpty()) {
+  private void warnOfSurplusAddresses(ManagedService managed) {
+    List<IpAddress> current = managed.current();
+    if (managed.priority() == ManagedService.Priority.STATUS
+        && Annotations.addresses(managed.service()).isEmpty()
+        && IpStack.of(current).isEmpty()) {
       warn(
-          subject,
+          managed,
           "nolbIPsIPFamily",
           "Failed to retrieve LBIPs IPFamily for %s: %s"
-              .formatted(Texts.quoted(current), Stack.problem(current)));
+              .formatted(MetalLbFormat.quoted(current), IpStack.problem(current)));
     }
   }
 
-  private boolean hasRightFamilies(Subject subject) {
-    Service service = subject.service();
-    Optional<Stack> wanted = Stack.of(service.clusterIps());
-    Optional<Stack> present = Stack.of(subject.current());
+  private boolean hasRightFamilies(ManagedService managed) {
+    Service service = managed.service();
+    Optional<IpStack> wanted = IpStack.of(service.clusterIps());
+    Optional<IpStack> present = IpStack.of(managed.current());
     return present.equals(wanted)
-        || isIndependentIpv6(subject, subject.current())
-        || (wanted.equals(Optional.of(Stack.DUAL))
+        || isIndependentIpv6(managed, managed.current())
+        || (wanted.equals(Optional.of(IpStack.DUAL))
             && service.ipFamilyPolicy() == IpFamilyPolicy.PREFER_DUAL_STACK);
   }
 
@@ -492,27 +500,28 @@ final class AllocationPass {
    * Gives a dual-stack Service that has an address of only one IP family an address of the other
    * family, if its pool has one.
    */
-  private void addMissingFamily(Subject subject) {
-    Service service = subject.service();
-    Holding holding = holdings.get(subject.key());
-    if (holding == null
-        || holding.addresses().stream().map(IpAddress::family).distinct().count() != 1
-        || !Stack.of(service.clusterIps()).equals(Optional.of(Stack.DUAL))
-        || (subject.isSpecific() && !isIndependentIpv6(subject, subject.request().addresses()))
-        || subject.request().problem().isPresent()) {
+  private void addMissingFamily(ManagedService managed) {
+    Service service = managed.service();
+    AllocatedAddresses allocated = allocations.get(managed.key());
+    if (allocated == null
+        || allocated.addresses().stream().map(IpAddress::family).distinct().count() != 1
+        || !IpStack.of(service.clusterIps()).equals(Optional.of(IpStack.DUAL))
+        || (managed.isSpecific() && !isIndependentIpv6(managed, managed.request().addresses()))
+        || managed.request().problem().isPresent()) {
       return;
     }
     boolean required = service.ipFamilyPolicy() != IpFamilyPolicy.PREFER_DUAL_STACK;
-    IpFamily missing = holding.addresses().get(0).family().other();
-    Choice choice = chooser.chooseAdditional(service, subject.request(), missing, holding.pool());
+    IpFamily missing = allocated.addresses().get(0).family().other();
+    Choice choice = chooser.chooseAdditional(service, managed.request(), missing, allocated.pool());
     if (choice instanceof Choice.Found found) {
       IpAddress added = found.addresses().get(0);
-      List<IpAddress> all = new ArrayList<>(holding.addresses());
+      List<IpAddress> all = new ArrayList<>(allocated.addresses());
       // With RequireDualStack, only the IPv4 address can be missing, and it belongs first in the
       // status. With PreferDualStack, append the new address, so that the first one stays first.
       all.add(required ? 0 : all.size(), added);
-      hold(subject, new Choice.Found(all, found.pool()));
-      events.oneTime(service, "IPAllocated", "Assigned additional IP " + Texts.quoted(added));
+      hold(managed, new Choice.Found(all, found.pool()));
+      events.oneTime(
+          service, "IPAllocated", "Assigned additional IP " + MetalLbFormat.quoted(added));
     } else if (required && choice instanceof Choice.None none) {
       Unassigned why = Unassigned.of(service, none);
       String lack = "the Service has no IPv4 address: ";
@@ -534,51 +543,52 @@ final class AllocationPass {
    * Publishes a warning that the Service's request for addresses is invalid, and returns the
    * reason. A Service that has an address keeps it.
    */
-  private Unassigned reportInvalid(Subject subject, Choice.None problem) {
-    Unassigned why = Unassigned.of(subject.service(), problem);
-    warn(subject, "LoadBalancerFailed", why.toString());
+  private Unassigned reportInvalid(ManagedService managed, Choice.None problem) {
+    Unassigned why = Unassigned.of(managed.service(), problem);
+    warn(managed, "LoadBalancerFailed", why.toString());
     return why;
   }
 
-  private void allocate(Subject subject) {
-    Service service = subject.service();
-    Optional<Choice.None> problem = subject.request().problem();
+  private void allocate(ManagedService managed) {
+    Service service = managed.service();
+    Optional<Choice.None> problem = managed.request().problem();
     if (problem.isPresent()) {
-      unassigned.put(subject.key(), reportInvalid(subject, problem.get()));
+      unassigned.put(managed.key(), reportInvalid(managed, problem.get()));
       return;
     }
-    Stack stack = Stack.of(service.clusterIps()).orElseThrow();
+    IpStack stack = IpStack.of(service.clusterIps()).orElseThrow();
     Choice choice =
-        grace.delays(subject)
+        grace.delays(managed)
             ? new Choice.Later()
-            : chooser.choose(service, subject.request(), stack);
+            : chooser.choose(service, managed.request(), stack);
     if (choice instanceof Choice.Found found) {
-      hold(subject, found);
-      events.oneTime(service, "IPAllocated", "Assigned IP " + Texts.quoted(found.addresses()));
-      addMissingFamily(subject);
+      hold(managed, found);
+      events.oneTime(
+          service, "IPAllocated", "Assigned IP " + MetalLbFormat.quoted(found.addresses()));
+      addMissingFamily(managed);
     } else if (choice instanceof Choice.None none) {
       Unassigned why = Unassigned.of(service, none);
       String message =
-          "Failed to allocate IP for %s: %s".formatted(Texts.quoted(subject.key()), why);
+          "Failed to allocate IP for %s: %s".formatted(MetalLbFormat.quoted(managed.key()), why);
       if (none.waits()) {
         events.waiting(service, why);
       } else {
-        warn(subject, "AllocationFailed", message);
+        warn(managed, "AllocationFailed", message);
       }
-      unassigned.put(subject.key(), why);
+      unassigned.put(managed.key(), why);
     } else {
       // The decision is postponed. Keep the Service's earlier warnings on record, so that they are
       // not published again if they still apply afterwards.
-      events.unchanged(service);
+      events.keepPublished(service);
     }
   }
 
-  private void hold(Subject subject, Choice.Found found) {
-    Service service = subject.service();
-    Holding holding = Holding.of(service, found.addresses(), found.pool());
-    holdings.put(subject.key(), holding);
+  private void hold(ManagedService managed, Choice.Found found) {
+    Service service = managed.service();
+    AllocatedAddresses allocated = AllocatedAddresses.of(service, found.addresses(), found.pool());
+    allocations.put(managed.key(), allocated);
     for (IpAddress address : found.addresses()) {
-      table.reserve(address, subject.key(), holding.sharing(), service.ports());
+      table.reserve(address, managed.key(), allocated.sharing(), service.ports());
     }
   }
 
@@ -586,23 +596,23 @@ final class AllocationPass {
    * Adds a status write to the result if the Service's status differs from the addresses that this
    * allocation pass has decided on, and publishes the events that depend on that outcome.
    */
-  private void finish(Subject subject) {
-    Holding holding = holdings.get(subject.key());
+  private void updateStatus(ManagedService managed) {
+    AllocatedAddresses allocated = allocations.get(managed.key());
     // Write nothing while an earlier write is under way, or while the Service's sharing conflict is
     // in its grace period. In the latter case, a pending write would give the conflicting Service
     // the highest priority for its addresses in the next allocation pass.
-    if (subject.priority() == Subject.Priority.IN_FLIGHT
-        || (holding != null && holding.deferredAt().isPresent())) {
+    if (managed.priority() == ManagedService.Priority.IN_FLIGHT
+        || (allocated != null && allocated.deferredAt().isPresent())) {
       return;
     }
-    Service service = subject.service();
+    Service service = managed.service();
     boolean written =
-        holding == null
+        allocated == null
             ? write(service, List.of(), Optional.empty())
-            : write(service, holding.addresses(), Optional.of(holding.pool()));
+            : write(service, allocated.addresses(), Optional.of(allocated.pool()));
     warnOfDeprecated(service, written);
-    if (holding != null) {
-      networkChanges.report(service, holding);
+    if (allocated != null) {
+      dynamicPoolChanges.report(service, allocated);
     }
   }
 
@@ -616,12 +626,12 @@ final class AllocationPass {
     if (intended.isShownBy(service)) {
       return false;
     }
-    PendingWrite pending = ledger.decisions().get(service.key());
+    PendingWrite pending = previous.pendingWrites().get(service.key());
     if (pending != null && pending.isInFlight(service)) {
-      decisions.put(service.key(), pending);
+      pendingWrites.put(service.key(), pending);
       return false;
     }
-    decisions.put(service.key(), intended);
+    pendingWrites.put(service.key(), intended);
     writes.add(update);
     return true;
   }
@@ -639,7 +649,7 @@ final class AllocationPass {
     }
   }
 
-  private void warn(Subject subject, String reason, String message) {
-    events.persistent(subject.service(), Event.Type.WARNING, reason, message);
+  private void warn(ManagedService managed, String reason, String message) {
+    events.persistent(managed.service(), Event.Type.WARNING, reason, message);
   }
 }

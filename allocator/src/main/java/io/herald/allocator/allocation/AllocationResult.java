@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * The result of one allocation pass over all Services.
  *
- * @param ledger the state to pass to the next allocation pass
+ * @param state the state to pass to the next allocation pass
  * @param writes the Service statuses to write
  * @param events the events to publish
  * @param addressesByService the addresses of each Service, whether its status shows them yet or not
@@ -26,10 +26,10 @@ import java.util.stream.Stream;
  * @param foreignRefused for each Service, why Herald refuses to announce some of those addresses
  * @param waitingForLeases the Services that need a DHCP lease, by the name of the pool
  * @param awaitedAddresses the addresses that other hosts use and that Services wait for
- * @param remarks the requests that were only partly met, and why Services lost addresses
+ * @param warnings the requests that were only partly met, and why Services lost addresses
  */
 public record AllocationResult(
-    Ledger ledger,
+    AllocationState state,
     List<StatusUpdate> writes,
     List<Event> events,
     Map<ServiceKey, List<IpAddress>> addressesByService,
@@ -39,7 +39,7 @@ public record AllocationResult(
     Map<ServiceKey, String> foreignRefused,
     Map<String, Set<ServiceKey>> waitingForLeases,
     Set<IpAddress> awaitedAddresses,
-    Remarks remarks) {
+    AllocationWarnings warnings) {
 
   /**
    * Returns each Service's addresses to announce: those that Herald has allocated, and those from
@@ -53,11 +53,12 @@ public record AllocationResult(
    * Returns the given addresses of each Service, together with the addresses from other controllers
    * or {@code externalIPs} that Herald announces.
    */
-  public Map<ServiceKey, List<IpAddress>> withForeign(Map<ServiceKey, List<IpAddress>> some) {
+  public Map<ServiceKey, List<IpAddress>> withForeign(
+      Map<ServiceKey, List<IpAddress>> ownAddresses) {
     if (foreignAddresses.isEmpty()) {
-      return some;
+      return ownAddresses;
     }
-    Map<ServiceKey, List<IpAddress>> all = new HashMap<>(some);
+    Map<ServiceKey, List<IpAddress>> all = new HashMap<>(ownAddresses);
     foreignAddresses.forEach(
         (service, addresses) ->
             all.merge(

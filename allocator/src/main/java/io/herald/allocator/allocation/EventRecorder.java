@@ -1,6 +1,6 @@
 package io.herald.allocator.allocation;
 
-import io.herald.allocator.allocation.Ledger.PublishedEvent;
+import io.herald.allocator.allocation.AllocationState.PublishedEvent;
 import io.herald.model.api.Event;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.meta.ObjectRef;
@@ -23,7 +23,8 @@ final class EventRecorder {
   private final String node;
   private final Map<ObjectRef, Set<PublishedEvent>> current = new HashMap<>();
   private final List<Event> events = new ArrayList<>();
-  private final Remarks remarks = new Remarks(new HashMap<>(), new HashMap<>());
+  private final AllocationWarnings warnings =
+      new AllocationWarnings(new HashMap<>(), new HashMap<>());
 
   EventRecorder(Map<ObjectRef, Set<PublishedEvent>> previousEvents, String node) {
     this.previousEvents = previousEvents;
@@ -49,8 +50,8 @@ final class EventRecorder {
   String unmet(Service service, String reason, String field, String what, String fix) {
     String message = (field.isEmpty() ? "" : field + " ") + what + "; " + fix;
     persistent(service, Event.Type.WARNING, reason, message);
-    remarks
-        .unmet()
+    warnings
+        .unmetRequests()
         .computeIfAbsent(service.key(), unused -> new ArrayList<>())
         .add(ConfigurationProblem.warning(service.ref(), field, what, fix));
     return message;
@@ -61,12 +62,12 @@ final class EventRecorder {
         service,
         "ClearAssignment",
         "current IP for %s not allowed by config, will attempt for new IP assignment: %s"
-            .formatted(Texts.quoted(service.key()), why));
-    remarks.lost().merge(service.key(), why, (one, other) -> one + "; " + other);
+            .formatted(MetalLbFormat.quoted(service.key()), why));
+    warnings.lossReasons().merge(service.key(), why, (one, other) -> one + "; " + other);
   }
 
-  Remarks remarks() {
-    return remarks;
+  AllocationWarnings warnings() {
+    return warnings;
   }
 
   void waiting(Service service, Unassigned why) {
@@ -81,7 +82,7 @@ final class EventRecorder {
    * Keeps the record of the events that were published for a Service that this allocation pass
    * skips, so that the next pass does not publish them again.
    */
-  void unchanged(Service service) {
+  void keepPublished(Service service) {
     Set<PublishedEvent> published = previousEvents.get(service.ref());
     if (published != null) {
       current.computeIfAbsent(service.ref(), unused -> new HashSet<>()).addAll(published);
@@ -98,12 +99,13 @@ final class EventRecorder {
    */
   Map<ObjectRef, Set<PublishedEvent>> published() {
     current.forEach(
-        (object, now) -> {
+        (object, persisting) -> {
           Set<PublishedEvent> kept = new HashSet<>(previousEvents.getOrDefault(object, Set.of()));
           kept.removeIf(
               published ->
-                  now.stream().noneMatch(other -> other.reason().equals(published.reason())));
-          now.addAll(kept);
+                  persisting.stream()
+                      .noneMatch(other -> other.reason().equals(published.reason())));
+          persisting.addAll(kept);
         });
     return current;
   }

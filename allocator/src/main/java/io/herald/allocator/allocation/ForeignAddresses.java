@@ -52,7 +52,7 @@ final class ForeignAddresses {
    */
   void reserve(
       Collection<Service> services,
-      Map<ServiceKey, Holding> holdings,
+      Map<ServiceKey, AllocatedAddresses> allocations,
       Map<ServiceKey, List<IpAddress>> before) {
     List<Requested> requests =
         services.stream()
@@ -66,7 +66,7 @@ final class ForeignAddresses {
       for (Requested requested : requests) {
         ServiceKey key = requested.service().key();
         if (before.getOrDefault(key, List.of()).contains(requested.address()) == had
-            && (isHeld(holdings.get(key), requested.address())
+            && (isHeld(allocations.get(key), requested.address())
                 || reserve(requested.service(), requested.address()))) {
           granted.add(requested);
         }
@@ -77,8 +77,8 @@ final class ForeignAddresses {
         .forEach(requested -> add(requested.service(), requested.address()));
   }
 
-  private static boolean isHeld(@Nullable Holding holding, IpAddress address) {
-    return holding != null && holding.addresses().contains(address);
+  private static boolean isHeld(@Nullable AllocatedAddresses allocated, IpAddress address) {
+    return allocated != null && allocated.addresses().contains(address);
   }
 
   private Set<IpAddress> of(Service service) {
@@ -88,7 +88,7 @@ final class ForeignAddresses {
         refuse(
             service,
             "metadata.annotations." + Annotations.ANNOUNCE_FOREIGN,
-            "is " + Texts.quoted(value),
+            "is " + MetalLbFormat.quoted(value),
             "write \"true\", or remove it");
       }
       return Set.of();
@@ -112,7 +112,7 @@ final class ForeignAddresses {
   private boolean reserve(Service service, IpAddress address) {
     Choice choice =
         chooser
-            .reservation(service, address)
+            .refusalIfLeased(service, address)
             .<Choice>map(none -> none)
             .orElseGet(() -> chooser.checkAddresses(service, List.of(address)));
     if (choice instanceof Choice.None none) {

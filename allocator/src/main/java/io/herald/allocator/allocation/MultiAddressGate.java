@@ -27,7 +27,7 @@ public enum MultiAddressGate {
    * @param speakers the number of all speakers
    * @param supporting the number of speakers that have the {@link #ROLE}
    */
-  public static MultiAddressGate with(long speakers, long supporting) {
+  public static MultiAddressGate forCluster(long speakers, long supporting) {
     if (supporting >= speakers) {
       return ALLOW;
     }

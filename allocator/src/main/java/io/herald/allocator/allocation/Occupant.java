@@ -36,7 +36,8 @@ public record Occupant(Optional<MacAddress> mac, Optional<String> node, boolean 
 
   @Override
   public String toString() {
-    return node.map(name -> "node " + Texts.quoted(name)).orElse("another host on the network")
+    return node.map(name -> "node " + MetalLbFormat.quoted(name))
+            .orElse("another host on the network")
         + mac.map(known -> " with MAC " + known).orElse("");
   }
 }

@@ -37,7 +37,7 @@ final class PendingPools {
     successor =
         pending.successor().map(next -> new PoolIndex(next.pools(), snapshot.namespaceLabels()));
     activatesSoon = pending.activatesSoon();
-    rejectedPools = pending.rejectedPools();
+    rejectedPools = pending.invalidPools();
     problems =
         snapshot.problems().stream()
             .filter(problem -> problem.isInvalidating())
@@ -46,7 +46,7 @@ final class PendingPools {
   }
 
   /** Returns whether a new configuration is about to become active. */
-  boolean isSoon() {
+  boolean willActivateSoon() {
     return activatesSoon;
   }
 
@@ -56,7 +56,7 @@ final class PendingPools {
    */
   List<AddressPool> remainingParts(AddressPool pool, Service service, Optional<String> requested) {
     return successor
-        .map(next -> next.common(pool, service, requested))
+        .map(next -> next.intersect(pool, service, requested))
         .orElseGet(() -> List.of(pool));
   }
 
@@ -83,7 +83,7 @@ final class PendingPools {
         addresses.stream().filter(address -> !isAllowedInOverlap(next, service, address)).toList();
     return others.isEmpty()
         || next.owning(others)
-            .filter(pool -> next.isFor(pool, service))
+            .filter(pool -> next.allows(pool, service))
             .filter(pool -> requested.map(pool.name()::equals).orElse(true))
             .isPresent();
   }
@@ -96,7 +96,7 @@ final class PendingPools {
   private boolean isAllowedInOverlap(PoolIndex next, Service service, IpAddress address) {
     List<AddressPool> pools =
         rejectedPools.stream().filter(pool -> pool.contains(address)).toList();
-    return pools.size() > 1 && pools.stream().allMatch(pool -> next.isFor(pool, service));
+    return pools.size() > 1 && pools.stream().allMatch(pool -> next.allows(pool, service));
   }
 
   /**
@@ -126,7 +126,7 @@ final class PendingPools {
             Unassigned.Cause.CONFIGURATION_REFUSED,
             none.error(),
             "pool %s is in a configuration that was refused: %s"
-                .formatted(Texts.quoted(wanted.get().name()), what),
+                .formatted(MetalLbFormat.quoted(wanted.get().name()), what),
             problem.fix())
         : new Choice.None(
             none.cause(),

@@ -26,9 +26,9 @@ public record PendingWrite(
     List<IpAddress> previousIngress,
     List<IpAddress> ingress,
     Optional<String> pool,
-    Write write) {
+    State state) {
 
-  public enum Write {
+  public enum State {
     PENDING,
     DONE,
     FAILED
@@ -46,11 +46,11 @@ public record PendingWrite(
         update.service().ingress(),
         update.ingress(),
         update.pool(),
-        Write.PENDING);
+        State.PENDING);
   }
 
-  PendingWrite as(Write now) {
-    return new PendingWrite(uid, resourceVersion, previousIngress, ingress, pool, now);
+  PendingWrite withState(State next) {
+    return new PendingWrite(uid, resourceVersion, previousIngress, ingress, pool, next);
   }
 
   boolean isShownBy(Service service) {
@@ -64,7 +64,7 @@ public record PendingWrite(
    * version from before the write.
    */
   boolean isInFlight(Service service) {
-    return write != Write.FAILED
+    return state != State.FAILED
         && uid.equals(service.uid())
         && resourceVersion.equals(service.resourceVersion())
         && !isShownBy(service);

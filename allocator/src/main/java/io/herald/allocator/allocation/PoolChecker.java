@@ -45,16 +45,16 @@ final class PoolChecker {
   }
 
   private Optional<String> objection(AddressPool pool) {
-    Optional<Stack> stack = Stack.of(service.clusterIps());
+    Optional<IpStack> stack = IpStack.of(service.clusterIps());
     if (request.pool().filter(name -> !name.equals(pool.name())).isPresent()) {
-      return Optional.of("the Service asks for pool " + Texts.quoted(request.pool().get()));
+      return Optional.of("the Service asks for pool " + MetalLbFormat.quoted(request.pool().get()));
     }
     Optional<IpAddress> outside =
         request.addresses().stream().filter(address -> !pool.contains(address)).findFirst();
     if (outside.isPresent()) {
       return Optional.of("it does not hold " + outside.get() + ", which the Service asks for");
     }
-    if (!pools.isFor(pool, service)) {
+    if (!pools.allows(pool, service)) {
       return Optional.of("its serviceAllocation does not allow this Service");
     }
     if (!pool.autoAssign() && request.pool().isEmpty() && request.addresses().isEmpty()) {
@@ -63,16 +63,18 @@ final class PoolChecker {
     if (!request.addresses().isEmpty()) {
       return taken();
     }
-    List<Stack> wanted =
-        stack.map(one -> AddressChooser.alternatives(service, one)).orElse(List.of());
-    if (wanted.stream().noneMatch(one -> AddressChooser.has(pool, one))) {
+    List<IpStack> wanted =
+        stack
+            .map(acceptable -> AddressChooser.acceptableStacks(service, acceptable))
+            .orElse(List.of());
+    if (wanted.stream().noneMatch(acceptable -> AddressChooser.hasFamilies(pool, acceptable))) {
       return Optional.of("it has no addresses of the Service's family");
     }
     return wanted.stream()
             .anyMatch(
-                one ->
-                    chooser.find(service, pool, one).isPresent()
-                        || chooser.await(service, pool, one).isPresent())
+                acceptable ->
+                    chooser.find(service, pool, acceptable).isPresent()
+                        || chooser.await(service, pool, acceptable).isPresent())
         ? Optional.empty()
         : Optional.of("all of its addresses that the Service could have are in use");
   }
@@ -83,7 +85,7 @@ final class PoolChecker {
         .flatMap(
             address ->
                 Stream.concat(
-                    table.occupied(address).stream(),
+                    table.describeOccupant(address).stream(),
                     table
                         .conflict(address, service.key(), key, service.ports())
                         .or(() -> table.unknownPorts(address, service.ports()))

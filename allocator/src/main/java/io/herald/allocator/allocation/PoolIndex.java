@@ -66,7 +66,7 @@ public final class PoolIndex {
   }
 
   /** Returns whether any pool gets its addresses from DHCP or from an IPv6 prefix. */
-  boolean followNetwork() {
+  boolean hasDynamicPools() {
     return !networkPools.isEmpty();
   }
 
@@ -79,7 +79,7 @@ public final class PoolIndex {
         .filter(
             pool ->
                 suffix.high() == 0
-                    && requested.map(pool.name()::equals).orElseGet(() -> isFor(pool, service)))
+                    && requested.map(pool.name()::equals).orElseGet(() -> allows(pool, service)))
         .filter(
             pool -> pool.network().prefix().filter(spec -> spec.hasSuffixOf(suffix)).isPresent())
         .findFirst();
@@ -98,7 +98,7 @@ public final class PoolIndex {
             .or(() -> ofSuffix(addresses.get(0), service, requested))
             .filter(pool -> pool.network().isUsed() && pool.has(IpFamily.IPV4))
             .isPresent()
-        && Stack.of(service.clusterIps()).equals(Optional.of(Stack.DUAL));
+        && IpStack.of(service.clusterIps()).equals(Optional.of(IpStack.DUAL));
   }
 
   List<AddressPool> all() {
@@ -139,7 +139,7 @@ public final class PoolIndex {
    *
    * @param requested the pool that the Service asks for
    */
-  List<AddressPool> common(AddressPool pool, Service service, Optional<String> requested) {
+  List<AddressPool> intersect(AddressPool pool, Service service, Optional<String> requested) {
     Map<AddressPool, List<IpRange>> common = new LinkedHashMap<>();
     for (IpRange range : pool.ranges()) {
       IpAddress below = byFirstAddress.floorKey(range.first());
@@ -168,15 +168,15 @@ public final class PoolIndex {
   }
 
   private boolean mayAllocate(AddressPool pool, Service service, Optional<String> requested) {
-    return isFor(pool, service) && requested.map(pool.name()::equals).orElse(pool.autoAssign());
+    return allows(pool, service) && requested.map(pool.name()::equals).orElse(pool.autoAssign());
   }
 
   /** Returns the auto-assign pools that allow {@code service}, in the order to try them. */
   Stream<AddressPool> automaticFor(Service service) {
-    return autoAssignPools.stream().filter(pool -> isFor(pool, service));
+    return autoAssignPools.stream().filter(pool -> allows(pool, service));
   }
 
-  boolean isFor(AddressPool pool, Service service) {
+  boolean allows(AddressPool pool, Service service) {
     return pool.serviceAllocation().map(rule -> matches(rule, service)).orElse(true);
   }
 

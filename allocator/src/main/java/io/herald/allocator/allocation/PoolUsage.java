@@ -56,16 +56,16 @@ public record PoolUsage(
 
   /** Computes the usage of every active pool, in the configuration's order. */
   public static List<PoolUsage> of(
-      Optional<Configuration> configuration, Ledger ledger, Set<IpAddress> occupied) {
+      Optional<Configuration> configuration, AllocationState state, Set<IpAddress> occupied) {
     Map<String, Set<IpAddress>> inUse = new HashMap<>();
-    ledger
-        .holdings()
+    state
+        .allocations()
         .values()
         .forEach(
-            holding ->
+            allocated ->
                 inUse
-                    .computeIfAbsent(holding.pool(), unused -> new HashSet<>())
-                    .addAll(holding.addresses()));
+                    .computeIfAbsent(allocated.pool(), unused -> new HashSet<>())
+                    .addAll(allocated.addresses()));
     return configuration.stream()
         .flatMap(valid -> valid.pools().stream())
         .map(pool -> of(pool, inUse.getOrDefault(pool.name(), Set.of()), occupied))

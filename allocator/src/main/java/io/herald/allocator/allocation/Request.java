@@ -95,7 +95,7 @@ record Request(
   private static Request parseField(String text, Optional<String> pool) {
     return IpAddress.tryParse(text)
         .map(address -> possible(List.of(address), "spec.loadBalancerIP", pool))
-        .orElseGet(() -> unreadable("spec.loadBalancerIP " + Texts.quoted(text), pool));
+        .orElseGet(() -> unreadable("spec.loadBalancerIP " + MetalLbFormat.quoted(text), pool));
   }
 
   private static Request parseList(Service service, String text, Optional<String> pool) {
@@ -103,13 +103,13 @@ record Request(
     for (String item : text.split(",", -1)) {
       Optional<IpAddress> address = IpAddress.tryParse(item.strip());
       if (address.isEmpty()) {
-        return unreadable(ANNOTATION + ": " + Texts.quoted(text), pool);
+        return unreadable(ANNOTATION + ": " + MetalLbFormat.quoted(text), pool);
       }
       addresses.add(address.get());
     }
-    if (Stack.of(addresses).isEmpty()) {
+    if (IpStack.of(addresses).isEmpty()) {
       if (Annotations.addresses(service).isEmpty()) {
-        return invalid(Stack.problem(addresses), ONE_OF_EACH, pool);
+        return invalid(IpStack.problem(addresses), ONE_OF_EACH, pool);
       }
       long named =
           Arrays.stream(IpFamily.values())
@@ -138,7 +138,10 @@ record Request(
           SpecialAddresses.of(address).filter(specialAddresses -> !specialAddresses.isUsable());
       if (special.isPresent()) {
         return invalid(
-            Texts.quoted(address) + " " + special.get().meaning() + ", and no Service can have it",
+            MetalLbFormat.quoted(address)
+                + " "
+                + special.get().meaning()
+                + ", and no Service can have it",
             "remove " + where + ", and the Service gets an address of a pool",
             pool);
       }

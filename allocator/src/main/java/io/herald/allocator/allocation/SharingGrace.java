@@ -26,7 +26,7 @@ final class SharingGrace {
 
   static final Duration PERIOD = Duration.ofSeconds(5);
 
-  private final Ledger ledger;
+  private final AllocationState previous;
   private final AddressTable table;
   private final OptionalLong nanos;
 
@@ -44,8 +44,8 @@ final class SharingGrace {
    *
    * @param nanos the current {@link System#nanoTime}; if empty, no conflict gets a grace period
    */
-  SharingGrace(Ledger ledger, AddressTable table, OptionalLong nanos) {
-    this.ledger = ledger;
+  SharingGrace(AllocationState previous, AddressTable table, OptionalLong nanos) {
+    this.previous = previous;
     this.table = table;
     this.nanos = nanos;
   }
@@ -54,10 +54,10 @@ final class SharingGrace {
    * Records the addresses of the Services whose sharing key or ports have changed since the
    * previous allocation pass. Call it before {@link #defer}.
    */
-  void recordEdits(List<Subject> subjects) {
-    for (Subject subject : subjects) {
-      if (subject.priority() == Subject.Priority.CHANGED) {
-        Holding before = ledger.holdings().get(subject.key());
+  void recordEdits(List<ManagedService> services) {
+    for (ManagedService managed : services) {
+      if (managed.priority() == ManagedService.Priority.CHANGED) {
+        AllocatedAddresses before = previous.allocations().get(managed.key());
         if (before != null && before.deferredAt().isEmpty()) {
           edited.addAll(before.addresses());
         }
@@ -72,14 +72,15 @@ final class SharingGrace {
    *
    * @param allowed tests whether the Service could keep the addresses if there were no conflict
    */
-  Optional<Holding> defer(Subject subject, Predicate<Holding> allowed) {
-    if (nanos.isEmpty() || subject.priority() != Subject.Priority.CHANGED) {
+  Optional<AllocatedAddresses> defer(
+      ManagedService managed, Predicate<AllocatedAddresses> allowed) {
+    if (nanos.isEmpty() || managed.priority() != ManagedService.Priority.CHANGED) {
       return Optional.empty();
     }
-    Service service = subject.service();
-    Holding before = ledger.holdings().get(subject.key());
+    Service service = managed.service();
+    AllocatedAddresses before = previous.allocations().get(managed.key());
     if (before == null
-        || !before.addresses().equals(subject.current())
+        || !before.addresses().equals(managed.current())
         || !before.addresses().equals(service.ingress())
         || !conflicts(service, before.addresses())
         || !allowed.test(before)) {
@@ -114,19 +115,19 @@ final class SharingGrace {
   }
 
   private boolean hadAddress(ServiceKey service, IpAddress address) {
-    Holding holding = ledger.holdings().get(service);
-    return holding != null && holding.addresses().contains(address);
+    AllocatedAddresses allocated = previous.allocations().get(service);
+    return allocated != null && allocated.addresses().contains(address);
   }
 
   /**
    * Returns whether a Service without an address has to wait, because Services with its sharing key
    * are being edited. It may be able to share their address once the edits are complete.
    */
-  boolean delays(Subject subject) {
-    if (changingKeys.isEmpty() || !subject.current().isEmpty()) {
+  boolean delays(ManagedService managed) {
+    if (changingKeys.isEmpty() || !managed.current().isEmpty()) {
       return false;
     }
-    SharingKey key = SharingKey.of(subject.service());
+    SharingKey key = SharingKey.of(managed.service());
     return key.isShareable() && changingKeys.contains(key.key());
   }
 }

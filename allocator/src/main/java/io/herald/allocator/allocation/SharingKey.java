@@ -47,32 +47,36 @@ public record SharingKey(String key, String backend) {
    * Explains why a Service with this key cannot share an address with the Service {@code holder},
    * which uses the address with the given key.
    */
-  Choice.None obstacle(ServiceKey holder, SharingKey terms) {
+  Choice.None explainMismatch(ServiceKey holder, SharingKey holderKey) {
     String annotation = Annotations.PREFIX + Annotations.ALLOW_SHARED_IP;
-    if (!isShareable() || !terms.isShareable()) {
+    if (!isShareable() || !holderKey.isShareable()) {
       return new Choice.None(
           Unassigned.Cause.NOT_SHARED,
           (isShareable() ? holder.toString() : "this Service") + " has no annotation " + annotation,
           "give both Services the same value");
     }
-    if (!key.equals(terms.key)) {
+    if (!key.equals(holderKey.key)) {
       return new Choice.None(
           Unassigned.Cause.NOT_SHARED,
           "their annotations %s differ: %s here, %s at %s"
-              .formatted(annotation, Texts.quoted(key), Texts.quoted(terms.key), holder),
+              .formatted(
+                  annotation,
+                  MetalLbFormat.quoted(key),
+                  MetalLbFormat.quoted(holderKey.key),
+                  holder),
           "give both Services the same value");
     }
-    if (backend.isEmpty() || terms.backend.isEmpty()) {
+    if (backend.isEmpty() || holderKey.backend.isEmpty()) {
       return new Choice.None(
           Unassigned.Cause.NOT_SHARED,
           "their externalTrafficPolicy differs: %s here, %s at %s"
-              .formatted(policy(), terms.policy(), holder),
+              .formatted(policy(), holderKey.policy(), holder),
           "give both Services the same value");
     }
     return new Choice.None(
         Unassigned.Cause.NOT_SHARED,
         "with externalTrafficPolicy Local their selectors must be the same, and are not: %s here, %s at %s"
-            .formatted(pods(), terms.pods(), holder),
+            .formatted(pods(), holderKey.pods(), holder),
         "give both the same spec.selector, or externalTrafficPolicy Cluster");
   }
 
@@ -81,7 +85,7 @@ public record SharingKey(String key, String backend) {
   }
 
   private String pods() {
-    return backend.startsWith(UNKNOWN_PODS) ? "none" : Texts.quoted(backend);
+    return backend.startsWith(UNKNOWN_PODS) ? "none" : MetalLbFormat.quoted(backend);
   }
 
   public boolean allows(SharingKey other) {

@@ -87,7 +87,7 @@ public final class AllocatorProblems {
    * that its Node object no longer lists. Returns none if no speaker uses an address of its Node,
    * since the speakers are then set up to use another network.
    */
-  static List<Problem> ofAddresses(
+  static List<Problem> ofChangedNodeAddresses(
       Map<String, Node> nodes, Collection<SpeakerReport> reports, Set<String> missing) {
     Map<Boolean, List<SpeakerReport>> matches =
         reports.stream()
@@ -98,7 +98,7 @@ public final class AllocatorProblems {
             .collect(
                 Collectors.partitioningBy(
                     report ->
-                        IpAddress.tryParse(report.lane().host())
+                        IpAddress.tryParse(report.memberId().host())
                             .filter(nodes.get(report.node()).addresses()::contains)
                             .isPresent()));
     return matches.get(false).stream()
@@ -108,7 +108,8 @@ public final class AllocatorProblems {
                 Problem.error(
                     "NodeAddressChanged",
                     report.node(),
-                    "its address has changed, and its speaker still uses " + report.lane().host(),
+                    "its address has changed, and its speaker still uses "
+                        + report.memberId().host(),
                     "delete the speaker's pod on that node, and give the node a fixed address"))
         .toList();
   }
@@ -161,7 +162,7 @@ public final class AllocatorProblems {
       return service.loadBalancer() ? ofOtherClass(service) : ofFields(service);
     }
     List<Problem> problems = ofConditions(service);
-    problems.addAll(despiteAnnouncement(service));
+    problems.addAll(notShownByConditions(service));
     Unannounced why = pass.unannounced().get(service.key());
     if (why != null && why.cause() == Unannounced.Cause.NO_ENDPOINTS) {
       problems.add(Problem.warning("NoEndpoints", name(service), why.message(), why.fix()));
@@ -181,7 +182,7 @@ public final class AllocatorProblems {
    * Returns the problems that none of the Service's conditions shows, such as a misspelled
    * annotation, a wrong {@code targetPort}, or an address outside the nodes' subnets.
    */
-  List<Problem> despiteAnnouncement(Service service) {
+  List<Problem> notShownByConditions(Service service) {
     List<Problem> problems = new ArrayList<>(ofFields(service));
     problems.addAll(targetPorts(service).problems());
     for (IpAddress address : service.ingress()) {
@@ -325,7 +326,7 @@ public final class AllocatorProblems {
   private Stream<Problem> ofGateways() {
     Set<String> withoutRules =
         pass.input().speakers().stream()
-            .filter(report -> !report.followsServedAddresses())
+            .filter(report -> !report.readsNodeRulesAddresses())
             .map(SpeakerReport::node)
             .collect(Collectors.toSet());
     return pass.input().previous().assignments().values().stream()

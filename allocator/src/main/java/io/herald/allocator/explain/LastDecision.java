@@ -35,7 +35,10 @@ public final class LastDecision {
 
   public void recordSpeakers(
       Map<String, Node> all, Collection<SpeakerReport> reports, Set<String> missing) {
-    nodes = missing.isEmpty() ? List.of() : AllocatorProblems.ofAddresses(all, reports, missing);
+    nodes =
+        missing.isEmpty()
+            ? List.of()
+            : AllocatorProblems.ofChangedNodeAddresses(all, reports, missing);
   }
 
   /**

@@ -92,7 +92,7 @@ public record ServiceAnswer(
 
   public Optional<Refused> refusal(IpAddress address, String node) {
     return address(address).stream()
-        .flatMap(one -> one.refusals().stream())
+        .flatMap(found -> found.refusals().stream())
         .filter(refused -> refused.node().equals(node))
         .findFirst();
   }

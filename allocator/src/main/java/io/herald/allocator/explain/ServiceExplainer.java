@@ -92,7 +92,7 @@ public final class ServiceExplainer {
             : pass.snapshot().nodes().values().stream().map(this::eligibility).toList(),
         pools(),
         pass.leftOut().getOrDefault(key, List.of()),
-        pass.isOurs(service) ? problems.despiteAnnouncement(service) : List.of(),
+        pass.isOurs(service) ? problems.notShownByConditions(service) : List.of(),
         pass.isOurs(service) && problems.targetPorts(service).allWrong());
   }
 
@@ -117,7 +117,7 @@ public final class ServiceExplainer {
   private List<ServiceAnswer.Pool> pools() {
     return !pass.isOurs(service) || !service.ingress().isEmpty()
         ? List.of()
-        : Allocation.judgePools(
+        : Allocation.checkPools(
                 service, pass.snapshot(), pass.allocation().announced(), pass.allocationSettings())
             .stream()
             .map(verdict -> new ServiceAnswer.Pool(verdict.pool(), verdict.objection().orElse("")))

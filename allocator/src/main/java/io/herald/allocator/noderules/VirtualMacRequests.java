@@ -10,7 +10,7 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.noderules.VirtualMacUse;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.report.VirtualMacStatus;
 import io.herald.model.snapshot.Service;
@@ -92,8 +92,10 @@ public final class VirtualMacRequests {
             .filter(assignment -> assignment.services().contains(service.key()))
             .toList();
     List<ServiceCondition> refusals = new ArrayList<>();
-    for (Assignment each : planned) {
-      grant(each.address(), holders).or(() -> objection(each)).ifPresent(refusals::add);
+    for (Assignment assignment : planned) {
+      grant(assignment.address(), holders)
+          .or(() -> whyNotInUse(assignment))
+          .ifPresent(refusals::add);
     }
     if (planned.isEmpty()) {
       return notAnnounced();
@@ -156,12 +158,12 @@ public final class VirtualMacRequests {
    * address, or do not use it yet. The standbys must be able to use it as well as the owner, since
    * a takeover would otherwise change the MAC address.
    */
-  private Optional<ServiceCondition> objection(Assignment planned) {
+  private Optional<ServiceCondition> whyNotInUse(Assignment planned) {
     Optional<String> lacking =
         input.speakers().values().stream()
             .filter(
                 speaker ->
-                    !speaker.followsServedAddresses() && !input.down().contains(speaker.node()))
+                    !speaker.readsNodeRulesAddresses() && !input.down().contains(speaker.node()))
             .map(SpeakerReport::node)
             .min(Comparator.naturalOrder());
     if (lacking.isPresent()) {
@@ -177,7 +179,7 @@ public final class VirtualMacRequests {
     }
     String owner = planned.owner().get().node();
     return planned.candidates().stream()
-        .flatMap(candidate -> objection(planned.address(), candidate).stream())
+        .flatMap(candidate -> whyNotInUse(planned.address(), candidate).stream())
         .findFirst()
         .or(
             () ->
@@ -191,7 +193,7 @@ public final class VirtualMacRequests {
                                 + "; no other node has returned its probes yet")));
   }
 
-  private Optional<ServiceCondition> objection(IpAddress address, Candidate candidate) {
+  private Optional<ServiceCondition> whyNotInUse(IpAddress address, Candidate candidate) {
     VirtualMacStatus status = status(candidate.node());
     if (!status.problem().isEmpty()) {
       return Optional.of(
@@ -216,8 +218,8 @@ public final class VirtualMacRequests {
 
   private VirtualMacStatus status(String node) {
     return Optional.ofNullable(input.speakers().get(node))
-        .flatMap(SpeakerReport::dataPath)
-        .map(DataPathStatus::virtualMacs)
+        .flatMap(SpeakerReport::nodeRules)
+        .map(NodeRulesStatus::virtualMacs)
         .orElse(VirtualMacStatus.NONE);
   }
 

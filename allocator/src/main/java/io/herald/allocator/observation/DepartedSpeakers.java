@@ -24,7 +24,7 @@ final class DepartedSpeakers {
    * Records which nodes' speakers are gone at present, and returns those that have been gone for
    * longer than {@link #TIMEOUT}.
    */
-  List<String> forgotten(Set<String> departed, long nanoTime) {
+  List<String> expired(Set<String> departed, long nanoTime) {
     since.keySet().retainAll(departed);
     departed.forEach(node -> since.putIfAbsent(node, nanoTime));
     return since.entrySet().stream()

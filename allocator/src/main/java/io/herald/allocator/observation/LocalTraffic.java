@@ -98,7 +98,7 @@ public final class LocalTraffic {
    */
   private static List<String> hosts(
       Service service, SpeakerReport speaker, ClusterSnapshot snapshot) {
-    String primary = speaker.lane().host();
+    String primary = speaker.memberId().host();
     List<IpAddress> addresses =
         Stream.concat(
                 IpAddress.tryParse(primary).stream(),
@@ -136,7 +136,7 @@ public final class LocalTraffic {
    *
    * @param serves whether the kube-proxy has reported a ready pod on its node
    */
-  public boolean answered(ProxyCheck check, boolean serves, long nanos) {
+  public boolean recordAnswer(ProxyCheck check, boolean serves, long nanos) {
     Long since = pendingChecks.get(check);
     if (since == null) {
       return true;

@@ -67,7 +67,7 @@ final class NodeAddresses {
 
   /** Returns the node's main address, at which other speakers reach it. */
   private static Optional<IpAddress> host(SpeakerReport report) {
-    return IpAddress.tryParse(report.lane().host());
+    return IpAddress.tryParse(report.memberId().host());
   }
 
   /**

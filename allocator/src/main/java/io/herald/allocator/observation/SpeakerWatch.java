@@ -21,7 +21,7 @@ import io.herald.actors.replication.ReplicatedReports;
 import io.herald.dynamicpools.PoolReplicas;
 import io.herald.model.net.Link;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.HashMap;
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A child actor of the allocator that tracks which speakers it can plan with: those that are
- * cluster members and have replicated a report about their node. It sends a {@link Live} to the
+ * cluster members and have replicated a report about their node. It sends a {@link Speakers} to the
  * allocator at the start and after each change. It also deletes the reports of speakers that have
  * been gone for ten minutes.
  *
@@ -62,14 +62,14 @@ public final class SpeakerWatch {
    *     left
    * @param allReported whether every reachable cluster member has a report
    */
-  public record Live(
+  public record Speakers(
       Map<String, SpeakerReport> reports,
       Map<String, SpeakerReport> missingSpeakers,
       Set<String> departed,
       Map<String, List<Link>> links,
       boolean allReported) {
 
-    public static final Live NONE = new Live(Map.of(), Map.of(), Set.of(), Map.of(), false);
+    public static final Speakers NONE = new Speakers(Map.of(), Map.of(), Set.of(), Map.of(), false);
 
     /**
      * Returns the reports of the missing speakers whose nodes are still alive. A node counts as
@@ -84,7 +84,7 @@ public final class SpeakerWatch {
               report ->
                   nodes.entry(report.node()).standIn()
                       || (departed.contains(report.node())
-                          && !silent.contains(report.lane().host())))
+                          && !silent.contains(report.memberId().host())))
           .toList();
     }
   }
@@ -130,17 +130,17 @@ public final class SpeakerWatch {
 
   private final Cluster cluster;
   private final TimerScheduler<Command> timers;
-  private final ActorRef<Live> owner;
+  private final ActorRef<Speakers> allocator;
   private final ActorSystem<?> system;
   private final DepartedSpeakers retention = new DepartedSpeakers();
   private Map<String, SpeakerReport> reports = Map.of();
-  private final Map<Lane, Long> unreachableSince = new HashMap<>();
-  private @Nullable Live lastSent;
+  private final Map<MemberId, Long> unreachableSince = new HashMap<>();
+  private @Nullable Speakers lastSent;
 
   private SpeakerWatch(
-      ActorContext<Command> context, TimerScheduler<Command> timers, ActorRef<Live> owner) {
+      ActorContext<Command> context, TimerScheduler<Command> timers, ActorRef<Speakers> allocator) {
     this.timers = timers;
-    this.owner = owner;
+    this.allocator = allocator;
     system = context.getSystem();
     cluster = Cluster.get(system);
     ActorRef<Command> me = context.getSelf();
@@ -158,13 +158,13 @@ public final class SpeakerWatch {
                 ClusterEvent.ClusterDomainEvent.class));
   }
 
-  public static Behavior<Command> create(ActorRef<Live> owner) {
+  public static Behavior<Command> create(ActorRef<Speakers> allocator) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   timers.startTimerWithFixedDelay(Timer.SWEEP, SWEEP);
-                  return new SpeakerWatch(context, timers, owner).receive();
+                  return new SpeakerWatch(context, timers, allocator).receive();
                 }));
   }
 
@@ -174,13 +174,13 @@ public final class SpeakerWatch {
         .onMessage(Nodes.class, this::onNodes)
         .onMessageEquals(MembersChanged.CHANGED, this::onMembers)
         .onMessageEquals(Timer.SWEEP, this::sweep)
-        .onMessageEquals(Timer.RECHECK, this::tell)
+        .onMessageEquals(Timer.RECHECK, this::sendIfChanged)
         .build();
   }
 
   private Behavior<Command> onReports(Reports changed) {
     reports = Map.copyOf(changed.reports());
-    return tell();
+    return sendIfChanged();
   }
 
   /**
@@ -189,22 +189,22 @@ public final class SpeakerWatch {
    */
   private Behavior<Command> onMembers() {
     timers.startSingleTimer(MembersChanged.CHANGED, Timer.RECHECK, Duration.ofSeconds(1));
-    return tell();
+    return sendIfChanged();
   }
 
-  private Behavior<Command> tell() {
-    Live live = live();
+  private Behavior<Command> sendIfChanged() {
+    Speakers live = live();
     if (!live.equals(lastSent)) {
       lastSent = live;
-      owner.tell(live);
+      allocator.tell(live);
     }
     return Behaviors.same();
   }
 
-  private Map<Lane, MemberStatus> members() {
-    Map<Lane, MemberStatus> members = new HashMap<>();
+  private Map<MemberId, MemberStatus> members() {
+    Map<MemberId, MemberStatus> members = new HashMap<>();
     for (Member member : cluster.state().getMembers()) {
-      members.put(Members.lane(member.uniqueAddress()), member.status());
+      members.put(Members.memberId(member.uniqueAddress()), member.status());
     }
     return members;
   }
@@ -214,15 +214,15 @@ public final class SpeakerWatch {
    * deleted. A mistake does no lasting harm, because a speaker that is still alive rejoins.
    */
   private Behavior<Command> onNodes(Nodes nodes) {
-    Set<Lane> timedOut = timedOut(unreachable());
-    Set<Lane> deleted =
+    Set<MemberId> timedOut = timedOut(unreachable());
+    Set<MemberId> deleted =
         reports.values().stream()
             .filter(report -> !nodes.names().contains(report.node()))
-            .map(SpeakerReport::lane)
+            .map(SpeakerReport::memberId)
             .filter(timedOut::contains)
             .collect(Collectors.toSet());
     for (Member member : cluster.state().getUnreachable()) {
-      if (deleted.contains(Members.lane(member.uniqueAddress()))) {
+      if (deleted.contains(Members.memberId(member.uniqueAddress()))) {
         log.atInfo()
             .addKeyValue("member", member.address().hostPort())
             .log("removing an unreachable speaker from the cluster, because its Node was deleted");
@@ -233,14 +233,14 @@ public final class SpeakerWatch {
   }
 
   private Behavior<Command> sweep() {
-    Set<Lane> members = members().keySet();
+    Set<MemberId> members = members().keySet();
     members.removeAll(unreachable());
     Set<String> departedNodes =
         reports.values().stream()
-            .filter(report -> !members.contains(report.lane()))
+            .filter(report -> !members.contains(report.memberId()))
             .map(SpeakerReport::node)
             .collect(Collectors.toSet());
-    for (String node : retention.forgotten(departedNodes, System.nanoTime())) {
+    for (String node : retention.expired(departedNodes, System.nanoTime())) {
       log.atInfo()
           .addKeyValue("node", node)
           .log("forgetting a speaker that left the cluster long ago");
@@ -248,14 +248,14 @@ public final class SpeakerWatch {
       ActorRef<Replicator.Command> replicator = DistributedData.get(system).replicator();
       Replicator.WriteConsistency most = LiveMembers.of(system).write(WRITE_TIMEOUT);
       NODE_REPORTS.forEach(
-          table -> replicator.tell(table.forget(self, node, most, system.ignoreRef())));
+          table -> replicator.tell(table.remove(self, node, most, system.ignoreRef())));
     }
     return Behaviors.same();
   }
 
-  private Set<Lane> unreachable() {
+  private Set<MemberId> unreachable() {
     return cluster.state().getUnreachable().stream()
-        .map(member -> Members.lane(member.uniqueAddress()))
+        .map(member -> Members.memberId(member.uniqueAddress()))
         .collect(Collectors.toSet());
   }
 
@@ -263,12 +263,13 @@ public final class SpeakerWatch {
    * Returns the cluster members that have been unreachable for {@link #UNREACHABLE_TIMEOUT}, which
    * is longer than a load spike lasts. Schedules another check if others are unreachable too.
    */
-  private Set<Lane> timedOut(Set<Lane> unreachable) {
+  private Set<MemberId> timedOut(Set<MemberId> unreachable) {
     long now = System.nanoTime();
     unreachableSince.keySet().retainAll(unreachable);
-    unreachable.forEach(lane -> unreachableSince.putIfAbsent(lane, now));
-    Set<Lane> timedOut = new HashSet<>(unreachable);
-    timedOut.removeIf(lane -> now - unreachableSince.get(lane) < UNREACHABLE_TIMEOUT.toNanos());
+    unreachable.forEach(memberId -> unreachableSince.putIfAbsent(memberId, now));
+    Set<MemberId> timedOut = new HashSet<>(unreachable);
+    timedOut.removeIf(
+        memberId -> now - unreachableSince.get(memberId) < UNREACHABLE_TIMEOUT.toNanos());
     if (timedOut.size() < unreachable.size() && !timers.isTimerActive(Timer.RECHECK)) {
       timers.startSingleTimer(Timer.RECHECK, UNREACHABLE_TIMEOUT);
     }
@@ -299,11 +300,14 @@ public final class SpeakerWatch {
     SHUT_DOWN;
 
     static Presence of(
-        SpeakerReport report, MemberStatus status, Set<Lane> unreachable, Set<Lane> timedOut) {
-      if (timedOut.contains(report.lane()) && !report.leaving()) {
+        SpeakerReport report,
+        MemberStatus status,
+        Set<MemberId> unreachable,
+        Set<MemberId> timedOut) {
+      if (timedOut.contains(report.memberId()) && !report.leaving()) {
         return TIMED_OUT;
       } else if (STAYING.contains(status)) {
-        return unreachable.contains(report.lane()) ? BRIEFLY_UNREACHABLE : REACHABLE;
+        return unreachable.contains(report.memberId()) ? BRIEFLY_UNREACHABLE : REACHABLE;
       } else if (!report.leaving()) {
         return DEPARTED;
       }
@@ -311,10 +315,10 @@ public final class SpeakerWatch {
     }
   }
 
-  private Live live() {
-    Map<Lane, MemberStatus> members = members();
-    Set<Lane> unreachable = unreachable();
-    Set<Lane> timedOut = timedOut(unreachable);
+  private Speakers live() {
+    Map<MemberId, MemberStatus> members = members();
+    Set<MemberId> unreachable = unreachable();
+    Set<MemberId> timedOut = timedOut(unreachable);
     Map<String, SpeakerReport> live = new TreeMap<>();
     Map<String, SpeakerReport> missing = new TreeMap<>();
     Set<String> departed = new TreeSet<>();
@@ -322,7 +326,7 @@ public final class SpeakerWatch {
     reports.forEach(
         (node, report) -> {
           links.put(node, report.links());
-          MemberStatus status = members.getOrDefault(report.lane(), MemberStatus.removed());
+          MemberStatus status = members.getOrDefault(report.memberId(), MemberStatus.removed());
           switch (Presence.of(report, status, unreachable, timedOut)) {
             case REACHABLE -> live.put(node, report);
             case BRIEFLY_UNREACHABLE -> live.put(node, report.thatIsUnreachable());
@@ -334,15 +338,15 @@ public final class SpeakerWatch {
             case SHUT_DOWN -> {}
           }
         });
-    return new Live(live, missing, departed, links, haveAllReported(members, unreachable));
+    return new Speakers(live, missing, departed, links, haveAllReported(members, unreachable));
   }
 
-  private boolean haveAllReported(Map<Lane, MemberStatus> members, Set<Lane> unreachable) {
-    Set<Lane> reported =
-        reports.values().stream().map(SpeakerReport::lane).collect(Collectors.toSet());
+  private boolean haveAllReported(Map<MemberId, MemberStatus> members, Set<MemberId> unreachable) {
+    Set<MemberId> reported =
+        reports.values().stream().map(SpeakerReport::memberId).collect(Collectors.toSet());
     return members.entrySet().stream()
         .filter(member -> STAYING.contains(member.getValue()))
         .map(Map.Entry::getKey)
-        .allMatch(lane -> reported.contains(lane) || unreachable.contains(lane));
+        .allMatch(memberId -> reported.contains(memberId) || unreachable.contains(memberId));
   }
 }

@@ -30,7 +30,8 @@ public final class AddressHolders {
   public AddressHolders(Map<String, Node> nodes, Collection<SpeakerReport> speakers) {
     Map<String, IpAddress> hosts = new HashMap<>();
     for (SpeakerReport report : speakers) {
-      IpAddress.tryParse(report.lane().host()).ifPresent(host -> hosts.put(report.node(), host));
+      IpAddress.tryParse(report.memberId().host())
+          .ifPresent(host -> hosts.put(report.node(), host));
       if (!report.unreachable()) {
         report.links().stream()
             .filter(link -> link.carrier())

@@ -38,23 +38,25 @@ final class CordonHandOver {
    * verified that they can forward packets to the owner. The list is empty if the address must
    * stay, for example because the owner is not cordoned or a Service has flows that would break.
    */
-  List<Contender> targets(Verdict verdict, String owner) {
+  List<EligibleNode> targets(EvaluatedAddress evaluated, String owner) {
     return Optional.ofNullable(nodes.get(owner)).flatMap(Node::cordon).stream()
-        .filter(cordon -> cordon.addresses().contains(verdict.address()))
-        .filter(cordon -> reachable.containsKey(owner) && hasOnlyMovableTraffic(verdict))
+        .filter(cordon -> cordon.addresses().contains(evaluated.address()))
+        .filter(cordon -> reachable.containsKey(owner) && hasOnlyMovableTraffic(evaluated))
         .flatMap(
             cordon ->
-                verdict.contenders().best().stream()
+                evaluated.eligibleNodes().best().stream()
                     .filter(target -> !cordon.overlapping().contains(target.node())))
-        .filter(target -> !target.failsCheck() && passesPackets(target, verdict.address(), owner))
+        .filter(target -> !target.failsCheck() && passesPackets(target, evaluated.address(), owner))
         .toList();
   }
 
-  private static boolean hasOnlyMovableTraffic(Verdict verdict) {
-    return verdict.demands().stream().map(Demand::service).allMatch(Service::keepsFlowsInAMove);
+  private static boolean hasOnlyMovableTraffic(EvaluatedAddress evaluated) {
+    return evaluated.users().stream()
+        .map(AddressUser::service)
+        .allMatch(Service::keepsFlowsInAMove);
   }
 
-  private boolean passesPackets(Contender target, IpAddress address, String owner) {
+  private boolean passesPackets(EligibleNode target, IpAddress address, String owner) {
     SpeakerReport report = reachable.get(target.node());
     return report != null
         && RingReport.allReach(report.rings(), target.links(), address.family(), owner);
@@ -64,13 +66,13 @@ final class CordonHandOver {
    * Returns a {@code NodeCordoned} event for each Service at an address that has moved away from a
    * cordoned node.
    */
-  static Stream<Event> events(Placed placed, String allocatorNode) {
+  static Stream<Event> events(PlacedAddress placed, String allocatorNode) {
     String message = "IP \"%s\" has moved: %s".formatted(placed.address(), placed.reason());
-    return placed.verdict().demands().stream()
+    return placed.evaluated().users().stream()
         .map(
-            demand ->
+            user ->
                 new Event(
-                    demand.service().ref(),
+                    user.service().ref(),
                     Event.Type.NORMAL,
                     "NodeCordoned",
                     message,

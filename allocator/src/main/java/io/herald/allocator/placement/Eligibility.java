@@ -79,45 +79,46 @@ final class Eligibility {
     return speakers;
   }
 
-  Verdict evaluate(IpAddress address, SortedSet<ServiceKey> services) {
-    List<Demand> demands = demands(address, services);
-    List<Demand> announced = demands.stream().filter(Demand::isAnnounced).toList();
-    String obstacles =
-        demands.stream()
-            .flatMap(demand -> demand.obstacle().stream())
+  EvaluatedAddress evaluate(IpAddress address, SortedSet<ServiceKey> services) {
+    List<AddressUser> users = users(address, services);
+    List<AddressUser> announced = users.stream().filter(AddressUser::isAnnounced).toList();
+    String problems =
+        users.stream()
+            .flatMap(user -> user.whyUnannounced().stream())
             .map(Unannounced::message)
             .distinct()
             .collect(Collectors.joining("; "));
     if (announced.isEmpty()) {
-      return new Verdict(
-          address, demands, Contenders.NONE, new Unannounced(cause(demands), obstacles), List.of());
+      return new EvaluatedAddress(
+          address, users, RankedNodes.NONE, new Unannounced(cause(users), problems), List.of());
     }
-    List<Requirements> requirements = announced.stream().map(Demand::requirements).toList();
-    Contenders contenders = liveNodes.contenders(address, requirements);
-    if (contenders.isEmpty()) {
-      return noEligibleNode(address, demands, liveNodes.refusals(address, requirements));
+    List<Requirements> requirements = announced.stream().map(AddressUser::requirements).toList();
+    RankedNodes eligibleNodes = liveNodes.eligibleNodes(address, requirements);
+    if (eligibleNodes.isEmpty()) {
+      return noEligibleNode(address, users, liveNodes.refusals(address, requirements));
     }
-    int served = contenders.best().get(0).servableServices();
+    int served = eligibleNodes.best().get(0).servableServices();
     String remark =
         served < announced.size()
             ? "no node can serve all of " + services + "; " + served + " at most"
-            : obstacles;
+            : problems;
     List<Event> warnings =
-        contenders.best().get(0).availability().isExcluded()
+        eligibleNodes.best().get(0).availability().isExcluded()
             ? excludedWarnings(address, announced)
             : List.of();
-    return new Verdict(
-        address, demands, contenders, new Unannounced(Cause.NO_ELIGIBLE_NODE, remark), warnings);
+    return new EvaluatedAddress(
+        address, users, eligibleNodes, new Unannounced(Cause.NO_ELIGIBLE_NODE, remark), warnings);
   }
 
   /**
    * Returns the nodes that may announce the address with ARP or NDP, ranked together with the nodes
-   * in {@code routing}, which advertise it over BGP. A node that does both appears twice.
+   * in {@code bgpNode}, which advertise it over BGP. A node that does both appears twice.
    */
-  Contenders contenders(IpAddress address, SortedSet<ServiceKey> services, Set<String> routing) {
-    List<Contender> all = new ArrayList<>(evaluate(address, services).contenders().all());
-    routing.forEach(node -> liveNodes.routing(node, address).ifPresent(all::add));
-    return new Contenders(all);
+  RankedNodes eligibleNodes(
+      IpAddress address, SortedSet<ServiceKey> services, Set<String> routing) {
+    List<EligibleNode> all = new ArrayList<>(evaluate(address, services).eligibleNodes().all());
+    routing.forEach(node -> liveNodes.bgpNode(node, address).ifPresent(all::add));
+    return new RankedNodes(all);
   }
 
   /**
@@ -125,12 +126,15 @@ final class Eligibility {
    * announces it: the owner fails a health check, or it is outside the address's subnet and all
    * nodes inside have lost their speakers. Returns empty if neither is the case.
    */
-  Optional<Unannounced> unserved(Verdict verdict, String owner) {
+  Optional<Unannounced> whyUnserved(EvaluatedAddress evaluated, String owner) {
     List<Requirements> requirements =
-        verdict.demands().stream().filter(Demand::isAnnounced).map(Demand::requirements).toList();
+        evaluated.users().stream()
+            .filter(AddressUser::isAnnounced)
+            .map(AddressUser::requirements)
+            .toList();
     return health
-        .lastResort(owner, verdict.address().family())
-        .or(() -> lostSubnets.objection(owner, verdict.address(), requirements));
+        .lastResort(owner, evaluated.address().family())
+        .or(() -> lostSubnets.whyUnserved(owner, evaluated.address(), requirements));
   }
 
   private static Cause cause(Collection<Refusal> refusals) {
@@ -147,9 +151,9 @@ final class Eligibility {
    * NoEndpoints} is chosen last, because it often ends by itself, whereas the other causes need a
    * change of the configuration.
    */
-  private static Cause cause(List<Demand> demands) {
-    return demands.stream()
-        .flatMap(demand -> demand.obstacle().stream())
+  private static Cause cause(List<AddressUser> users) {
+    return users.stream()
+        .flatMap(user -> user.whyUnannounced().stream())
         .map(Unannounced::cause)
         .min(Comparator.comparing(cause -> cause == Cause.NO_ENDPOINTS))
         .orElse(Cause.NO_ELIGIBLE_NODE);
@@ -161,23 +165,23 @@ final class Eligibility {
    */
   SortedMap<String, Refusal> refusals(IpAddress address, SortedSet<ServiceKey> services) {
     List<Requirements> requirements =
-        demands(address, services).stream()
-            .filter(Demand::isAnnounced)
-            .map(Demand::requirements)
+        users(address, services).stream()
+            .filter(AddressUser::isAnnounced)
+            .map(AddressUser::requirements)
             .toList();
     return liveNodes.refusals(address, requirements);
   }
 
-  private List<Demand> demands(IpAddress address, SortedSet<ServiceKey> services) {
+  private List<AddressUser> users(IpAddress address, SortedSet<ServiceKey> services) {
     Optional<AddressPool> pool = pools.covering(address);
     return services.stream()
         .map(snapshot.services()::get)
         .filter(Objects::nonNull)
-        .map(service -> demand(service, pool))
+        .map(service -> user(service, pool))
         .toList();
   }
 
-  private Demand demand(Service service, Optional<AddressPool> pool) {
+  private AddressUser user(Service service, Optional<AddressPool> pool) {
     Endpoints endpoints = snapshot.endpointsOf(service.key());
     List<SelectedNodes> matching =
         pool.map(this::covering).orElse(List.of()).stream()
@@ -194,8 +198,8 @@ final class Eligibility {
         local
             ? endpoints.servingNodes().stream().filter(node -> !liveNodes.contains(node)).toList()
             : List.of();
-    return new Demand(
-        service, requirements, obstacle(service, pool, endpoints, matching), withoutSpeaker);
+    return new AddressUser(
+        service, requirements, whyUnannounced(service, pool, endpoints, matching), withoutSpeaker);
   }
 
   /**
@@ -203,7 +207,7 @@ final class Eligibility {
    * it has no serving endpoint, no L2Advertisement applies to it, or it combines address sharing
    * with {@code serviceSelectors}. Returns empty if there is no such reason.
    */
-  private Optional<Unannounced> obstacle(
+  private Optional<Unannounced> whyUnannounced(
       Service service,
       Optional<AddressPool> pool,
       Endpoints endpoints,
@@ -272,12 +276,12 @@ final class Eligibility {
         || service.isSelectedBy(advertisement.serviceSelectors());
   }
 
-  private Verdict noEligibleNode(
-      IpAddress address, List<Demand> demands, SortedMap<String, Refusal> refusals) {
+  private EvaluatedAddress noEligibleNode(
+      IpAddress address, List<AddressUser> users, SortedMap<String, Refusal> refusals) {
     SortedMap<String, Refusal> reasons = new TreeMap<>(refusals);
-    demands.stream()
-        .filter(Demand::isAnnounced)
-        .flatMap(demand -> demand.withoutSpeaker().stream())
+    users.stream()
+        .filter(AddressUser::isAnnounced)
+        .flatMap(user -> user.withoutSpeaker().stream())
         .forEach(node -> reasons.put(node, Refusal.NO_SPEAKER));
     List<String> withoutInterface =
         refusals.keySet().stream()
@@ -285,17 +289,17 @@ final class Eligibility {
             .toList();
     Cause cause = cause(refusals.values());
     if (refusals.isEmpty()) {
-      return new Verdict(
+      return new EvaluatedAddress(
           address,
-          demands,
-          Contenders.NONE,
+          users,
+          RankedNodes.NONE,
           new Unannounced(cause, "no speaker is alive", Refusal.ASK_DOCTOR),
           List.of());
     }
     List<L2Advertisement> covering =
-        demands.stream()
-            .filter(Demand::isAnnounced)
-            .flatMap(demand -> demand.advertisements().stream())
+        users.stream()
+            .filter(AddressUser::isAnnounced)
+            .flatMap(user -> user.advertisements().stream())
             .toList();
     String message = Unannounced.listed(reasons);
     String fix = Refusal.fixes(reasons.values(), covering);
@@ -303,10 +307,10 @@ final class Eligibility {
     if (!withoutInterface.isEmpty()) {
       String interfaces = compareInterfaces(address, covering, Set.copyOf(withoutInterface));
       message += "; " + interfaces;
-      warnings = interfaceWarnings(address, demands, withoutInterface, interfaces + "; " + fix);
+      warnings = interfaceWarnings(address, users, withoutInterface, interfaces + "; " + fix);
     }
-    return new Verdict(
-        address, demands, Contenders.NONE, new Unannounced(cause, message, fix), warnings);
+    return new EvaluatedAddress(
+        address, users, RankedNodes.NONE, new Unannounced(cause, message, fix), warnings);
   }
 
   /**
@@ -344,7 +348,7 @@ final class Eligibility {
    * users' alerts match on it.
    */
   private List<Event> interfaceWarnings(
-      IpAddress address, List<Demand> demands, List<String> nodes, String advice) {
+      IpAddress address, List<AddressUser> users, List<String> nodes, String advice) {
     String node =
         input
             .previous()
@@ -357,28 +361,23 @@ final class Eligibility {
         ("the interfaces specified by LB IP \"%s\" doesn't exist in assigned node \"%s\" with"
                 + " protocol \"layer2\"; %s")
             .formatted(address, node, advice);
-    return demands.stream()
-        .filter(Demand::isAnnounced)
-        .map(demand -> warning(demand, "announceFailed", message))
+    return users.stream()
+        .filter(AddressUser::isAnnounced)
+        .map(user -> warning(user, "announceFailed", message))
         .toList();
   }
 
-  private List<Event> excludedWarnings(IpAddress address, List<Demand> announced) {
+  private List<Event> excludedWarnings(IpAddress address, List<AddressUser> announced) {
     String message =
         ("every node that could announce \"%s\" has the label %s; announcing anyway: remove the"
                 + " label from a node, or set herald.services.honour-exclude-label-strictly to have"
                 + " nobody announce")
             .formatted(address, Node.EXCLUDE_LABEL);
-    return announced.stream().map(demand -> warning(demand, "excludedNodesOnly", message)).toList();
+    return announced.stream().map(user -> warning(user, "excludedNodesOnly", message)).toList();
   }
 
-  private Event warning(Demand demand, String reason, String message) {
+  private Event warning(AddressUser user, String reason, String message) {
     return new Event(
-        demand.service().ref(),
-        Event.Type.WARNING,
-        reason,
-        message,
-        Event.SPEAKER,
-        settings.node());
+        user.service().ref(), Event.Type.WARNING, reason, message, Event.SPEAKER, settings.node());
   }
 }

@@ -7,7 +7,7 @@ import io.herald.model.net.Link;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
-import io.herald.model.report.Fitness;
+import io.herald.model.report.IpConnectivity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -48,7 +48,7 @@ final class LiveNodes {
   private final AddressHolders holders;
   private final Plan previous;
   private final Set<Cidr> subnets;
-  private final Map<CacheKey, Contenders> cache = new HashMap<>();
+  private final Map<CacheKey, RankedNodes> cache = new HashMap<>();
 
   LiveNodes(
       SortedMap<String, Speaker> speakers,
@@ -81,21 +81,21 @@ final class LiveNodes {
    * Returns the ranked nodes that may announce {@code address}. {@code requirements} has one entry
    * for each Service at the address.
    */
-  Contenders contenders(IpAddress address, List<Requirements> requirements) {
+  RankedNodes eligibleNodes(IpAddress address, List<Requirements> requirements) {
     List<Cidr> around = subnets.stream().filter(subnet -> subnet.contains(address)).toList();
     return cache.computeIfAbsent(
         new CacheKey(
             requirements, address.family(), around, holders.of(address), frozenFor(address)),
-        unused -> new Contenders(elect(address, requirements, (node, refusal) -> {})));
+        unused -> new RankedNodes(findEligible(address, requirements, (node, refusal) -> {})));
   }
 
   /**
    * Returns the properties by which a node is ranked if it advertises the address over BGP, so that
    * no L2Advertisement restricts it. Returns empty if the node has no live speaker.
    */
-  Optional<Contender> routing(String node, IpAddress address) {
+  Optional<EligibleNode> bgpNode(String node, IpAddress address) {
     return Optional.ofNullable(speakers.get(node))
-        .map(speaker -> contender(speaker, address, List.of(), LinkSelection.ALL));
+        .map(speaker -> eligibleNode(speaker, address, List.of(), LinkSelection.ALL));
   }
 
   /**
@@ -116,20 +116,20 @@ final class LiveNodes {
    */
   SortedMap<String, Refusal> refusals(IpAddress address, List<Requirements> requirements) {
     SortedMap<String, Refusal> refusals = new TreeMap<>();
-    elect(address, requirements, refusals::put);
+    findEligible(address, requirements, refusals::put);
     return refusals;
   }
 
-  private List<Contender> elect(
+  private List<EligibleNode> findEligible(
       IpAddress address, List<Requirements> requirements, BiConsumer<String, Refusal> refused) {
     Map<String, LinkSelection> allowed = new HashMap<>();
     for (String node : speakers.keySet()) {
-      if (requirements.stream().anyMatch(each -> each.covers(node))) {
+      if (requirements.stream().anyMatch(required -> required.covers(node))) {
         allowed.put(node, allowedLinks(node, requirements));
       }
     }
     boolean mustBeOnLink = isOnLinkAnywhere(address, allowed);
-    List<Contender> contenders = new ArrayList<>();
+    List<EligibleNode> eligibleNodes = new ArrayList<>();
     for (Speaker speaker : speakers.values()) {
       LinkSelection links = allowed.get(speaker.node());
       Optional<Refusal> refusal =
@@ -139,62 +139,64 @@ final class LiveNodes {
       if (refusal.isPresent()) {
         refused.accept(speaker.node(), refusal.get());
       } else if (links != null) {
-        contenders.add(contender(speaker, address, requirements, links));
+        eligibleNodes.add(eligibleNode(speaker, address, requirements, links));
       }
     }
-    return servingMost(compareFitness(withoutFailingNodes(contenders, refused), address), refused);
+    return servingMost(
+        compareConnectivity(withoutFailingNodes(eligibleNodes, refused), address), refused);
   }
 
   /**
    * Removes the nodes that fail a health check and passes them to {@code refused}. If every node
    * fails a check, all are kept as a last resort.
    */
-  private static List<Contender> withoutFailingNodes(
-      List<Contender> contenders, BiConsumer<String, Refusal> refused) {
-    if (contenders.stream().allMatch(Contender::failsCheck)) {
-      return contenders;
+  private static List<EligibleNode> withoutFailingNodes(
+      List<EligibleNode> eligibleNodes, BiConsumer<String, Refusal> refused) {
+    if (eligibleNodes.stream().allMatch(EligibleNode::failsCheck)) {
+      return eligibleNodes;
     }
-    contenders.stream()
-        .filter(Contender::failsCheck)
-        .forEach(contender -> refused.accept(contender.node(), Refusal.FAILS_CHECK));
-    return contenders.stream().filter(contender -> !contender.failsCheck()).toList();
+    eligibleNodes.stream()
+        .filter(EligibleNode::failsCheck)
+        .forEach(eligible -> refused.accept(eligible.node(), Refusal.FAILS_CHECK));
+    return eligibleNodes.stream().filter(eligible -> !eligible.failsCheck()).toList();
   }
 
   /**
    * Returns the nodes with {@code hasBetterAlternative} set on each one that lacks something, such
-   * as a default route, that a node with a reachable speaker has; see {@link Fitness}. Nodes with
-   * unreachable speakers set no standard, because their reports may be outdated.
+   * as a default route, that a node with a reachable speaker has; see {@link IpConnectivity}. Nodes
+   * with unreachable speakers set no standard, because their reports may be outdated.
    */
-  private List<Contender> compareFitness(List<Contender> contenders, IpAddress address) {
-    Map<String, Fitness> fitness = new HashMap<>();
-    for (Contender contender : contenders) {
-      List<Link> links = speakers.get(contender.node()).links();
-      fitness.put(contender.node(), Fitness.of(links, contender.links(), address));
+  private List<EligibleNode> compareConnectivity(
+      List<EligibleNode> eligibleNodes, IpAddress address) {
+    Map<String, IpConnectivity> connectivity = new HashMap<>();
+    for (EligibleNode eligible : eligibleNodes) {
+      List<Link> links = speakers.get(eligible.node()).links();
+      connectivity.put(eligible.node(), IpConnectivity.of(links, eligible.links(), address));
     }
-    List<Fitness> reached =
-        fitness.entrySet().stream()
+    List<IpConnectivity> reached =
+        connectivity.entrySet().stream()
             .filter(entry -> speakers.get(entry.getKey()).reachable())
             .map(Map.Entry::getValue)
             .distinct()
             .toList();
-    return contenders.stream()
+    return eligibleNodes.stream()
         .map(
-            contender ->
-                contender.withBetterAlternative(
+            eligible ->
+                eligible.withBetterAlternative(
                     reached.stream()
-                        .anyMatch(other -> other.isBetterThan(fitness.get(contender.node())))))
+                        .anyMatch(other -> other.isBetterThan(connectivity.get(eligible.node())))))
         .toList();
   }
 
-  private Contender contender(
+  private EligibleNode eligibleNode(
       Speaker speaker, IpAddress address, List<Requirements> requirements, LinkSelection allowed) {
     int score =
         requirements.stream()
-            .flatMap(each -> each.advertisements().stream())
+            .flatMap(required -> required.advertisements().stream())
             .distinct()
             .mapToInt(nodes -> nodes.score(speaker.node()))
             .sum();
-    return new Contender(
+    return new EligibleNode(
         speaker.node(),
         LinkChoice.select(
             usable(speaker, address, allowed),
@@ -208,13 +210,19 @@ final class LiveNodes {
         speaker.cordoned(),
         frozenFor(address).contains(speaker.node()),
         served(speaker, requirements),
-        (int) requirements.stream().filter(each -> each.areEndingOn(speaker.node())).count(),
-        (int) requirements.stream().filter(each -> each.lackAPodOn(speaker.node())).count(),
+        (int)
+            requirements.stream()
+                .filter(required -> required.requiredPodsAreTerminatingOn(speaker.node()))
+                .count(),
+        (int)
+            requirements.stream()
+                .filter(required -> required.preferredPodIsMissingOn(speaker.node()))
+                .count(),
         score);
   }
 
   private static int served(Speaker speaker, List<Requirements> requirements) {
-    return (int) requirements.stream().filter(each -> each.isMetBy(speaker.node())).count();
+    return (int) requirements.stream().filter(required -> required.isMetBy(speaker.node())).count();
   }
 
   private static List<Link> usable(Speaker speaker, IpAddress address, LinkSelection allowed) {
@@ -279,8 +287,8 @@ final class LiveNodes {
    */
   private static LinkSelection allowedLinks(String node, List<Requirements> requirements) {
     TreeSet<String> names = new TreeSet<>();
-    for (Requirements each : requirements) {
-      for (SelectedNodes nodes : each.advertisements()) {
+    for (Requirements required : requirements) {
+      for (SelectedNodes nodes : required.advertisements()) {
         if (nodes.includes(node)) {
           if (nodes.advertisement().interfaces().isEmpty()) {
             return LinkSelection.ALL;
@@ -298,28 +306,28 @@ final class LiveNodes {
    * available and as Ready as the best-ranked node, so that a node that is shutting down, for
    * example, rules out no other.
    */
-  private static List<Contender> servingMost(
-      List<Contender> contenders, BiConsumer<String, Refusal> refused) {
+  private static List<EligibleNode> servingMost(
+      List<EligibleNode> eligibleNodes, BiConsumer<String, Refusal> refused) {
     int most =
-        contenders.stream()
-            .min(Contenders.RANK.thenComparing(contender -> -contender.servableServices()))
+        eligibleNodes.stream()
+            .min(RankedNodes.RANK.thenComparing(eligible -> -eligible.servableServices()))
             .stream()
             .flatMap(
                 best ->
-                    contenders.stream()
+                    eligibleNodes.stream()
                         .filter(
                             other ->
                                 other.availability() == best.availability()
                                     && other.notReady() == best.notReady()))
-            .mapToInt(Contender::servableServices)
+            .mapToInt(EligibleNode::servableServices)
             .max()
             .orElse(0);
-    List<Contender> serving = new ArrayList<>();
-    for (Contender contender : contenders) {
-      if (contender.servableServices() >= most) {
-        serving.add(contender);
+    List<EligibleNode> serving = new ArrayList<>();
+    for (EligibleNode eligible : eligibleNodes) {
+      if (eligible.servableServices() >= most) {
+        serving.add(eligible);
       } else {
-        refused.accept(contender.node(), Refusal.SERVES_FEWER);
+        refused.accept(eligible.node(), Refusal.SERVES_FEWER);
       }
     }
     return serving;

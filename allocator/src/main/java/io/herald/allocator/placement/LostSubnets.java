@@ -42,7 +42,7 @@ final class LostSubnets {
    * that node is outside the address's subnet while a node without a live speaker is inside.
    * Returns empty otherwise.
    */
-  Optional<Unannounced> objection(
+  Optional<Unannounced> whyUnserved(
       String announcer, IpAddress address, List<Requirements> requirements) {
     Node own = nodes.get(announcer);
     if (lost.isEmpty() || own == null || isOnLink(own, address, requirements)) {
@@ -68,7 +68,7 @@ final class LostSubnets {
         .anyMatch(
             link ->
                 requirements.stream()
-                    .flatMap(each -> each.advertisements().stream())
+                    .flatMap(required -> required.advertisements().stream())
                     .anyMatch(selected -> allows(selected.advertisement(), node, link)));
   }
 

@@ -59,7 +59,7 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
     if (affectedAssignments.isEmpty() && retiring.isEmpty()) {
       return new OwnersWithoutSpeaker(withUnreachableOwners, placed.plan());
     }
-    PlacementResult withThem =
+    PlacementResult withDownSpeakers =
         Placement.place(with(speakersDown, input), settings, placed.plan().version());
     Map<IpAddress, Assignment> plan = new TreeMap<>(withUnreachableOwners.plan().assignments());
     Map<IpAddress, Assignment> observedPlan = new TreeMap<>(placed.plan().assignments());
@@ -69,26 +69,31 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
         new HashMap<>(withUnreachableOwners.unannouncedServices());
     for (Assignment planned : affectedAssignments) {
       IpAddress address = planned.address();
-      Assignment withoutThem = placed.plan().assignment(address).orElseThrow();
+      Assignment withoutDownSpeakers = placed.plan().assignment(address).orElseThrow();
       // Move a spread address to a node with a running speaker. The move breaks no connection, and
       // the owner needs a speaker to keep its nftables rules for spreading up to date.
-      boolean moves = withoutThem.owner().isPresent() && isSpread(planned, input);
+      boolean moves = withoutDownSpeakers.owner().isPresent() && isSpread(planned, input);
       if (moves) {
-        plan.put(address, withoutThem);
+        plan.put(address, withoutDownSpeakers);
         explanations.put(address, placed.explanations().get(address));
-      } else if (withThem.plan().assignment(address).orElseThrow().isOwnedBy(owner(planned))) {
+      } else if (withDownSpeakers
+          .plan()
+          .assignment(address)
+          .orElseThrow()
+          .isOwnedBy(owner(planned))) {
         observedPlan.put(address, planned);
-        addresses.compute(address, (key, before) -> withThem.unannounced().get(key));
+        addresses.compute(address, (key, before) -> withDownSpeakers.unannounced().get(key));
         for (ServiceKey service : planned.services()) {
-          services.compute(service, (key, before) -> withThem.unannouncedServices().get(key));
+          services.compute(
+              service, (key, before) -> withDownSpeakers.unannouncedServices().get(key));
         }
-      } else if (withoutThem.owner().isPresent()) {
-        plan.put(address, withoutThem);
-        explanations.put(address, withThem.explanations().get(address));
+      } else if (withoutDownSpeakers.owner().isPresent()) {
+        plan.put(address, withoutDownSpeakers);
+        explanations.put(address, withDownSpeakers.explanations().get(address));
       }
     }
     for (Assignment old : retiring) {
-      withThem
+      withDownSpeakers
           .plan()
           .assignment(old.address())
           .filter(next -> owner(next).equals(owner(old)) && successor(next).equals(successor(old)))
@@ -97,13 +102,13 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
     }
     return new OwnersWithoutSpeaker(
         new PlacementResult(
-            like(placed.plan(), plan).sharing(input.previous()),
+            withAssignments(placed.plan(), plan).sharing(input.previous()),
             explanations,
             addresses,
             services,
             withUnreachableOwners.nodesWithLocalPods(),
             withUnreachableOwners.events()),
-        like(placed.plan(), observedPlan));
+        withAssignments(placed.plan(), observedPlan));
   }
 
   private static boolean isSpread(Assignment planned, PlacementInput input) {
@@ -120,7 +125,7 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
     return planned.successor().map(Candidate::node).orElse("");
   }
 
-  private static Plan like(Plan plan, Map<IpAddress, Assignment> assignments) {
+  private static Plan withAssignments(Plan plan, Map<IpAddress, Assignment> assignments) {
     return Plan.of(plan.version(), List.copyOf(assignments.values()), plan.pools());
   }
 

@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
  */
 final class Ownership {
 
-  private record Choice(Contender owner, String reason) {}
+  private record Choice(EligibleNode owner, String reason) {}
 
   private final Plan previous;
   private final Set<IpAddress> inUse;
@@ -50,10 +50,10 @@ final class Ownership {
   private final Map<IpAddress, String> unserved;
   private final NodeHealth health;
   private final PodLocality podLocality;
-  private final Tally owned = new Tally();
-  private final Siblings siblings;
+  private final AddressCounts owned = new AddressCounts();
+  private final SiblingAddresses siblings;
   private final CordonHandOver handOver;
-  private final List<Placed> handedOver = new ArrayList<>();
+  private final List<PlacedAddress> handedOver = new ArrayList<>();
 
   Ownership(PlacementInput input) {
     previous = input.previous();
@@ -68,7 +68,7 @@ final class Ownership {
             .collect(Collectors.toSet());
     podLocality = new PodLocality(input.stablePodNodes(), unreachable);
     handOver = new CordonHandOver(input);
-    siblings = new Siblings(input.addressesByService());
+    siblings = new SiblingAddresses(input.addressesByService());
     for (Claim claim : input.claims()) {
       this.claims.computeIfAbsent(claim.address(), unused -> new ArrayList<>()).add(claim);
     }
@@ -79,40 +79,43 @@ final class Ownership {
    * depend on the load are handled first, so that the counts are complete when the remaining
    * addresses go to the nodes that own the fewest.
    */
-  List<Placed> place(List<Verdict> verdicts) {
+  List<PlacedAddress> place(List<EvaluatedAddress> addresses) {
     Map<IpAddress, Choice> choices = new HashMap<>();
-    Map<IpAddress, List<Contender>> cordonTargets = new HashMap<>();
-    for (Verdict verdict : verdicts) {
-      Optional<Choice> incumbent = incumbent(verdict);
-      List<Contender> targets =
-          incumbent.map(choice -> cordonTargets(verdict, choice.owner().node())).orElse(List.of());
+    Map<IpAddress, List<EligibleNode>> cordonTargets = new HashMap<>();
+    for (EvaluatedAddress evaluated : addresses) {
+      Optional<Choice> incumbent = chooseRegardlessOfLoad(evaluated);
+      List<EligibleNode> targets =
+          incumbent
+              .map(choice -> cordonTargets(evaluated, choice.owner().node()))
+              .orElse(List.of());
       if (targets.isEmpty()) {
-        incumbent.ifPresent(choice -> choose(choices, verdict, choice));
+        incumbent.ifPresent(choice -> choose(choices, evaluated, choice));
       } else {
-        cordonTargets.put(verdict.address(), targets);
+        cordonTargets.put(evaluated.address(), targets);
       }
     }
-    for (Verdict verdict : verdicts) {
-      List<Contender> targets = cordonTargets.get(verdict.address());
+    for (EvaluatedAddress evaluated : addresses) {
+      List<EligibleNode> targets = cordonTargets.get(evaluated.address());
       if (targets != null) {
-        Choice choice = afterCordon(verdict, targets);
-        choose(choices, verdict, choice);
-        handedOver.add(placed(verdict, Optional.of(choice)));
-      } else if (!choices.containsKey(verdict.address()) && !verdict.contenders().isEmpty()) {
-        choose(choices, verdict, leastLoaded(verdict));
+        Choice choice = afterCordon(evaluated, targets);
+        choose(choices, evaluated, choice);
+        handedOver.add(placed(evaluated, Optional.of(choice)));
+      } else if (!choices.containsKey(evaluated.address())
+          && !evaluated.eligibleNodes().isEmpty()) {
+        choose(choices, evaluated, leastLoaded(evaluated));
       }
     }
-    return verdicts.stream()
-        .map(verdict -> placed(verdict, Optional.ofNullable(choices.get(verdict.address()))))
+    return addresses.stream()
+        .map(evaluated -> placed(evaluated, Optional.ofNullable(choices.get(evaluated.address()))))
         .toList();
   }
 
   /** Returns the addresses that {@link #place} has moved because their owner is cordoned. */
-  List<Placed> handedOver() {
+  List<PlacedAddress> handedOver() {
     return handedOver;
   }
 
-  Tally addressCounts() {
+  AddressCounts addressCounts() {
     return owned;
   }
 
@@ -120,10 +123,10 @@ final class Ownership {
     return podLocality.nodesWithLocalPods();
   }
 
-  private void choose(Map<IpAddress, Choice> choices, Verdict verdict, Choice choice) {
-    choices.put(verdict.address(), choice);
+  private void choose(Map<IpAddress, Choice> choices, EvaluatedAddress evaluated, Choice choice) {
+    choices.put(evaluated.address(), choice);
     owned.add(choice.owner().node(), 1);
-    siblings.placed(verdict.address(), choice.owner().node());
+    siblings.recordOwner(evaluated.address(), choice.owner().node());
   }
 
   /**
@@ -131,24 +134,25 @@ final class Ownership {
    * preferred node, the forwarding check, and the previous plan, in this order. Returns empty if
    * none of them yields a node.
    */
-  private Optional<Choice> incumbent(Verdict verdict) {
-    Optional<Assignment> before = previous.assignment(verdict.address());
-    for (Claim claim : claimsAbove(verdict.address(), before)) {
-      Optional<Contender> claimant =
-          verdict
-              .contenders()
+  private Optional<Choice> chooseRegardlessOfLoad(EvaluatedAddress evaluated) {
+    Optional<Assignment> before = previous.assignment(evaluated.address());
+    for (Claim claim : claimsAbove(evaluated.address(), before)) {
+      Optional<EligibleNode> claimant =
+          evaluated
+              .eligibleNodes()
               .best(claim.node())
-              .or(() -> podLocality.keptForNow(verdict, claim.node()));
+              .or(() -> podLocality.keptUntilPodsAreStable(evaluated, claim.node()));
       if (claimant.isPresent()) {
-        return claimant.map(node -> new Choice(node, claimed(node.node(), before, verdict)));
+        return claimant.map(node -> new Choice(node, explainClaim(node.node(), before, evaluated)));
       }
     }
-    Optional<Choice> preferred = preferred(verdict, before).or(() -> serving(verdict, before));
+    Optional<Choice> preferred =
+        preferred(evaluated, before).or(() -> afterFailedForwarding(evaluated, before));
     if (preferred.isPresent()) {
       return preferred;
     }
     Optional<String> owner = before.flatMap(Assignment::owner).map(Candidate::node);
-    Optional<Contender> retiring = owner.flatMap(verdict::retiring);
+    Optional<EligibleNode> retiring = owner.flatMap(evaluated::retiring);
     if (retiring.isPresent()) {
       return retiring.map(
           node ->
@@ -156,22 +160,25 @@ final class Ownership {
                   node,
                   "stays on " + node.node() + ", which is retiring, for its existing clients"));
     }
-    Optional<Contender> keptForNow = owner.flatMap(node -> podLocality.keptForNow(verdict, node));
-    if (keptForNow.isPresent()) {
-      return keptForNow.map(
+    Optional<EligibleNode> waitingForPods =
+        owner.flatMap(node -> podLocality.keptUntilPodsAreStable(evaluated, node));
+    if (waitingForPods.isPresent()) {
+      return waitingForPods.map(
           node -> new Choice(node, "stays on " + node.node() + " while pods come and go"));
     }
     for (Candidate candidate : before.map(Assignment::candidates).orElse(List.of())) {
       String node = candidate.node();
       boolean keepsOwner = before.orElseThrow().isOwnedBy(node);
-      Optional<Contender> incumbent =
-          verdict
-              .contenders()
+      Optional<EligibleNode> incumbent =
+          evaluated
+              .eligibleNodes()
               .best(node)
-              .filter(next -> podLocality.mayFollow(verdict, owner.orElse(node), next));
+              .filter(next -> podLocality.mayFollow(evaluated, owner.orElse(node), next));
       if (incumbent.isPresent()) {
         String reason =
-            keepsOwner ? "stays on " + node : tookOver(node, owner.orElseThrow(), verdict, false);
+            keepsOwner
+                ? "stays on " + node
+                : explainMove(node, owner.orElseThrow(), evaluated, false);
         return Optional.of(new Choice(incumbent.get(), reason));
       }
     }
@@ -184,11 +191,11 @@ final class Ownership {
    * {@code PreferSameNode}, but no other part of the rank. A node whose speaker is unreachable is
    * chosen only if it owns the address already.
    */
-  private Optional<Choice> preferred(Verdict verdict, Optional<Assignment> before) {
-    return verdict.demands().stream()
-        .filter(demand -> siblings.isFirst(verdict.address(), demand.service().key()))
-        .flatMap(demand -> Annotations.preferredNode(demand.service()).stream())
-        .flatMap(node -> verdict.contenders().bestExceptForPreferences(node).stream())
+  private Optional<Choice> preferred(EvaluatedAddress evaluated, Optional<Assignment> before) {
+    return evaluated.users().stream()
+        .filter(user -> siblings.isFirst(evaluated.address(), user.service().key()))
+        .flatMap(user -> Annotations.preferredNode(user.service()).stream())
+        .flatMap(node -> evaluated.eligibleNodes().bestExceptForPreferences(node).stream())
         .filter(node -> isOwner(node.node(), before) || !unreachable.contains(node.node()))
         .findFirst()
         .map(
@@ -207,12 +214,13 @@ final class Ownership {
    * does not move, for the sake of the other Services. Neither does a spread address, whose
    * connections do not depend on the owner's kube-proxy.
    */
-  private Optional<Choice> serving(Verdict verdict, Optional<Assignment> before) {
+  private Optional<Choice> afterFailedForwarding(
+      EvaluatedAddress evaluated, Optional<Assignment> before) {
     String former = before.flatMap(Assignment::owner).map(Candidate::node).orElse("");
-    return Optional.ofNullable(unserved.get(verdict.address()))
-        .filter(node -> verdict.demands().size() == 1 && !verdict.isSpread())
+    return Optional.ofNullable(unserved.get(evaluated.address()))
+        .filter(node -> evaluated.users().size() == 1 && !evaluated.isSpread())
         .filter(node -> !unreachable.contains(node))
-        .flatMap(verdict.contenders()::best)
+        .flatMap(evaluated.eligibleNodes()::best)
         .map(
             node ->
                 new Choice(
@@ -229,13 +237,16 @@ final class Ownership {
    * Returns the explanation, for operators, of why {@code node} is the owner, for the case that the
    * node has reported that it already announces the address.
    */
-  private String claimed(String node, Optional<Assignment> before, Verdict verdict) {
+  private String explainClaim(
+      String node, Optional<Assignment> before, EvaluatedAddress evaluated) {
     return before
         .flatMap(Assignment::owner)
         .map(Candidate::node)
         .map(
             former ->
-                former.equals(node) ? "stays on " + node : tookOver(node, former, verdict, true))
+                former.equals(node)
+                    ? "stays on " + node
+                    : explainMove(node, former, evaluated, true))
         .orElse(node + " announces it already");
   }
 
@@ -243,29 +254,30 @@ final class Ownership {
    * Returns the explanation of a move for operators, such as "b took over from a, which is
    * leaving".
    *
-   * @param claimed whether the new owner took the address over without waiting for the plan
+   * @param explainClaim whether the new owner took the address over without waiting for the plan
    */
-  private String tookOver(String node, String former, Verdict verdict, boolean claimed) {
-    return node + " took over from " + former + ", " + cause(former, verdict, claimed);
+  private String explainMove(
+      String node, String former, EvaluatedAddress evaluated, boolean claimed) {
+    return node + " took over from " + former + ", " + cause(former, evaluated, claimed);
   }
 
-  private String cause(String former, Verdict verdict, boolean claimed) {
-    Optional<NodeFailure> failure = health.failure(former, verdict.address().family());
+  private String cause(String former, EvaluatedAddress evaluated, boolean claimed) {
+    Optional<NodeFailure> failure = health.failure(former, evaluated.address().family());
     if (failure.isPresent()) {
       return "which " + failure.get().describe();
     }
-    boolean speaks = speakers.contains(former);
+    boolean hasLiveSpeaker = speakers.contains(former);
     // After a takeover, report that the former owner stopped responding even if it still looks
     // healthy here. A standby detects a dead owner seconds before the allocator does.
     if (claimed
-        && (!speaks
+        && (!hasLiveSpeaker
             || unreachable.contains(former)
-            || verdict.contenders().bestExceptForPreferences(former).isPresent())) {
+            || evaluated.eligibleNodes().bestExceptForPreferences(former).isPresent())) {
       return "which stopped responding";
     }
-    return health.isNotReady(former) && !speaks
-        ? Contenders.NOT_READY
-        : verdict.contenders().drawback(former, speaks);
+    return health.isNotReady(former) && !hasLiveSpeaker
+        ? RankedNodes.NOT_READY
+        : evaluated.eligibleNodes().whyOutranked(former, hasLiveSpeaker);
   }
 
   /**
@@ -290,39 +302,42 @@ final class Ownership {
    * Returns the nodes to which the address may move because {@code owner} is cordoned. The list is
    * empty if the address stays, as it does if {@code herald.io/preferred-node} has chosen its node.
    */
-  private List<Contender> cordonTargets(Verdict verdict, String owner) {
-    List<Contender> targets = handOver.targets(verdict, owner);
-    return targets.isEmpty() || preferred(verdict, previous.assignment(verdict.address())).isEmpty()
+  private List<EligibleNode> cordonTargets(EvaluatedAddress evaluated, String owner) {
+    List<EligibleNode> targets = handOver.targets(evaluated, owner);
+    return targets.isEmpty()
+            || preferred(evaluated, previous.assignment(evaluated.address())).isEmpty()
         ? targets
         : List.of();
   }
 
-  private Choice afterCordon(Verdict verdict, List<Contender> targets) {
-    Contender owner = leastLoaded(targets, verdict.address());
+  private Choice afterCordon(EvaluatedAddress evaluated, List<EligibleNode> targets) {
+    EligibleNode owner = leastLoaded(targets, evaluated.address());
     Candidate former =
-        previous.assignment(verdict.address()).flatMap(Assignment::owner).orElseThrow();
+        previous.assignment(evaluated.address()).flatMap(Assignment::owner).orElseThrow();
     return new Choice(
         owner, "%s took over from %s, which is cordoned".formatted(owner.node(), former.node()));
   }
 
-  private Contender leastLoaded(List<Contender> nodes, IpAddress address) {
+  private EligibleNode leastLoaded(List<EligibleNode> nodes, IpAddress address) {
     return nodes.stream()
         .min(
-            Comparator.comparingInt((Contender node) -> siblings.on(node.node(), address))
+            Comparator.comparingInt(
+                    (EligibleNode node) -> siblings.countOwnedBy(node.node(), address))
                 .thenComparingInt(node -> owned.of(node.node()))
                 .thenComparingLong(node -> StableHash.of(node.node(), address))
-                .thenComparing(Contender::node))
+                .thenComparing(EligibleNode::node))
         .orElseThrow();
   }
 
-  private Choice leastLoaded(Verdict verdict) {
-    List<Contender> best = Contenders.avoidingCordons(reached(verdict.contenders().best()));
-    Contender owner = leastLoaded(best, verdict.address());
+  private Choice leastLoaded(EvaluatedAddress evaluated) {
+    List<EligibleNode> best =
+        RankedNodes.avoidingCordons(preferReachable(evaluated.eligibleNodes().best()));
+    EligibleNode owner = leastLoaded(best, evaluated.address());
     String reason =
-        best.size() < verdict.contenders().all().size()
+        best.size() < evaluated.eligibleNodes().all().size()
             ? owner.node()
                 + " ranks highest of "
-                + verdict.contenders().all().size()
+                + evaluated.eligibleNodes().all().size()
                 + " eligible nodes"
             : owner.node()
                 + " announces the fewest addresses of "
@@ -331,9 +346,9 @@ final class Ownership {
     return new Choice(
         owner,
         previous
-            .assignment(verdict.address())
+            .assignment(evaluated.address())
             .flatMap(Assignment::owner)
-            .map(former -> tookOver(owner.node(), former.node(), verdict, false))
+            .map(former -> explainMove(owner.node(), former.node(), evaluated, false))
             .orElse(reason));
   }
 
@@ -343,19 +358,20 @@ final class Ownership {
    * others have taken over what it had. A standby would then take the new address over as if it
    * were in use, and would not leave it to another host on the LAN that already has it.
    */
-  private List<Contender> reached(List<Contender> nodes) {
-    List<Contender> reached =
+  private List<EligibleNode> preferReachable(List<EligibleNode> nodes) {
+    List<EligibleNode> reached =
         nodes.stream().filter(node -> !unreachable.contains(node.node())).toList();
     return reached.isEmpty() ? nodes : reached;
   }
 
-  private Placed placed(Verdict verdict, Optional<Choice> choice) {
-    Optional<Assignment> before = previous.assignment(verdict.address());
-    Optional<Contender> owner = choice.map(Choice::owner);
+  private PlacedAddress placed(EvaluatedAddress evaluated, Optional<Choice> choice) {
+    Optional<Assignment> before = previous.assignment(evaluated.address());
+    Optional<EligibleNode> owner = choice.map(Choice::owner);
     String reason = choice.map(Choice::reason).orElse("nobody");
-    String remark = verdict.reason().message().isEmpty() ? "" : ": " + verdict.reason().message();
-    return new Placed(
-        verdict, owner, epoch(verdict.address(), owner, before), reason + remark, before);
+    String remark =
+        evaluated.reason().message().isEmpty() ? "" : ": " + evaluated.reason().message();
+    return new PlacedAddress(
+        evaluated, owner, epoch(evaluated.address(), owner, before), reason + remark, before);
   }
 
   /**
@@ -367,7 +383,7 @@ final class Ownership {
    * <p>The first epoch means that an address is new to the LAN. An address that was in use before
    * any plan contained it, for example under MetalLB, therefore starts with the second.
    */
-  private long epoch(IpAddress address, Optional<Contender> owner, Optional<Assignment> before) {
+  private long epoch(IpAddress address, Optional<EligibleNode> owner, Optional<Assignment> before) {
     long unplanned = inUse.contains(address) ? Assignment.FIRST_EPOCH : 0;
     long known = before.map(Assignment::epoch).orElse(unplanned);
     if (owner.isEmpty()) {

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  *       well they can serve it. A node is ruled out if, for example, no L2Advertisement selects it,
  *       or it lacks a pod that {@code externalTrafficPolicy: Local} requires. It only ranks lower
  *       if, for example, it lacks a default route or is shutting down, because a poor node is
- *       better than none. {@link Contenders} defines the rank.
+ *       better than none. {@link RankedNodes} defines the rank.
  *   <li>{@link Ownership} chooses each owner, normally from the nodes of the highest rank. An
  *       address stays where it is if it can, and a new one goes to the node that owns the fewest.
  *   <li>{@link Standbys} orders the other eligible nodes, so that the addresses of a dead node are
@@ -118,10 +118,13 @@ public final class Placement {
                         (address, services) ->
                             nodes.put(
                                 address,
-                                Contenders.avoidingCordons(
-                                        eligibility.evaluate(address, services).contenders().best())
+                                RankedNodes.avoidingCordons(
+                                        eligibility
+                                            .evaluate(address, services)
+                                            .eligibleNodes()
+                                            .best())
                                     .stream()
-                                    .map(Contender::node)
+                                    .map(EligibleNode::node)
                                     .collect(Collectors.toCollection(TreeSet::new)))));
     return nodes;
   }
@@ -132,11 +135,12 @@ public final class Placement {
       PlacementSettings settings,
       PlanVersion version) {
     Eligibility eligibility = new Eligibility(input, configuration, settings);
-    List<Verdict> verdicts = new ArrayList<>();
+    List<EvaluatedAddress> evaluatedAddresses = new ArrayList<>();
     byAddress(input)
-        .forEach((address, services) -> verdicts.add(eligibility.evaluate(address, services)));
+        .forEach(
+            (address, services) -> evaluatedAddresses.add(eligibility.evaluate(address, services)));
     Ownership ownership = new Ownership(input);
-    List<Placed> all = ownership.place(verdicts);
+    List<PlacedAddress> all = ownership.place(evaluatedAddresses);
     Standbys standbys = new Standbys(all, ownership.addressCounts());
     List<Assignment> assignments =
         all.stream().map(placed -> assignment(placed, standbys, settings.maxCandidates())).toList();
@@ -144,17 +148,17 @@ public final class Placement {
     all.forEach(placed -> explanations.put(placed.address(), placed.reason()));
     List<Event> events =
         Stream.concat(
-                verdicts.stream().flatMap(verdict -> verdict.warnings().stream()),
+                evaluatedAddresses.stream().flatMap(evaluated -> evaluated.warnings().stream()),
                 ownership.handedOver().stream()
                     .flatMap(placed -> CordonHandOver.events(placed, settings.node())))
             .toList();
     Plan plan = Plan.of(version, assignments, ranges(configuration)).sharing(input.previous());
     SortedMap<IpAddress, Unannounced> addresses = unannounced(all);
     Map<ServiceKey, Unannounced> services = unannouncedServices(all);
-    for (Placed placed : all) {
+    for (PlacedAddress placed : all) {
       placed
           .owner()
-          .flatMap(owner -> eligibility.unserved(placed.verdict(), owner.node()))
+          .flatMap(owner -> eligibility.whyUnserved(placed.evaluated(), owner.node()))
           .ifPresent(
               why -> {
                 addresses.put(placed.address(), why);
@@ -168,11 +172,11 @@ public final class Placement {
         plan, explanations, addresses, services, ownership.nodesWithLocalPods(), events);
   }
 
-  private static SortedMap<IpAddress, Unannounced> unannounced(List<Placed> all) {
+  private static SortedMap<IpAddress, Unannounced> unannounced(List<PlacedAddress> all) {
     TreeMap<IpAddress, Unannounced> unannounced = new TreeMap<>();
-    for (Placed placed : all) {
+    for (PlacedAddress placed : all) {
       if (placed.owner().isEmpty()) {
-        unannounced.put(placed.address(), placed.verdict().reason());
+        unannounced.put(placed.address(), placed.evaluated().reason());
       }
     }
     return unannounced;
@@ -182,22 +186,25 @@ public final class Placement {
    * Returns the reason for each Service that is not announced at one of its addresses. If that
    * applies to several of its addresses, the reason of the lowest address is used.
    */
-  private static Map<ServiceKey, Unannounced> unannouncedServices(List<Placed> all) {
+  private static Map<ServiceKey, Unannounced> unannouncedServices(List<PlacedAddress> all) {
     Map<ServiceKey, Unannounced> unannounced = new HashMap<>();
     all.forEach(placed -> placed.unannounced().forEach(unannounced::putIfAbsent));
     return unannounced;
   }
 
-  private static Assignment assignment(Placed placed, Standbys standbys, int maxCandidates) {
+  private static Assignment assignment(PlacedAddress placed, Standbys standbys, int maxCandidates) {
     List<Candidate> candidates = new ArrayList<>();
-    placed.owner().map(Contender::asCandidate).ifPresent(candidates::add);
+    placed.owner().map(EligibleNode::asCandidate).ifPresent(candidates::add);
     standbys.of(placed.address()).stream()
         .limit(maxCandidates - 1L)
-        .map(Contender::asCandidate)
+        .map(EligibleNode::asCandidate)
         .forEach(candidates::add);
     boolean retiring =
         candidates.size() > 1
-            && placed.owner().flatMap(owner -> placed.verdict().retiring(owner.node())).isPresent();
+            && placed
+                .owner()
+                .flatMap(owner -> placed.evaluated().retiring(owner.node()))
+                .isPresent();
     return new Assignment(
         placed.address(), placed.services(), candidates, placed.epoch(), retiring);
   }

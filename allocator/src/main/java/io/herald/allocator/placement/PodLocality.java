@@ -33,21 +33,21 @@ final class PodLocality {
    * speaker is unreachable, and until a reachable node has had the pods for ten seconds. As a side
    * effect, the nodes with the pods are recorded for {@link #nodesWithLocalPods}.
    */
-  Optional<Contender> keptForNow(Verdict verdict, String node) {
-    Optional<Contender> ownerWithoutPods = verdict.contenders().lackingPods(node);
-    if (ownerWithoutPods.isEmpty() || verdict.isDrainingOn(node)) {
+  Optional<EligibleNode> keptUntilPodsAreStable(EvaluatedAddress evaluated, String node) {
+    Optional<EligibleNode> ownerWithoutPods = evaluated.eligibleNodes().lackingPods(node);
+    if (ownerWithoutPods.isEmpty() || evaluated.hasOnlyTerminatingPodsOn(node)) {
       return ownerWithoutPods;
     }
     Set<String> others =
-        verdict.contenders().best().stream()
-            .map(Contender::node)
+        evaluated.eligibleNodes().best().stream()
+            .map(EligibleNode::node)
             .filter(other -> !unreachable.contains(other))
             .collect(Collectors.toSet());
     if (!unreachable.contains(node)
-        && others.stream().anyMatch(stablePodNodes(verdict)::contains)) {
+        && others.stream().anyMatch(stablePodNodes(evaluated)::contains)) {
       return Optional.empty();
     }
-    nodesWithLocalPods.put(verdict.address(), others);
+    nodesWithLocalPods.put(evaluated.address(), others);
     return ownerWithoutPods;
   }
 
@@ -56,13 +56,13 @@ final class PodLocality {
    * rank. If {@code next} ranks higher only by having the Service's pods, it must be reachable and
    * have had them for ten seconds.
    */
-  boolean mayFollow(Verdict verdict, String owner, Contender next) {
-    return verdict.contenders().lackingPods(owner).isEmpty()
-        || !unreachable.contains(next.node()) && stablePodNodes(verdict).contains(next.node());
+  boolean mayFollow(EvaluatedAddress evaluated, String owner, EligibleNode next) {
+    return evaluated.eligibleNodes().lackingPods(owner).isEmpty()
+        || !unreachable.contains(next.node()) && stablePodNodes(evaluated).contains(next.node());
   }
 
-  private Set<String> stablePodNodes(Verdict verdict) {
-    return stablePodNodes.getOrDefault(verdict.address(), Set.of());
+  private Set<String> stablePodNodes(EvaluatedAddress evaluated) {
+    return stablePodNodes.getOrDefault(evaluated.address(), Set.of());
   }
 
   /**

@@ -41,7 +41,7 @@ record Requirements(
    * Returns whether the Service has {@code externalTrafficPolicy: Local} and all its serving pods
    * on the node are terminating. Such a node may announce the address, but not for much longer.
    */
-  boolean areEndingOn(String node) {
+  boolean requiredPodsAreTerminatingOn(String node) {
     return isMetBy(node)
         && requiredLocalEndpoints.map(all -> !all.readyNodes().contains(node)).orElse(false);
   }
@@ -50,7 +50,7 @@ record Requirements(
    * Returns whether the node may announce the address but has no ready pod of a Service with {@code
    * trafficDistribution: PreferSameNode}, so that it would forward the traffic to other nodes.
    */
-  boolean lackAPodOn(String node) {
+  boolean preferredPodIsMissingOn(String node) {
     return isMetBy(node)
         && preferredLocalEndpoints.map(all -> !all.readyNodes().contains(node)).orElse(false);
   }
@@ -59,8 +59,8 @@ record Requirements(
    * Returns whether the Service has {@code trafficDistribution: PreferSameNode} and the node has no
    * ready pod of it, but still has a terminating pod that serves.
    */
-  boolean areDrainingOn(String node) {
-    return lackAPodOn(node)
+  boolean preferredPodsAreTerminatingOn(String node) {
+    return preferredPodIsMissingOn(node)
         && preferredLocalEndpoints.map(all -> all.servingNodes().contains(node)).orElse(false);
   }
 }

@@ -20,7 +20,7 @@ record Speaker(
     Map<String, String> labels,
     List<Link> links,
     boolean networkUnavailable,
-    Contender.Availability availability,
+    EligibleNode.Availability availability,
     boolean cordoned,
     boolean reachable) {
 
@@ -30,7 +30,7 @@ record Speaker(
         node == null ? Map.of() : node.labels(),
         report.links(),
         node != null && node.networkUnavailable(),
-        Contender.Availability.of(node, report.leaving(), ignoreExcludeLabel),
+        EligibleNode.Availability.of(node, report.leaving(), ignoreExcludeLabel),
         node != null && node.cordon().isPresent(),
         !report.unreachable());
   }

@@ -49,20 +49,20 @@ final class Standbys {
    * @param inGroup whether the node is one of those from which the owner's first standbys are
    *     chosen
    */
-  private record Hashed(Contender contender, long hash, boolean inGroup) {
-    static final Comparator<Hashed> ORDER =
-        Comparator.comparing(Hashed::contender, Contenders.RANK)
-            .thenComparing(hashed -> hashed.contender().cordoned())
-            .thenComparing(Hashed::inGroup, Comparator.reverseOrder())
-            .thenComparingLong(Hashed::hash)
-            .thenComparing(hashed -> hashed.contender().node());
+  private record SortKey(EligibleNode standby, long hash, boolean inGroup) {
+    static final Comparator<SortKey> ORDER =
+        Comparator.comparing(SortKey::standby, RankedNodes.RANK)
+            .thenComparing(hashed -> hashed.standby().cordoned())
+            .thenComparing(SortKey::inGroup, Comparator.reverseOrder())
+            .thenComparingLong(SortKey::hash)
+            .thenComparing(hashed -> hashed.standby().node());
   }
 
   /**
    * The cache key for the group of nodes from which first standbys are chosen. The group depends
    * only on an address's owner and its eligible nodes.
    */
-  private record Group(String owner, Contenders contenders) {}
+  private record GroupKey(String owner, RankedNodes eligibleNodes) {}
 
   /**
    * Identifies a set of addresses whose first standbys are balanced together. Each owner has up to
@@ -78,41 +78,41 @@ final class Standbys {
    * The working state for one address: all its standbys in order of rank, those of them that may be
    * the first standby, and the one that is currently chosen as first.
    */
-  private static final class Row {
-    final Placed placed;
-    final List<Contender> rest;
-    final List<Contender> options;
-    Optional<Contender> first = Optional.empty();
+  private static final class AddressStandbys {
+    final PlacedAddress placed;
+    final List<EligibleNode> rest;
+    final List<EligibleNode> options;
+    Optional<EligibleNode> first = Optional.empty();
 
-    Row(Placed placed, List<Contender> rest, Set<Contender> group) {
+    AddressStandbys(PlacedAddress placed, List<EligibleNode> rest, Set<EligibleNode> group) {
       this.placed = placed;
       this.rest = rest;
       options =
-          Contenders.avoidingCordons(
+          RankedNodes.avoidingCordons(
               rest.stream().filter(rest.get(0)::equalsInRank).filter(group::contains).toList());
     }
 
-    long hash(Contender contender) {
-      return StableHash.of(contender.node(), placed.address());
+    long hash(EligibleNode standby) {
+      return StableHash.of(standby.node(), placed.address());
     }
   }
 
-  private final Tally ownedCounts;
-  private final Tally firstStandbyCounts = new Tally();
-  private final Map<Group, Set<Contender>> groups = new HashMap<>();
-  private final Map<IpAddress, List<Contender>> ordered = new HashMap<>();
+  private final AddressCounts ownedCounts;
+  private final AddressCounts firstStandbyCounts = new AddressCounts();
+  private final Map<GroupKey, Set<EligibleNode>> groups = new HashMap<>();
+  private final Map<IpAddress, List<EligibleNode>> ordered = new HashMap<>();
 
-  Standbys(List<Placed> all, Tally ownedCounts) {
+  Standbys(List<PlacedAddress> all, AddressCounts ownedCounts) {
     this.ownedCounts = ownedCounts;
-    Map<Batch, List<Row>> batches = new TreeMap<>(Batch.ORDER);
-    for (Placed placed : all) {
+    Map<Batch, List<AddressStandbys>> batches = new TreeMap<>(Batch.ORDER);
+    for (PlacedAddress placed : all) {
       row(placed)
           .ifPresent(
               row -> {
                 String owner = placed.owner().orElseThrow().node();
                 batches
                     .computeIfAbsent(
-                        new Batch(owner, placed.verdict().followsPods()),
+                        new Batch(owner, placed.evaluated().followsPods()),
                         unused -> new ArrayList<>())
                     .add(row);
               });
@@ -121,49 +121,53 @@ final class Standbys {
   }
 
   /** Returns the standbys of {@code address}, in the order in which they take over. */
-  List<Contender> of(IpAddress address) {
+  List<EligibleNode> of(IpAddress address) {
     return ordered.getOrDefault(address, List.of());
   }
 
-  private Optional<Row> row(Placed placed) {
+  private Optional<AddressStandbys> row(PlacedAddress placed) {
     if (placed.owner().isEmpty()) {
       return Optional.empty();
     }
-    Contender owner = placed.owner().get();
-    Contenders contenders = placed.verdict().contenders();
-    Set<Contender> group =
-        groups.computeIfAbsent(new Group(owner.node(), contenders), Standbys::groupOf);
-    List<Contender> rest =
-        contenders.all().stream()
-            .filter(contender -> isOther(contender, owner.node()))
+    EligibleNode owner = placed.owner().get();
+    RankedNodes eligibleNodes = placed.evaluated().eligibleNodes();
+    Set<EligibleNode> group =
+        groups.computeIfAbsent(new GroupKey(owner.node(), eligibleNodes), Standbys::groupOf);
+    List<EligibleNode> rest =
+        eligibleNodes.all().stream()
+            .filter(standby -> mayBeStandby(standby, owner.node()))
             .map(
-                contender ->
-                    new Hashed(
-                        contender,
-                        StableHash.of(contender.node(), placed.address()),
-                        group.contains(contender)))
-            .sorted(Hashed.ORDER)
-            .map(Hashed::contender)
+                standby ->
+                    new SortKey(
+                        standby,
+                        StableHash.of(standby.node(), placed.address()),
+                        group.contains(standby)))
+            .sorted(SortKey.ORDER)
+            .map(SortKey::standby)
             .toList();
-    return rest.isEmpty() ? Optional.empty() : Optional.of(new Row(placed, rest, group));
+    return rest.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new AddressStandbys(placed, rest, group));
   }
 
-  private static boolean isOther(Contender contender, String owner) {
-    return !contender.node().equals(owner)
-        && !contender.availability().isLeaving()
-        && !contender.failsCheck();
+  private static boolean mayBeStandby(EligibleNode standby, String owner) {
+    return !standby.node().equals(owner)
+        && !standby.availability().isLeaving()
+        && !standby.failsCheck();
   }
 
-  private static Set<Contender> groupOf(Group of) {
-    List<Contender> others =
-        of.contenders().all().stream().filter(contender -> isOther(contender, of.owner())).toList();
+  private static Set<EligibleNode> groupOf(GroupKey of) {
+    List<EligibleNode> others =
+        of.eligibleNodes().all().stream()
+            .filter(standby -> mayBeStandby(standby, of.owner()))
+            .toList();
     return others.stream()
         .sorted(
-            Comparator.comparing((Contender contender) -> contender, Contenders.RANK)
+            Comparator.comparing((EligibleNode standby) -> standby, RankedNodes.RANK)
                 .thenComparing(
-                    contender -> ringPosition(contender.node()) - ringPosition(of.owner()),
+                    standby -> ringPosition(standby.node()) - ringPosition(of.owner()),
                     Long::compareUnsigned)
-                .thenComparing(Contender::node))
+                .thenComparing(EligibleNode::node))
         .limit(others.size() <= FEW_NODES ? FEW_NODES : GROUP)
         .collect(Collectors.toSet());
   }
@@ -172,15 +176,15 @@ final class Standbys {
     return StableHash.of(node, "");
   }
 
-  private void distribute(List<Row> rows) {
-    Tally counts = new Tally();
-    for (Row row : rows) {
+  private void distribute(List<AddressStandbys> rows) {
+    AddressCounts counts = new AddressCounts();
+    for (AddressStandbys row : rows) {
       row.first = former(row);
       row.first.ifPresent(first -> counts.add(first.node(), 1));
     }
-    for (Row row : rows) {
+    for (AddressStandbys row : rows) {
       if (row.first.isEmpty()) {
-        Contender first = leastUsed(row, counts);
+        EligibleNode first = leastUsed(row, counts);
         row.first = Optional.of(first);
         counts.add(first.node(), 1);
       }
@@ -188,11 +192,11 @@ final class Standbys {
     boolean moved = true;
     while (moved) {
       moved = false;
-      for (Row row : rows) {
+      for (AddressStandbys row : rows) {
         moved |= improve(row, counts);
       }
     }
-    for (Row row : rows) {
+    for (AddressStandbys row : rows) {
       firstStandbyCounts.add(row.first.orElseThrow().node(), 1);
       ordered.put(row.placed.address(), order(row));
     }
@@ -203,20 +207,20 @@ final class Standbys {
    * standbys in the previous plan that is still suitable as first standby. Returns empty if there
    * is none.
    */
-  private static Optional<Contender> former(Row row) {
+  private static Optional<EligibleNode> former(AddressStandbys row) {
     return row.placed.formerCandidates().stream()
-        .flatMap(node -> row.options.stream().filter(contender -> contender.node().equals(node)))
+        .flatMap(node -> row.options.stream().filter(standby -> standby.node().equals(node)))
         .findFirst();
   }
 
-  private Contender leastUsed(Row row, Tally counts) {
+  private EligibleNode leastUsed(AddressStandbys row, AddressCounts counts) {
     return row.options.stream()
         .min(
-            Comparator.comparingInt((Contender option) -> counts.of(option.node()))
+            Comparator.comparingInt((EligibleNode option) -> counts.of(option.node()))
                 .thenComparingInt(
                     option -> firstStandbyCounts.of(option.node()) + ownedCounts.of(option.node()))
                 .thenComparingLong(row::hash)
-                .thenComparing(Contender::node))
+                .thenComparing(EligibleNode::node))
         .orElseThrow();
   }
 
@@ -225,9 +229,9 @@ final class Standbys {
    * two addresses fewer in {@code counts}, and returns whether it did. Every replacement makes the
    * counts more even, so repeated calls eventually return false.
    */
-  private boolean improve(Row row, Tally counts) {
+  private boolean improve(AddressStandbys row, AddressCounts counts) {
     String present = row.first.orElseThrow().node();
-    Contender least = leastUsed(row, counts);
+    EligibleNode least = leastUsed(row, counts);
     if (counts.of(present) - counts.of(least.node()) < 2) {
       return false;
     }
@@ -237,10 +241,10 @@ final class Standbys {
     return true;
   }
 
-  private static List<Contender> order(Row row) {
-    List<Contender> order = new ArrayList<>(row.rest.size());
+  private static List<EligibleNode> order(AddressStandbys row) {
+    List<EligibleNode> order = new ArrayList<>(row.rest.size());
     order.add(row.first.orElseThrow());
-    row.rest.stream().filter(contender -> contender != order.get(0)).forEach(order::add);
+    row.rest.stream().filter(standby -> standby != order.get(0)).forEach(order::add);
     return order;
   }
 }

@@ -52,7 +52,7 @@ public final class Planner {
   private final Consumer<Plan> publishPlan;
   private final Consumer<Event> publishEvent;
   private final Moves moves = new Moves();
-  private final SteadyPods steadyPods = new SteadyPods();
+  private final StablePods stablePods = new StablePods();
   private final UnservedAddresses unserved = new UnservedAddresses();
   private final PlanVersion firstContinuation;
   private boolean hasPublished;
@@ -106,7 +106,7 @@ public final class Planner {
   }
 
   public Map<IpAddress, Set<String>> stablePodNodes(long nanos) {
-    return steadyPods.stablePodNodes(nanos);
+    return stablePods.stablePodNodes(nanos);
   }
 
   /**
@@ -118,7 +118,7 @@ public final class Planner {
   }
 
   /** Returns whether no allocator has made a plan in this cluster yet. */
-  public boolean isFirst() {
+  public boolean hasNoPlanYet() {
     return plan.version().equals(PlanVersion.NONE);
   }
 
@@ -137,7 +137,7 @@ public final class Planner {
         OwnersWithoutSpeaker.correct(
             placed, withUnreachableOwners, input, speakersDown.get(), settings);
     PlacementResult placement = corrected.result();
-    steadyPods.update(placement.nodesWithLocalPods(), nanos);
+    stablePods.update(placement.nodesWithLocalPods(), nanos);
     List<Event> events = new ArrayList<>(placement.events());
     events.addAll(CrowdedAddresses.warnings(input, placement.plan(), settings.node()));
     events.stream().filter(event -> !publishedEvents.contains(event)).forEach(publishEvent);

@@ -48,7 +48,7 @@ final class ProbeTargets {
    * @param node the node on which the Services with {@code externalTrafficPolicy: Local} have pods;
    *     empty for the Services with {@code Cluster}, which can be probed through any node
    */
-  private record Slot(IpFamily family, Optional<String> node) {}
+  private record Group(IpFamily family, Optional<String> node) {}
 
   /**
    * The order of preference among possible probe targets: first Services with {@code
@@ -68,20 +68,20 @@ final class ProbeTargets {
    * Services that are announced on layer 2 or over BGP.
    */
   static List<ProbeTarget> pick(ClusterSnapshot snapshot, Plan plan, List<RoutedAddress> routed) {
-    Map<Slot, TreeSet<Option>> slots = new HashMap<>();
+    Map<Group, TreeSet<Option>> groups = new HashMap<>();
     for (Assignment assignment : plan.assignments().values()) {
       if (assignment.owner().isPresent()) {
-        assignment.services().forEach(key -> offer(slots, snapshot, key, assignment.address()));
+        assignment.services().forEach(key -> offer(groups, snapshot, key, assignment.address()));
       }
     }
-    routed.forEach(route -> offer(slots, snapshot, route.service(), route.address()));
+    routed.forEach(route -> offer(groups, snapshot, route.service(), route.address()));
 
     Map<Option, SortedSet<String>> chosen = new TreeMap<>(ORDER);
-    slots.forEach(
-        (slot, options) -> {
+    groups.forEach(
+        (group, options) -> {
           for (Option option : options) {
             SortedSet<String> nodes = chosen.computeIfAbsent(option, unused -> new TreeSet<>());
-            slot.node().ifPresent(nodes::add);
+            group.node().ifPresent(nodes::add);
           }
         });
     Stream<ProbeTarget> tenants =
@@ -96,7 +96,7 @@ final class ProbeTargets {
   }
 
   private static void offer(
-      Map<Slot, TreeSet<Option>> slots,
+      Map<Group, TreeSet<Option>> groups,
       ClusterSnapshot snapshot,
       ServiceKey key,
       IpAddress address) {
@@ -110,7 +110,7 @@ final class ProbeTargets {
         local ? ready.stream().map(Optional::of).toList() : List.of(Optional.empty());
     for (Optional<String> node : nodes) {
       TreeSet<Option> oldest =
-          slots.computeIfAbsent(new Slot(address.family(), node), unused -> new TreeSet<>(ORDER));
+          groups.computeIfAbsent(new Group(address.family(), node), unused -> new TreeSet<>(ORDER));
       // Add the Service as a possible target. If it has several addresses of this IP family, they
       // compare as equal, so only the first is added.
       oldest.add(new Option(service, address));

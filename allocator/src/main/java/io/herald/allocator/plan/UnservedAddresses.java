@@ -30,22 +30,22 @@ final class UnservedAddresses {
    * @param moved whether the address has left that node since
    * @param reportedAt the time of the latest report
    */
-  private record Trouble(String firstOwner, boolean moved, long reportedAt) {}
+  private record Outage(String firstOwner, boolean moved, long reportedAt) {}
 
-  private final Map<IpAddress, Trouble> troubles = new HashMap<>();
+  private final Map<IpAddress, Outage> outages = new HashMap<>();
 
   /**
    * Returns the addresses that should move because their Service does not answer through the owner.
    * Each maps to a node through which the Service does answer.
    */
   Map<IpAddress, String> update(Collection<SpeakerReport> speakers, Plan plan, long now) {
-    troubles.keySet().retainAll(plan.assignments().keySet());
-    troubles.values().removeIf(trouble -> now - trouble.reportedAt() > QUIET_PERIOD.toNanos());
-    troubles.replaceAll(
-        (address, trouble) ->
-            owns(plan, trouble.firstOwner(), address)
-                ? trouble
-                : new Trouble(trouble.firstOwner(), true, trouble.reportedAt()));
+    outages.keySet().retainAll(plan.assignments().keySet());
+    outages.values().removeIf(outage -> now - outage.reportedAt() > QUIET_PERIOD.toNanos());
+    outages.replaceAll(
+        (address, outage) ->
+            owns(plan, outage.firstOwner(), address)
+                ? outage
+                : new Outage(outage.firstOwner(), true, outage.reportedAt()));
     Map<IpAddress, String> moves = new HashMap<>();
     for (SpeakerReport speaker : speakers) {
       speaker
@@ -63,11 +63,11 @@ final class UnservedAddresses {
     return moves;
   }
 
-  private Trouble record(IpAddress address, String owner, long now) {
-    return troubles.merge(
+  private Outage record(IpAddress address, String owner, long now) {
+    return outages.merge(
         address,
-        new Trouble(owner, false, now),
-        (known, next) -> new Trouble(known.firstOwner(), known.moved(), now));
+        new Outage(owner, false, now),
+        (known, next) -> new Outage(known.firstOwner(), known.moved(), now));
   }
 
   private static boolean owns(Plan plan, String node, IpAddress address) {

@@ -24,7 +24,7 @@ final class CurrentConditions {
 
   private CurrentConditions() {}
 
-  static Map<String, ServiceCondition> both(
+  static Map<String, ServiceCondition> allocatedAndAnnounced(
       StatusUpdate update,
       @Nullable Unassigned unassigned,
       Optional<Map<ServiceKey, Unannounced>> unannounced) {
@@ -54,7 +54,7 @@ final class CurrentConditions {
         ? Optional.ofNullable(update.service().conditions().get(ServiceCondition.ALLOCATED))
             .filter(shown -> !shown.holds())
         : Optional.of(
-            refused(ServiceCondition.ALLOCATED, "AllocationFailed", unassigned.toString()));
+            falseCondition(ServiceCondition.ALLOCATED, "AllocationFailed", unassigned.toString()));
   }
 
   static Optional<ServiceCondition> announced(
@@ -75,10 +75,11 @@ final class CurrentConditions {
                 true,
                 "NodeAssigned",
                 "a node announces it while one of its pods is ready")
-            : refused(ServiceCondition.ANNOUNCED, problem.cause().toString(), problem.toString()));
+            : falseCondition(
+                ServiceCondition.ANNOUNCED, problem.cause().toString(), problem.toString()));
   }
 
-  private static ServiceCondition refused(String type, String reason, String message) {
+  private static ServiceCondition falseCondition(String type, String reason, String message) {
     return new ServiceCondition(
         type,
         false,

@@ -40,11 +40,11 @@ final class GracePeriods {
    * its message last changed.
    */
   private record Pending(ServiceCondition condition, long reasonSince, long messageSince) {
-    Pending next(ServiceCondition now, long nanos) {
+    Pending next(ServiceCondition current, long nanos) {
       return new Pending(
-          now,
-          now.reason().equals(condition.reason()) ? reasonSince : nanos,
-          now.equals(condition) ? messageSince : nanos);
+          current,
+          current.reason().equals(condition.reason()) ? reasonSince : nanos,
+          current.equals(condition) ? messageSince : nanos);
     }
   }
 
@@ -55,25 +55,28 @@ final class GracePeriods {
    * given one, unless it is false and its grace period is still running. In that case it is the one
    * that the status has already.
    */
-  Optional<ServiceCondition> filter(Service service, Optional<ServiceCondition> now, long nanos) {
-    if (now.isEmpty() || now.get().holds()) {
+  Optional<ServiceCondition> filter(
+      Service service, Optional<ServiceCondition> current, long nanos) {
+    if (current.isEmpty() || current.get().holds()) {
       end(service.key());
-      return now;
+      return current;
     }
     Pending problem =
         pending
-            .getOrDefault(service.key(), new Pending(now.get(), nanos, nanos))
-            .next(now.get(), nanos);
+            .getOrDefault(service.key(), new Pending(current.get(), nanos, nanos))
+            .next(current.get(), nanos);
     pending.put(service.key(), problem);
     ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
     // Count the grace period from the last change of the reason, so that a message that keeps
     // changing cannot hide the problem. Once the status shows that reason, count from the last
     // change of the message, so that not every change causes a write.
     long since =
-        shown == null || !shown.reason().equals(now.get().reason())
+        shown == null || !shown.reason().equals(current.get().reason())
             ? problem.reasonSince()
             : problem.messageSince();
-    return nanos - since >= grace(now.get(), shown).toNanos() ? now : Optional.ofNullable(shown);
+    return nanos - since >= grace(current.get(), shown).toNanos()
+        ? current
+        : Optional.ofNullable(shown);
   }
 
   void end(ServiceKey service) {

@@ -32,8 +32,9 @@ public final class ReportedClaims {
      * Returns whether a newer announcement replaces this one, because the same address is on
      * another node, or the Service was recreated under the same name.
      */
-    boolean isSupersededBy(Reported now) {
-      return !uid.equals(now.uid) || (address.equals(now.address) && !node.equals(now.node));
+    boolean isSupersededBy(Reported latest) {
+      return !uid.equals(latest.uid)
+          || (address.equals(latest.address) && !node.equals(latest.node));
     }
   }
 
@@ -45,7 +46,7 @@ public final class ReportedClaims {
    * Returns the nodes' claims on addresses whose epoch is higher than the plan's, and discards all
    * others. Such a claim comes from a takeover that the plan does not show yet.
    */
-  public Set<Claim> ahead(Plan plan) {
+  public Set<Claim> newerThan(Plan plan) {
     claims
         .values()
         .removeIf(
@@ -81,11 +82,11 @@ public final class ReportedClaims {
     if (service == null) {
       return;
     }
-    Reported now = new Reported(service.uid(), claim.address(), claim.node());
+    Reported latest = new Reported(service.uid(), claim.address(), claim.node());
     Set<Reported> known = reported.computeIfAbsent(key, unused -> new HashSet<>());
-    known.removeIf(earlier -> earlier.isSupersededBy(now));
+    known.removeIf(earlier -> earlier.isSupersededBy(latest));
     boolean nodeKnown = known.stream().anyMatch(earlier -> earlier.node().equals(claim.node()));
-    known.add(now);
+    known.add(latest);
     if (!nodeKnown) {
       publish.accept(
           new Event(

@@ -35,11 +35,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>When a Service's addresses change, its conditions are part of the same write ({@link
- *       #complete}). {@code Announced} is then a prediction, made some milliseconds before the node
- *       answers. It does not name the node, since every move would then cost a write.
- *   <li>Otherwise they are written only when a problem appears, changes or ends ({@link #due}). A
- *       Service must stay unannounced for a while before that is written ({@link GracePeriods}),
- *       but the end of a problem is written at once.
+ *       #addressWrites}). {@code Announced} is then a prediction, made some milliseconds before the
+ *       node answers. It does not name the node, since every move would then cost a write.
+ *   <li>Otherwise they are written only when a problem appears, changes or ends ({@link
+ *       #conditionWrites}). A Service must stay unannounced for a while before that is written
+ *       ({@link GracePeriods}), but the end of a problem is written at once.
  *   <li>A missing condition counts as "no problem", so that adopting ten thousand Services does not
  *       write to all of them. Since {@code kubectl wait} would wait forever for a missing
  *       condition, {@link ConditionBackfill} adds it later.
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceConditions {
 
-  private final FailureEvents events;
+  private final AnnounceFailedEvents events;
   private final GracePeriods grace = new GracePeriods();
   private final ConditionBackfill backfill = new ConditionBackfill();
   private final Map<ServiceKey, StatusUpdate> pendingWrites = new HashMap<>();
@@ -61,7 +61,7 @@ public final class ServiceConditions {
   private Optional<Map<ServiceKey, List<ServiceCondition>>> nodeRuleConditions = Optional.empty();
 
   public ServiceConditions(Consumer<Event> publish, String node) {
-    events = new FailureEvents(publish, node);
+    events = new AnnounceFailedEvents(publish, node);
   }
 
   /**
@@ -70,14 +70,14 @@ public final class ServiceConditions {
    * @param unannounced the reason for each Service that will not be announced; an empty Optional if
    *     the allocator cannot tell yet
    */
-  public List<StatusUpdate> complete(
+  public List<StatusUpdate> addressWrites(
       AllocationResult allocation, Optional<Map<ServiceKey, Unannounced>> unannounced) {
     List<StatusUpdate> writes = new ArrayList<>();
     for (StatusUpdate update : allocation.writes()) {
       Service service = update.service();
       Unassigned unassigned = allocation.unassigned().get(service.key());
       Map<String, ServiceCondition> conditions =
-          CurrentConditions.both(update, unassigned, unannounced);
+          CurrentConditions.allocatedAndAnnounced(update, unassigned, unannounced);
       StatusUpdate write = update.withConditions(withNodeRuleConditions(service, conditions));
       if (unannounced.isEmpty() && !update.ingress().isEmpty()) {
         backfill.markIncomplete(service.key());
@@ -95,7 +95,7 @@ public final class ServiceConditions {
    * @param unannounced the reason for each Service that is not announced; an empty Optional if the
    *     allocator has not made a plan yet
    */
-  public List<StatusUpdate> due(
+  public List<StatusUpdate> conditionWrites(
       ClusterSnapshot snapshot,
       Predicate<Service> isManaged,
       AllocationResult allocation,
@@ -106,7 +106,7 @@ public final class ServiceConditions {
     List<StatusUpdate> writes = new ArrayList<>();
     for (Service service : snapshot.services().values()) {
       ServiceKey key = service.key();
-      boolean isAddressWritePending = allocation.ledger().decisions().containsKey(key);
+      boolean isAddressWritePending = allocation.state().pendingWrites().containsKey(key);
       if (isAddressWritePending || isConditionWritePending(service)) {
         continue;
       }
@@ -135,7 +135,7 @@ public final class ServiceConditions {
    * Sets the conditions {@code Spread} and {@code VirtualMAC} that Services should have, and
    * returns whether they differ from those of the last call.
    */
-  public boolean spread(Map<ServiceKey, List<ServiceCondition>> next) {
+  public boolean setNodeRuleConditions(Map<ServiceKey, List<ServiceCondition>> next) {
     boolean changed = !nodeRuleConditions.equals(Optional.of(next));
     nodeRuleConditions = Optional.of(next);
     return changed;
@@ -153,7 +153,7 @@ public final class ServiceConditions {
    * pod on every node. A new Service gets its address before Kubernetes has created its
    * EndpointSlice, and must not be reported as having no pods for that reason.
    */
-  public static ClusterSnapshot expectingEndpoints(
+  public static ClusterSnapshot withExpectedEndpoints(
       ClusterSnapshot snapshot, List<StatusUpdate> writes) {
     Map<ServiceKey, Endpoints> expected = new HashMap<>();
     for (StatusUpdate update : writes) {
@@ -188,7 +188,7 @@ public final class ServiceConditions {
       Service service, Optional<Map<ServiceKey, Unannounced>> unannounced) {
     grace.end(service.key());
     return backfill.admit(service)
-        ? CurrentConditions.both(keepingAddresses(service), null, unannounced)
+        ? CurrentConditions.allocatedAndAnnounced(keepingAddresses(service), null, unannounced)
         : service.conditions();
   }
 
@@ -239,9 +239,9 @@ public final class ServiceConditions {
             ? nodeRuleConditions.get().getOrDefault(service.key(), List.of())
             : service.conditions().values();
     Map<String, ServiceCondition> all = new HashMap<>(conditions);
-    ServiceCondition.OF_DATA_PATH.forEach(all::remove);
+    ServiceCondition.OF_NODE_RULES.forEach(all::remove);
     for (ServiceCondition condition : desired) {
-      if (ServiceCondition.OF_DATA_PATH.contains(condition.type())) {
+      if (ServiceCondition.OF_NODE_RULES.contains(condition.type())) {
         all.put(condition.type(), condition);
       }
     }

@@ -2,7 +2,7 @@ package io.herald.allocator.report;
 
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.routing.BgpAnnouncements;
-import io.herald.allocator.routing.RoutingTerm;
+import io.herald.allocator.routing.RoutingActor;
 import io.herald.model.api.L2Announcement;
 import io.herald.model.api.StatusReport;
 import io.herald.model.api.StatusReport.PoolStatus;
@@ -37,7 +37,7 @@ public final class StatusReports {
   private @Nullable State reported;
   private long lastReportAt;
 
-  private record State(Plan plan, RoutingTerm.State routing, List<PoolUsage> pools) {}
+  private record State(Plan plan, RoutingActor.State routing, List<PoolUsage> pools) {}
 
   public StatusReports(Consumer<StatusReport> report, long nanos) {
     this.report = report;
@@ -53,7 +53,7 @@ public final class StatusReports {
    * @return whether the rate limit has held a change back, so that the caller must call again after
    *     {@link #INTERVAL}
    */
-  public boolean update(Plan plan, RoutingTerm.State routes, List<PoolUsage> usage, long nanos) {
+  public boolean update(Plan plan, RoutingActor.State routes, List<PoolUsage> usage, long nanos) {
     State state = new State(plan, routes, usage);
     if (state.equals(reported)) {
       return false;

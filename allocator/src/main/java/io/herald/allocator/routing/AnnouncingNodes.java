@@ -2,8 +2,8 @@ package io.herald.allocator.routing;
 
 import io.herald.allocator.placement.AddressHolders;
 import io.herald.allocator.placement.NodeHealth;
+import io.herald.allocator.placement.NodeRank;
 import io.herald.allocator.placement.PlacementSettings;
-import io.herald.allocator.placement.Standing;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.model.config.BgpAdvertisement;
@@ -56,7 +56,7 @@ final class AnnouncingNodes {
   private final AddressHolders holders;
   private final Routers routers;
   private final Map<CacheKey, Candidates> candidates = new HashMap<>();
-  private final Map<String, Standing> standings = new HashMap<>();
+  private final Map<String, NodeRank> nodeRanks = new HashMap<>();
   private final Map<String, List<BgpPeer>> peersByNode = new HashMap<>();
   private final Map<CacheKey, Result> results = new HashMap<>();
 
@@ -161,13 +161,13 @@ final class AnnouncingNodes {
     for (Node node : nodes.values()) {
       List<BgpAdvertisement> nodeAdvertisements =
           matching.stream().filter(ad -> selects(ad, node)).toList();
-      Optional<String> contradiction = Conflicts.among(nodeAdvertisements, family);
-      Optional<BgpRefusal> obstacle =
+      Optional<String> contradiction = AdvertisementConflicts.among(nodeAdvertisements, family);
+      Optional<BgpRefusal> reason =
           contradiction
               .map(unused -> BgpRefusal.CONFLICT)
-              .or(() -> obstacle(node, nodeAdvertisements, family, holding));
-      if (obstacle.isPresent()) {
-        refusals.put(node.name(), obstacle.get());
+              .or(() -> nodeRefusal(node, nodeAdvertisements, family, holding));
+      if (reason.isPresent()) {
+        refusals.put(node.name(), reason.get());
       } else {
         eligible.put(node.name(), nodeAdvertisements);
       }
@@ -243,11 +243,11 @@ final class AnnouncingNodes {
         refusals.values().stream()
             .sorted()
             .distinct()
-            .map(obstacle -> obstacle.fix(advertisements))
+            .map(reason -> reason.fix(advertisements))
             .collect(Collectors.joining(", or ")));
   }
 
-  private Optional<BgpRefusal> obstacle(
+  private Optional<BgpRefusal> nodeRefusal(
       Node node, List<BgpAdvertisement> nodeAdvertisements, IpFamily family, Set<String> holding) {
     if (nodeAdvertisements.isEmpty()) {
       return Optional.of(BgpRefusal.NOT_SELECTED);
@@ -263,7 +263,7 @@ final class AnnouncingNodes {
 
   private boolean hasPeer(Node node, List<BgpAdvertisement> nodeAdvertisements, IpFamily family) {
     return peersOf(node).stream()
-        .filter(peer -> peer.takes(family))
+        .filter(peer -> peer.carries(family))
         .anyMatch(
             peer ->
                 nodeAdvertisements.stream()
@@ -305,7 +305,7 @@ final class AnnouncingNodes {
 
   private List<String> receivers(Offer offer, String node, IpFamily family) {
     return peersOf(nodes.get(node)).stream()
-        .filter(peer -> peer.takes(family))
+        .filter(peer -> peer.carries(family))
         .map(BgpPeer::name)
         .filter(name -> offer.peers().isEmpty() || offer.peers().contains(name))
         .toList();
@@ -320,13 +320,13 @@ final class AnnouncingNodes {
   /**
    * Returns the order in which nodes are preferred for advertising an address. From the most to the
    * least important, a node should pass its health checks, have kube-proxy's rules for the address,
-   * have a good {@link Standing}, and have a ready pod if the traffic policy is Local. A node with
+   * have a good {@link NodeRank}, and have a ready pod if the traffic policy is Local. A node with
    * only terminating pods ranks lower because new connections to it would soon break.
    */
   private Comparator<String> rank(IpFamily family, Optional<Pods> local, Set<String> withoutRules) {
     return Comparator.comparing((String node) -> health.fails(node, family))
         .thenComparing(withoutRules::contains)
-        .thenComparing(this::standing, Standing.BEST_FIRST)
+        .thenComparing(this::nodeRank, NodeRank.BEST_FIRST)
         .thenComparing(node -> local.filter(pods -> !pods.ready().contains(node)).isPresent());
   }
 
@@ -344,13 +344,13 @@ final class AnnouncingNodes {
     return best;
   }
 
-  private Standing standing(String node) {
-    return standings.computeIfAbsent(
-        node, name -> Standing.forBgp(nodes.get(name), health, settings));
+  private NodeRank nodeRank(String node) {
+    return nodeRanks.computeIfAbsent(
+        node, name -> NodeRank.forBgp(nodes.get(name), health, settings));
   }
 
   private boolean isExcluded(String node) {
-    return standing(node).isExcluded();
+    return nodeRank(node).isExcluded();
   }
 
   private static List<Offer> offers(

@@ -29,7 +29,7 @@ public final class BgpAnnouncements {
         for (String node : offer.nodes()) {
           Subject subject = new Subject(routed.service(), node);
           neighbors.computeIfAbsent(node, routing.neighbors()::of).stream()
-              .filter(peer -> routers.contains(node) && peer.takes(routed.address().family()))
+              .filter(peer -> routers.contains(node) && peer.carries(routed.address().family()))
               .map(BgpPeer::name)
               .filter(peer -> offer.peers().isEmpty() || offer.peers().contains(peer))
               .forEach(peer -> peers.computeIfAbsent(subject, key -> new TreeSet<>()).add(peer));

@@ -77,8 +77,8 @@ public final class Routes {
     for (RoutedAddress routed : result.addresses()) {
       Service service = snapshot.services().get(routed.service());
       if (service != null && !result.unannounced().containsKey(service.key())) {
-        Announced one = new Announced(service.key(), service.uid());
-        if (next.add(one) && initialized && !announced.contains(one)) {
+        Announced entry = new Announced(service.key(), service.uid());
+        if (next.add(entry) && initialized && !announced.contains(entry)) {
           publish.accept(event(service, nodes(routed)));
         }
       }

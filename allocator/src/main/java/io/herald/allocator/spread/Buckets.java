@@ -46,11 +46,13 @@ final class Buckets {
    */
   private final SortedMap<String, Integer> bucketDeficits = new TreeMap<>();
 
-  private Buckets(List<List<String>> previous, Set<String> holders) {
+  private Buckets(List<List<String>> previous, Set<String> withConnections) {
     lists = new ArrayList<>(previous);
     lists.replaceAll(
         nodes ->
-            holders.containsAll(nodes) ? nodes : nodes.stream().filter(holders::contains).toList());
+            withConnections.containsAll(nodes)
+                ? nodes
+                : nodes.stream().filter(withConnections::contains).toList());
   }
 
   /**
@@ -59,11 +61,12 @@ final class Buckets {
    *
    * @param previous the current list of each bucket
    * @param weights a positive weight for each node that is to get new connections
-   * @param holders the nodes that may have connections; all other nodes are removed from the lists
+   * @param withConnections the nodes that may have connections; all other nodes are removed from
+   *     the lists
    */
   static List<List<String>> assign(
-      List<List<String>> previous, Map<String, Integer> weights, Set<String> holders) {
-    Buckets buckets = new Buckets(previous, holders);
+      List<List<String>> previous, Map<String, Integer> weights, Set<String> withConnections) {
+    Buckets buckets = new Buckets(previous, withConnections);
     if (!weights.isEmpty()) {
       buckets.setQuotas(weights);
       buckets.balance();

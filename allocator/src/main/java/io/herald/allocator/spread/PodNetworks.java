@@ -1,7 +1,7 @@
 package io.herald.allocator.spread;
 
 import io.herald.model.net.IpAddress;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.PodReach;
 import io.herald.model.report.ReachComparison;
 import io.herald.model.report.SpeakerReport;
@@ -55,7 +55,7 @@ final class PodNetworks {
     SortedMap<String, Map<IpAddress, PodReach>> byNode = new TreeMap<>();
     for (SpeakerReport speaker : nodes.speakers()) {
       Map<IpAddress, PodReach> pods =
-          new HashMap<>(speaker.dataPath().map(DataPathStatus::pods).orElse(Map.of()));
+          new HashMap<>(speaker.nodeRules().map(NodeRulesStatus::pods).orElse(Map.of()));
       pods.entrySet()
           .removeIf(
               entry ->
@@ -70,10 +70,10 @@ final class PodNetworks {
    * Returns a reason to give the node no new connections if it reaches the address's pods worse
    * than another node does. Returns empty if the node would get none anyway for lack of local pods.
    */
-  Optional<Fallback> objection(SpreadRequest request, String node) {
+  Optional<NotSpreadReason> exclusionReason(SpreadRequest request, String node) {
     return deficit(request, node)
         .filter(unused -> request.weight(node, snapshot) > 0)
-        .map(deficit -> Fallback.podsUnreachable(node, deficit.reference()));
+        .map(deficit -> NotSpreadReason.podsUnreachable(node, deficit.reference()));
   }
 
   /**

@@ -27,7 +27,7 @@ final class Segments {
   /**
    * A node's interface on a layer 2 segment, and the node's own address in the segment's subnet.
    */
-  record Port(Link link, IpAddress address) {
+  record Attachment(Link link, IpAddress address) {
     /**
      * Returns the address to which other nodes pass packets of this family, if the interface has
      * one. For IPv6 it is the link-local address, since that never floats between nodes.
@@ -39,7 +39,7 @@ final class Segments {
     }
   }
 
-  private final Map<Cidr, SortedMap<String, Port>> segments =
+  private final Map<Cidr, SortedMap<String, Attachment>> segments =
       new TreeMap<>(Comparator.comparing(Cidr::address).thenComparingInt(Cidr::prefixLength));
 
   /** The interfaces of each node on which clients could arrive. */
@@ -71,11 +71,11 @@ final class Segments {
                     new Cidr(subnet.network(), subnet.prefixLength()), unused -> new TreeMap<>())
                 .merge(
                     speaker.node(),
-                    new Port(link, own),
-                    (port, other) ->
-                        registered.contains(own) && !registered.contains(port.address())
+                    new Attachment(link, own),
+                    (attachment, other) ->
+                        registered.contains(own) && !registered.contains(attachment.address())
                             ? other
-                            : port);
+                            : attachment);
           }
         }
       }
@@ -90,13 +90,13 @@ final class Segments {
    * @param announcers the nodes that announce the address, each with the interfaces that it uses
    * @param routers the addresses of the BGP peers
    */
-  SortedMap<String, Port> of(
+  SortedMap<String, Attachment> of(
       IpAddress address, Map<String, LinkSelection> announcers, List<IpAddress> routers) {
     return segments.entrySet().stream()
         .filter(segment -> hasAll(segment.getValue(), announcers, address.family()))
         .max(
             Comparator.comparing(
-                    (Map.Entry<Cidr, SortedMap<String, Port>> segment) ->
+                    (Map.Entry<Cidr, SortedMap<String, Attachment>> segment) ->
                         segment.getKey().contains(address))
                 .thenComparing(segment -> routers.stream().anyMatch(segment.getKey()::contains))
                 .thenComparingInt(segment -> segment.getValue().size()))
@@ -109,16 +109,16 @@ final class Segments {
    * besides the given one. Clients could then arrive outside the layer 2 segment in which packets
    * are passed between the nodes.
    */
-  Optional<Fallback> otherEntrance(
-      IpFamily family, String node, LinkSelection announced, Port port) {
+  Optional<NotSpreadReason> otherInterface(
+      IpFamily family, String node, LinkSelection announced, Attachment attachment) {
     return external.get(node).stream()
         .filter(
             link ->
                 announced.includes(link.name())
                     && link.supportsFamily(family)
-                    && !link.equals(port.link()))
+                    && !link.equals(attachment.link()))
         .findFirst()
-        .map(link -> Fallback.severalLinks(node, port.link().name(), link.name()));
+        .map(link -> NotSpreadReason.severalLinks(node, attachment.link().name(), link.name()));
   }
 
   private static boolean isPrivate(Link link, Map<IpAddress, Long> uses) {
@@ -131,14 +131,14 @@ final class Segments {
   }
 
   private static boolean hasAll(
-      Map<String, Port> ports, Map<String, LinkSelection> announcers, IpFamily family) {
+      Map<String, Attachment> attachments, Map<String, LinkSelection> announcers, IpFamily family) {
     return announcers.entrySet().stream()
         .allMatch(
             announcer -> {
-              Port port = ports.get(announcer.getKey());
-              return port != null
-                  && announcer.getValue().includes(port.link().name())
-                  && port.nextHop(family).isPresent();
+              Attachment attachment = attachments.get(announcer.getKey());
+              return attachment != null
+                  && announcer.getValue().includes(attachment.link().name())
+                  && attachment.nextHop(family).isPresent();
             });
   }
 }

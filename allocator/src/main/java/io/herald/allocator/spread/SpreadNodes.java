@@ -1,12 +1,12 @@
 package io.herald.allocator.spread;
 
 import io.herald.allocator.placement.AddressHolders;
-import io.herald.allocator.placement.EligibleNodes;
 import io.herald.allocator.placement.NodeHealth;
 import io.herald.allocator.placement.PlacementSettings;
+import io.herald.allocator.placement.SpreadEligibility;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import java.util.Collection;
 import java.util.List;
@@ -27,7 +27,7 @@ final class SpreadNodes {
   private final NodeHealth health;
   private final SortedMap<String, SpeakerReport> speakers;
   private final AddressHolders holders;
-  private final EligibleNodes eligible;
+  private final SpreadEligibility eligible;
 
   SpreadNodes(SpreadInput input, Set<String> dead, PlacementSettings settings) {
     this.input = input;
@@ -38,7 +38,7 @@ final class SpreadNodes {
     List<SpeakerReport> alive =
         speakers.values().stream().filter(speaker -> !dead.contains(speaker.node())).toList();
     holders = new AddressHolders(input.snapshot().nodes(), alive);
-    eligible = new EligibleNodes(input.snapshot(), alive, settings);
+    eligible = new SpreadEligibility(input.snapshot(), alive, settings);
   }
 
   Collection<SpeakerReport> speakers() {
@@ -51,7 +51,7 @@ final class SpreadNodes {
    */
   Optional<String> withoutDataPath() {
     return speakers.values().stream()
-        .filter(speaker -> speaker.dataPath().isEmpty() && !input.down().contains(speaker.node()))
+        .filter(speaker -> speaker.nodeRules().isEmpty() && !input.down().contains(speaker.node()))
         .map(SpeakerReport::node)
         .findFirst();
   }
@@ -69,7 +69,7 @@ final class SpreadNodes {
    * such problem.
    */
   Optional<String> problem(String node) {
-    return status(node).map(DataPathStatus::problem).filter(problem -> !problem.isEmpty());
+    return status(node).map(NodeRulesStatus::problem).filter(problem -> !problem.isEmpty());
   }
 
   boolean hasDataPath(String node) {
@@ -97,8 +97,8 @@ final class SpreadNodes {
         .findFirst();
   }
 
-  Map<String, EligibleNodes.Standing> eligible(SpreadRequest request) {
-    return eligible.of(request.address(), request.keys(), request.routing());
+  Map<String, SpreadEligibility.Target> eligible(SpreadRequest request) {
+    return eligible.of(request.address(), request.keys(), request.bgpAnnouncers());
   }
 
   /**
@@ -123,7 +123,7 @@ final class SpreadNodes {
         .isPresent();
   }
 
-  Optional<DataPathStatus> status(String node) {
-    return Optional.ofNullable(speakers.get(node)).flatMap(SpeakerReport::dataPath);
+  Optional<NodeRulesStatus> status(String node) {
+    return Optional.ofNullable(speakers.get(node)).flatMap(SpeakerReport::nodeRules);
   }
 }

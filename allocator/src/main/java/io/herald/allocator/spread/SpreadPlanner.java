@@ -116,12 +116,12 @@ public final class SpreadPlanner {
    * the current state of the cluster.
    */
   public Result plan(SpreadInput input, long now) {
-    List<SpreadRequest> requests = SpreadRequest.in(input);
+    List<SpreadRequest> requests = SpreadRequest.findAll(input);
     Pass pass = new Pass(input, requests, now);
     requests.forEach(pass::decide);
     for (Service service : input.snapshot().services().values()) {
       if (SpreadRequest.isInvalid(service)) {
-        pass.conditions.put(service.key(), Fallback.invalid(service).condition());
+        pass.conditions.put(service.key(), NotSpreadReason.invalid(service).condition());
       }
     }
     table = pass.next;
@@ -144,7 +144,7 @@ public final class SpreadPlanner {
     private final SpreadNodes nodes;
     private final PodNetworks pods;
     private final Segments segments;
-    private final Optional<Fallback> notEnabled;
+    private final Optional<NotSpreadReason> notEnabled;
     private final List<IpAddress> routers;
 
     Pass(SpreadInput input, List<SpreadRequest> requests, long now) {
@@ -159,7 +159,7 @@ public final class SpreadPlanner {
       segments = new Segments(nodes.speakers(), snapshot.nodes());
       notEnabled =
           (spread.enabled() ? nodes.withoutDataPath() : Optional.of(settings.node()))
-              .map(Fallback::notEnabled);
+              .map(NotSpreadReason::notEnabled);
       routers =
           snapshot.configuration().stream()
               .flatMap(configuration -> configuration.bgp().peers().stream())
@@ -178,55 +178,57 @@ public final class SpreadPlanner {
         // No announcing node is up. Keep the address's previous entry, because a standby may have
         // taken over already, and needs the nftables rules to find the open connections.
         previous.ifPresent(entry -> next.put(address, entry));
-        report(
+        recordCondition(
             request,
-            Optional.of(Fallback.NOT_ANNOUNCED.condition())
+            Optional.of(NotSpreadReason.NOT_ANNOUNCED.condition())
                 .filter(unused -> request.announcers().isEmpty()));
         return;
       }
-      SortedMap<String, Segments.Port> ports = segments.of(address, announcers, routers);
-      Optional<Fallback> obstacle = obstacle(request, announcers.keySet(), ports);
-      if (obstacle.isPresent() && previous.isEmpty()) {
-        report(request, obstacle.map(Fallback::condition));
+      SortedMap<String, Segments.Attachment> segment = segments.of(address, announcers, routers);
+      Optional<NotSpreadReason> unmet = unmetRequirement(request, announcers.keySet(), segment);
+      if (unmet.isPresent() && previous.isEmpty()) {
+        recordCondition(request, unmet.map(NotSpreadReason::condition));
         return;
       }
       Set<String> announcing = announcers.keySet();
-      VerifiedPaths proofs =
-          new VerifiedPaths(request, announcing, ports, nodes, pods, previous, obstacle.isEmpty());
-      Division division =
-          new Division(
+      VerifiedPaths paths =
+          new VerifiedPaths(request, announcing, segment, nodes, pods, previous, unmet.isEmpty());
+      NodeShares shares =
+          new NodeShares(
               request,
               announcing,
-              proofs,
+              paths,
               nodes,
               snapshot,
               previous,
-              node -> isAwaited(node, address));
-      Optional<Fallback> fallback =
-          obstacle.or(
+              node -> mayStillReturn(node, address));
+      Optional<NotSpreadReason> notSpread =
+          unmet.or(
               () ->
                   announcing.stream()
-                      .filter(proofs::hasFailed)
+                      .filter(paths::hasFailed)
                       .findFirst()
-                      .map(node -> proofs.objection(node).orElse(Fallback.verifying(node))));
+                      .map(
+                          node ->
+                              paths.exclusionReason(node).orElse(NotSpreadReason.verifying(node))));
       Optional<String> pending =
-          announcing.stream().filter(node -> !proofs.isVerified(node)).findFirst();
+          announcing.stream().filter(node -> !paths.isVerified(node)).findFirst();
       boolean active =
-          fallback.isEmpty()
+          notSpread.isEmpty()
               && (previous.filter(SpreadAddress::active).isPresent()
                   || (pending.isEmpty()
-                      && (!division.isAnyLoading()
+                      && (!shares.isAnyLoading()
                           || loadingTimers.hasLasted(address, LOADING_TIMEOUT, now))));
       boolean bypassed = active ? pending.isPresent() : announcing.size() > 1;
-      SpreadAddress entry = widths.apply(division.entry(active), previous, bypassed, now);
+      SpreadAddress entry = widths.apply(shares.entry(active), previous, bypassed, now);
       next.put(address, previous.filter(entry::equals).orElse(entry));
       ServiceCondition condition =
           active && pending.isEmpty()
-              ? condition(request, entry, division, proofs)
-              : fallback
-                  .orElseGet(() -> Fallback.verifying(pending.orElse(announcers.firstKey())))
+              ? condition(request, entry, shares, paths)
+              : notSpread
+                  .orElseGet(() -> NotSpreadReason.verifying(pending.orElse(announcers.firstKey())))
                   .condition();
-      report(request, Optional.of(condition));
+      recordCondition(request, Optional.of(condition));
     }
 
     /**
@@ -234,7 +236,7 @@ public final class SpreadPlanner {
      * because {@code silent-node-timeout} has not passed yet. The first call starts the timer. The
      * node is either down, or it is up and its path probes fail.
      */
-    private boolean isAwaited(String node, IpAddress address) {
+    private boolean mayStillReturn(String node, IpAddress address) {
       Duration wait =
           nodes.isUp(node, address.family())
               ? spread.silentNodeTimeout().minus(PROBE_TIMEOUT)
@@ -248,22 +250,23 @@ public final class SpreadPlanner {
      * being verified. Otherwise it is true, and its message names the nodes that are left out.
      */
     private ServiceCondition condition(
-        SpreadRequest request, SpreadAddress entry, Division division, VerifiedPaths proofs) {
-      List<Fallback> causes =
-          division.eligible().stream().flatMap(node -> proofs.objection(node).stream()).toList();
+        SpreadRequest request, SpreadAddress entry, NodeShares shares, VerifiedPaths paths) {
+      List<NotSpreadReason> causes =
+          shares.eligible().stream().flatMap(node -> paths.exclusionReason(node).stream()).toList();
       if (entry.backends().stream().filter(Backend::isActive).count() < 2) {
-        Optional<Fallback> cause =
+        Optional<NotSpreadReason> cause =
             Stream.concat(
                     causes.stream(),
-                    division.eligible().stream()
-                        .filter(division::isPending)
-                        .map(Fallback::verifying))
+                    shares.eligible().stream()
+                        .filter(shares::isPending)
+                        .map(NotSpreadReason::verifying))
                 .findFirst();
         if (cause.isPresent()) {
           return cause.get().condition();
         }
       }
-      List<String> reasons = causes.stream().limit(MAX_CAUSES).map(Fallback::message).toList();
+      List<String> reasons =
+          causes.stream().limit(MAX_CAUSES).map(NotSpreadReason::message).toList();
       if (reasons.isEmpty()) {
         return FULLY_SPREAD;
       }
@@ -279,56 +282,58 @@ public final class SpreadPlanner {
               + more);
     }
 
-    private Optional<Fallback> obstacle(
-        SpreadRequest request, Set<String> announcers, Map<String, Segments.Port> ports) {
+    private Optional<NotSpreadReason> unmetRequirement(
+        SpreadRequest request, Set<String> announcers, Map<String, Segments.Attachment> segment) {
       IpAddress address = request.address();
       return notEnabled
           .or(
               () ->
                   isAllowed(address)
                       ? Optional.empty()
-                      : Optional.of(Fallback.poolNotAllowed(address)))
+                      : Optional.of(NotSpreadReason.poolNotAllowed(address)))
           .or(
               () ->
                   request.services().stream()
                       .filter(service -> !Annotations.wantsSpreading(service))
                       .findFirst()
-                      .map(other -> Fallback.shared(address, other)))
+                      .map(other -> NotSpreadReason.shared(address, other)))
           .or(
               () ->
                   first(
                       announcers,
                       node ->
-                          nodes.problem(node).map(problem -> Fallback.unsupported(node, problem))))
-          .or(() -> nodes.holder(address).map(node -> Fallback.held(address, node)))
+                          nodes
+                              .problem(node)
+                              .map(problem -> NotSpreadReason.unsupported(node, problem))))
+          .or(() -> nodes.holder(address).map(node -> NotSpreadReason.held(address, node)))
           .or(
               () ->
-                  Optional.of(Fallback.NO_PORTS)
+                  Optional.of(NotSpreadReason.NO_PORTS)
                       .filter(unused -> request.ports().listed().isEmpty()))
-          .or(() -> segmentObstacle(request, announcers, ports));
+          .or(() -> unmetSegmentRequirement(request, announcers, segment));
     }
 
-    private Optional<Fallback> segmentObstacle(
-        SpreadRequest request, Set<String> announcers, Map<String, Segments.Port> ports) {
-      if (ports.size() < 2) {
-        return Optional.of(Fallback.noSegment(announcers));
+    private Optional<NotSpreadReason> unmetSegmentRequirement(
+        SpreadRequest request, Set<String> announcers, Map<String, Segments.Attachment> segment) {
+      if (segment.size() < 2) {
+        return Optional.of(NotSpreadReason.noSegment(announcers));
       }
       // Check that no node announces the address on a second interface. Skip that for a BGP
       // address, since the routers' addresses show on which segment its traffic arrives.
-      return request.routing().isEmpty()
+      return request.bgpAnnouncers().isEmpty()
           ? first(
               announcers,
               node ->
-                  segments.otherEntrance(
+                  segments.otherInterface(
                       request.address().family(),
                       node,
                       request.announcers().get(node),
-                      ports.get(node)))
+                      segment.get(node)))
           : Optional.empty();
     }
 
-    private static Optional<Fallback> first(
-        Set<String> nodes, Function<String, Optional<Fallback>> check) {
+    private static Optional<NotSpreadReason> first(
+        Set<String> nodes, Function<String, Optional<NotSpreadReason>> check) {
       return nodes.stream().flatMap(node -> check.apply(node).stream()).findFirst();
     }
 
@@ -345,7 +350,7 @@ public final class SpreadPlanner {
      * spreading. If {@code condition} is empty, a Service keeps the one that it has. A Service with
      * several addresses gets the worst of their conditions.
      */
-    private void report(SpreadRequest request, Optional<ServiceCondition> condition) {
+    private void recordCondition(SpreadRequest request, Optional<ServiceCondition> condition) {
       for (Service service : request.services()) {
         if (Annotations.wantsSpreading(service)) {
           condition

@@ -27,15 +27,15 @@ import java.util.stream.Stream;
  *
  * @param services all Services that use the address
  * @param announcers the nodes that announce the address, each with the interfaces that it uses
- * @param routing the nodes that announce the address over BGP
+ * @param bgpAnnouncers the nodes that announce the address over BGP
  */
 record SpreadRequest(
     IpAddress address,
     List<Service> services,
     SortedMap<String, LinkSelection> announcers,
-    Set<String> routing) {
+    Set<String> bgpAnnouncers) {
   /** Returns a request for each address that a Service wants spread, sorted by address. */
-  static List<SpreadRequest> in(SpreadInput input) {
+  static List<SpreadRequest> findAll(SpreadInput input) {
     Map<IpAddress, Set<ServiceKey>> users = new HashMap<>();
     Map<IpAddress, SortedMap<String, LinkSelection>> announcers = new TreeMap<>();
     for (Service service : input.snapshot().services().values()) {
@@ -56,7 +56,7 @@ record SpreadRequest(
     List<SpreadRequest> requests = new ArrayList<>();
     announcers.forEach(
         (address, nodes) -> {
-          Set<String> routing = Set.copyOf(nodes.keySet());
+          Set<String> bgpAnnouncers = Set.copyOf(nodes.keySet());
           Set<ServiceKey> keys = users.getOrDefault(address, new TreeSet<>());
           input
               .plan()
@@ -76,7 +76,7 @@ record SpreadRequest(
                       .filter(Objects::nonNull)
                       .toList(),
                   nodes,
-                  routing));
+                  bgpAnnouncers));
         });
     return requests;
   }

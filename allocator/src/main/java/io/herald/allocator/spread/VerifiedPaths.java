@@ -3,7 +3,7 @@ package io.herald.allocator.spread;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.spread.Backend;
-import io.herald.model.spread.Backend.Proof;
+import io.herald.model.spread.Backend.Verification;
 import io.herald.model.spread.Ports;
 import io.herald.model.spread.SpreadAddress;
 import java.util.HashMap;
@@ -28,7 +28,7 @@ import java.util.TreeMap;
  */
 final class VerifiedPaths {
   private final SortedMap<String, Backend> backends = new TreeMap<>();
-  private final SortedMap<String, Fallback> objections = new TreeMap<>();
+  private final SortedMap<String, NotSpreadReason> exclusionReasons = new TreeMap<>();
 
   /**
    * Decides for each node of the layer 2 segment whether packets may be passed to it.
@@ -41,24 +41,24 @@ final class VerifiedPaths {
   VerifiedPaths(
       SpreadRequest request,
       Set<String> announcers,
-      Map<String, Segments.Port> segment,
+      Map<String, Segments.Attachment> segment,
       SpreadNodes nodes,
       PodNetworks pods,
       Optional<SpreadAddress> previous,
       boolean admitting) {
     IpAddress address = request.address();
-    Map<String, Evidence> evidence = collect(request, segment, nodes);
-    List<Evidence> references =
-        announcers.stream().map(evidence::get).filter(Objects::nonNull).toList();
-    boolean comparable = references.stream().anyMatch(Evidence::complete);
+    Map<String, PathProbeResults> results = collect(request, segment, nodes);
+    List<PathProbeResults> references =
+        announcers.stream().map(results::get).filter(Objects::nonNull).toList();
+    boolean comparable = references.stream().anyMatch(PathProbeResults::complete);
     Set<String> admitted = new HashSet<>();
-    evidence.forEach(
+    results.forEach(
         (node, own) -> {
           Optional<Backend> last =
               previous
                   .flatMap(entry -> entry.backend(node))
                   .filter(backend -> backend.link().equals(own.link()));
-          Optional<Evidence.Objection> objection =
+          Optional<PathProbeResults.Exclusion> exclusion =
               own.failure()
                   .or(
                       () ->
@@ -67,17 +67,24 @@ final class VerifiedPaths {
                               .findFirst())
                   .or(
                       () ->
-                          pods.objection(request, node)
-                              .map(cause -> new Evidence.Objection(Proof.ONE_WAY, cause)));
-          objection.ifPresent(found -> objections.put(node, found.cause()));
+                          pods.exclusionReason(request, node)
+                              .map(
+                                  cause ->
+                                      new PathProbeResults.Exclusion(Verification.ONE_WAY, cause)));
+          exclusion.ifPresent(found -> exclusionReasons.put(node, found.cause()));
           // Keep the node's previous state if it or the announcing nodes lack probe results, so
           // that the restart of a speaker changes nothing.
-          Proof unopposed =
+          Verification stateIfNotExcluded =
               own.complete() && comparable
-                  ? Proof.VERIFIED
-                  : last.map(Backend::proof).orElse(Proof.PENDING);
+                  ? Verification.VERIFIED
+                  : last.map(Backend::verification).orElse(Verification.PENDING);
           Backend next =
-              backends.get(node).with(objection.map(Evidence.Objection::proof).orElse(unopposed));
+              backends
+                  .get(node)
+                  .with(
+                      exclusion
+                          .map(PathProbeResults.Exclusion::pathState)
+                          .orElse(stateIfNotExcluded));
           if (!next.pathVerified() || last.filter(Backend::pathVerified).isPresent()) {
             backends.put(node, next);
           } else if (admitting && nodes.hasInstalled(node, address)) {
@@ -90,7 +97,7 @@ final class VerifiedPaths {
     // of the announcing nodes.
     if (previous.filter(SpreadAddress::active).isEmpty()
         && !announcers.stream().allMatch(this::isVerified)) {
-      admitted.forEach(node -> backends.put(node, backends.get(node).with(Proof.PENDING)));
+      admitted.forEach(node -> backends.put(node, backends.get(node).with(Verification.PENDING)));
     }
   }
 
@@ -98,35 +105,39 @@ final class VerifiedPaths {
    * Adds each node of the segment that can run the rules for spreading to {@code backends}, as not
    * yet verified. Returns the probe results of those nodes that are up, by node name.
    */
-  private Map<String, Evidence> collect(
-      SpreadRequest request, Map<String, Segments.Port> segment, SpreadNodes nodes) {
+  private Map<String, PathProbeResults> collect(
+      SpreadRequest request, Map<String, Segments.Attachment> segment, SpreadNodes nodes) {
     IpFamily family = request.address().family();
     Ports ports = request.ports();
-    Map<String, Evidence> evidence = new HashMap<>();
+    Map<String, PathProbeResults> results = new HashMap<>();
     segment.forEach(
-        (node, port) -> {
+        (node, attachment) -> {
           nodes
               .problem(node)
-              .ifPresent(problem -> objections.put(node, Fallback.unsupported(node, problem)));
-          Optional<IpAddress> nextHop = port.nextHop(family);
+              .ifPresent(
+                  problem ->
+                      exclusionReasons.put(node, NotSpreadReason.unsupported(node, problem)));
+          Optional<IpAddress> nextHop = attachment.nextHop(family);
           if (nextHop.isPresent() && nodes.hasDataPath(node)) {
-            String link = port.link().name();
+            String link = attachment.link().name();
             // List the node even if it seems to be down, so that it keeps its nftables rules for
             // the address. It may still be announcing the address.
             backends.put(
-                node, new Backend(node, link, nextHop.get(), Proof.PENDING, Backend.Share.NONE));
+                node,
+                new Backend(node, link, nextHop.get(), Verification.PENDING, Backend.Share.NONE));
             if (nodes.isUp(node, family)) {
-              evidence.put(
-                  node, Evidence.of(node, link, family, ports, nodes.status(node).orElseThrow()));
+              results.put(
+                  node,
+                  PathProbeResults.of(node, link, family, ports, nodes.status(node).orElseThrow()));
             }
           }
         });
-    return evidence;
+    return results;
   }
 
   /**
    * Returns the segment's nodes by name, each with the result of its verification. None has a share
-   * of the connections yet, since {@link Division} assigns those.
+   * of the connections yet, since {@link NodeShares} assigns those.
    */
   SortedMap<String, Backend> backends() {
     return backends;
@@ -137,14 +148,14 @@ final class VerifiedPaths {
   }
 
   boolean hasFailed(String node) {
-    return backends.containsKey(node) && backends.get(node).proof() == Proof.FAILED;
+    return backends.containsKey(node) && backends.get(node).verification() == Verification.FAILED;
   }
 
   /**
    * Returns why the node gets no new connections, if it cannot load its nftables rules or its
    * probes have found a problem.
    */
-  Optional<Fallback> objection(String node) {
-    return Optional.ofNullable(objections.get(node));
+  Optional<NotSpreadReason> exclusionReason(String node) {
+    return Optional.ofNullable(exclusionReasons.get(node));
   }
 }

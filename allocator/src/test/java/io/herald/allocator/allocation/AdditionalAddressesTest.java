@@ -224,7 +224,7 @@ class AdditionalAddressesTest {
       int speakers, int supporting, String addresses) {
     api.apply(wanting("s", 2)).reconcile();
     api.apply(api.edit("s").annotation("herald.io/addresses", "3"));
-    settings(MultiAddressGate.with(speakers, supporting));
+    settings(MultiAddressGate.forCluster(speakers, supporting));
     api.reconcile();
     assertThat(String.join(" ", api.status("s"))).isEqualTo(addresses);
     assertThat(api.reconcile()).isZero();

@@ -57,7 +57,7 @@ class AllocationPropertiesTest {
       stale = api.snapshot();
       for (StatusUpdate update : writes) {
         if (random.nextInt(6) == 0) {
-          api.ledger = api.ledger.withWriteResult(update, new StatusResult.Failed("no answer"));
+          api.state = api.state.withWriteResult(update, new StatusResult.Failed("no answer"));
         } else {
           api.write(update);
         }
@@ -166,8 +166,8 @@ class AllocationPropertiesTest {
 
   private static void assertNothingSharedUnduly(Apiserver api, ClusterSnapshot seen) {
     Map<IpAddress, List<Service>> users = new HashMap<>();
-    api.ledger
-        .holdings()
+    api.state
+        .allocations()
         .forEach(
             (key, holding) -> {
               Service service = seen.services().get(key);
@@ -204,11 +204,11 @@ class AllocationPropertiesTest {
     Map<String, AddressPool> pools =
         seen.configuration().orElseThrow().pools().stream()
             .collect(Collectors.toMap(AddressPool::name, pool -> pool));
-    api.ledger
-        .holdings()
+    api.state
+        .allocations()
         .forEach(
             (service, holding) -> {
-              PendingWrite decision = api.ledger.decisions().get(service);
+              PendingWrite decision = api.state.pendingWrites().get(service);
               Service present = seen.services().get(service);
               boolean inFlight = decision != null && decision.isInFlight(present);
               AddressPool pool = pools.get(holding.pool());
@@ -249,7 +249,7 @@ class AllocationPropertiesTest {
     Map<ServiceKey, Service> byKey = new LinkedHashMap<>();
     services.forEach(service -> byKey.put(service.key(), service));
     api.services.putAll(byKey);
-    return Allocation.reconcile(api.snapshot(), Ledger.EMPTY, api.settings);
+    return Allocation.reconcile(api.snapshot(), AllocationState.EMPTY, api.settings);
   }
 
   @Property(tries = 40)

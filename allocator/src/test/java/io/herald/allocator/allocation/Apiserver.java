@@ -33,7 +33,7 @@ final class Apiserver {
   Optional<Configuration> configuration = Optional.empty();
   List<ConfigurationProblem> problems = List.of();
   PendingConfiguration pending = PendingConfiguration.NONE;
-  Ledger ledger = Ledger.EMPTY;
+  AllocationState state = AllocationState.EMPTY;
   AllocationSettings settings = new AllocationSettings(Optional.empty(), "n1", Map.of());
   final List<Event> events = new ArrayList<>();
   Map<ServiceKey, List<IpAddress>> held = Map.of();
@@ -110,9 +110,9 @@ final class Apiserver {
   }
 
   List<StatusUpdate> decide(ClusterSnapshot snapshot) {
-    AllocationResult result = Allocation.reconcile(snapshot, ledger, settings, nanos);
+    AllocationResult result = Allocation.reconcile(snapshot, state, settings, nanos);
     awaited = result.awaitedAddresses();
-    ledger = result.ledger();
+    state = result.state();
     events.addAll(result.events());
     held = result.addressesByService();
     announced = result.announced();
@@ -180,7 +180,7 @@ final class Apiserver {
 
   /** Replaces the allocator with a new one that has no state. */
   Apiserver restart() {
-    ledger = Ledger.EMPTY;
+    state = AllocationState.EMPTY;
     return this;
   }
 

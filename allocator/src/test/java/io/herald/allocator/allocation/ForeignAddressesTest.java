@@ -182,7 +182,8 @@ class ForeignAddressesTest {
             List.of(),
             1,
             false);
-    api.ledger = Ledger.after(Plan.of(new PlanVersion(1, 1), List.of(planned), List.of()));
+    api.state =
+        AllocationState.fromPlan(Plan.of(new PlanVersion(1, 1), List.of(planned), List.of()));
     api.reconcile();
     assertThat(api.announced).containsOnlyKeys(api.get("new").key());
   }

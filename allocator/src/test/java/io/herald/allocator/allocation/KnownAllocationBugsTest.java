@@ -264,13 +264,13 @@ class KnownAllocationBugsTest {
   }
 
   @Test
-  void bug1570_1581_deletedServices_leaveNothingInTheLedger() {
+  void bug1570_1581_deletedServices_leaveNothingInTheAllocationState() {
     Apiserver api = Apiserver.with(pool("p", "10.0.0.0/30"));
     IntStream.range(0, 50).forEach(i -> api.apply(service("s" + i)));
     api.reconcile();
-    assertThat(api.ledger.publishedEvents()).hasSize(46);
+    assertThat(api.state.publishedEvents()).hasSize(46);
     List.copyOf(api.services.keySet()).forEach(key -> api.services.remove(key));
     api.reconcile();
-    assertThat(api.ledger).isEqualTo(Ledger.EMPTY);
+    assertThat(api.state).isEqualTo(AllocationState.EMPTY);
   }
 }

@@ -21,7 +21,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpRange;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.IpFamilyPolicy;
@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Allocation from pools that follow the network. The tests play the speakers' part. */
 class NetworkPoolsTest {
-  private static final Lane LANE = new Lane("10.0.0.11:7946#1");
+  private static final MemberId SHARD = new MemberId("10.0.0.11:7946#1");
 
   private static final Node NODE =
       new Node("n1", Map.of(), false, false, Set.of(IpAddress.parse("10.0.0.11")));
@@ -366,10 +366,10 @@ class NetworkPoolsTest {
   private void apply(ServiceBuilder... services) {
     api.apply(services);
     var link = new Link("eth0", 1, MacAddress.ZERO, true, true, List.of(nodeAddress));
-    var speaker = new SpeakerReport("n1", LANE, List.of(link), false);
+    var speaker = new SpeakerReport("n1", SHARD, List.of(link), false);
     for (int pass = 0; pass < 3; pass++) {
       ClusterSnapshot snapshot = api.snapshot().withNodes(Map.of("n1", NODE));
-      var report = new PoolReport(LANE, List.of(), granted, Map.of("", seen));
+      var report = new PoolReport(SHARD, List.of(), granted, Map.of("", seen));
       tracker.update(
           snapshot,
           new PoolFacts(
@@ -380,7 +380,7 @@ class NetworkPoolsTest {
               time),
           true);
       api.decide(tracker.resolve(snapshot)).forEach(api::write);
-      tracker.settle(
+      tracker.adjustLeases(
           api.waitingForLeases,
           () -> api.announced.values().stream().flatMap(List::stream).collect(Collectors.toSet()),
           time,

@@ -85,12 +85,12 @@ class PoolCheckerTest {
     Map<ServiceKey, List<IpAddress>> held = Map.of(HOLDER.key(), HOLDER.ingress());
 
     Map<String, String> verdicts = new TreeMap<>();
-    Allocation.judgePools(service, snapshot, held, settings)
+    Allocation.checkPools(service, snapshot, held, settings)
         .forEach(verdict -> verdicts.put(verdict.pool(), verdict.objection().orElse("")));
 
     assertThat(verdicts.values()).containsExactlyElementsOf(objections);
     assertThat(
-            Allocation.reconcile(snapshot, Ledger.EMPTY, settings)
+            Allocation.reconcile(snapshot, AllocationState.EMPTY, settings)
                 .unassigned()
                 .containsKey(service.key()))
         .isEqualTo(!objections.contains(""));

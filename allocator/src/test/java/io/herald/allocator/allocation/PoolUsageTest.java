@@ -118,18 +118,21 @@ class PoolUsageTest {
     Service one = ServiceBuilder.service("one").sharing("key").build();
     Service two = ServiceBuilder.service("two").sharing("key").build();
     List<IpAddress> shared = ServiceBuilder.addresses("10.0.0.1");
-    Ledger ledger =
-        new Ledger(
+    AllocationState state =
+        new AllocationState(
             Map.of(
-                one.key(), Holding.of(one, shared, "a"), two.key(), Holding.of(two, shared, "a")),
+                one.key(),
+                AllocatedAddresses.of(one, shared, "a"),
+                two.key(),
+                AllocatedAddresses.of(two, shared, "a")),
             Map.of(),
             Map.of(),
             Map.of());
 
-    assertThat(PoolUsage.of(Optional.of(configuration), ledger, Set.of()))
+    assertThat(PoolUsage.of(Optional.of(configuration), state, Set.of()))
         .containsExactly(
             new PoolUsage("a", 1, 0, 3, 0, NetworkState.NONE),
             new PoolUsage("b", 0, 0, 2, 0, NetworkState.NONE));
-    assertThat(PoolUsage.of(Optional.empty(), ledger, Set.of())).isEmpty();
+    assertThat(PoolUsage.of(Optional.empty(), state, Set.of())).isEmpty();
   }
 }

@@ -269,6 +269,6 @@ class SharingTest {
   }
 
   private static Set<IpAddress> inUse(Apiserver api) {
-    return api.ledger.held().values().stream().flatMap(List::stream).collect(Collectors.toSet());
+    return api.state.held().values().stream().flatMap(List::stream).collect(Collectors.toSet());
   }
 }

@@ -12,16 +12,16 @@ class DepartedSpeakersTest {
 
   @Test
   void forgotten_notBeforeTheTimeIsUp() {
-    assertThat(departed.forgotten(Set.of("b", "c"), 0)).isEmpty();
-    assertThat(departed.forgotten(Set.of("b", "c"), LIMIT)).isEmpty();
-    assertThat(departed.forgotten(Set.of("b", "c"), LIMIT + 1)).containsExactly("b", "c");
+    assertThat(departed.expired(Set.of("b", "c"), 0)).isEmpty();
+    assertThat(departed.expired(Set.of("b", "c"), LIMIT)).isEmpty();
+    assertThat(departed.expired(Set.of("b", "c"), LIMIT + 1)).containsExactly("b", "c");
   }
 
   @Test
   void forgotten_speakerReturnedInBetween_timerRestarts() {
-    departed.forgotten(Set.of("b"), 0);
-    departed.forgotten(Set.of(), LIMIT / 2);
+    departed.expired(Set.of("b"), 0);
+    departed.expired(Set.of(), LIMIT / 2);
 
-    assertThat(departed.forgotten(Set.of("b"), LIMIT + 1)).isEmpty();
+    assertThat(departed.expired(Set.of("b"), LIMIT + 1)).isEmpty();
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.config.PendingConfiguration;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
@@ -30,7 +30,7 @@ class LocalTrafficTest {
   private final LocalTraffic traffic = new LocalTraffic();
 
   private static SpeakerReport speaker(String node, String host) {
-    return new SpeakerReport(node, new Lane(host + ":7946#1"), List.of(), false);
+    return new SpeakerReport(node, new MemberId(host + ":7946#1"), List.of(), false);
   }
 
   private static final Map<String, SpeakerReport> SPEAKERS =
@@ -76,9 +76,9 @@ class LocalTrafficTest {
         .returns(LOCAL.healthCheckNodePort(), LocalTraffic.ProxyCheck::port);
     assertThat(see(rollout)).as("asked once").isEmpty();
     assertThat(withoutUnverified(rollout).servingNodes()).containsExactly("a");
-    assertThat(traffic.answered(checks.get(0), false, SECOND)).isFalse();
+    assertThat(traffic.recordAnswer(checks.get(0), false, SECOND)).isFalse();
     assertThat(withoutUnverified(rollout).servingNodes()).containsExactly("a");
-    assertThat(traffic.answered(checks.get(0), true, SECOND)).isTrue();
+    assertThat(traffic.recordAnswer(checks.get(0), true, SECOND)).isTrue();
     assertThat(withoutUnverified(rollout)).isEqualTo(rollout.endpointsOf(LOCAL.key()));
   }
 
@@ -131,7 +131,7 @@ class LocalTrafficTest {
     see(cluster(List.of("a"), List.of("a")));
     var rollout = cluster(List.of("a", "b"), List.of("a", "b"));
     var check = see(rollout).get(0);
-    assertThat(traffic.answered(check, false, LocalTraffic.PROXY_TIMEOUT.toNanos())).isTrue();
+    assertThat(traffic.recordAnswer(check, false, LocalTraffic.PROXY_TIMEOUT.toNanos())).isTrue();
     assertThat(withoutUnverified(rollout).servingNodes()).containsExactly("a", "b");
   }
 
@@ -144,11 +144,11 @@ class LocalTrafficTest {
     assertThat(checks).hasSize(2);
     assertThat(withoutUnverified(first).servingNodes()).containsExactly("a", "b");
 
-    assertThat(traffic.answered(checks.get(1), false, LocalTraffic.PROXY_TIMEOUT.toNanos()))
+    assertThat(traffic.recordAnswer(checks.get(1), false, LocalTraffic.PROXY_TIMEOUT.toNanos()))
         .isTrue();
 
     assertThat(withoutUnverified(first).servingNodes()).containsExactly("a", "b");
-    assertThat(traffic.answered(checks.get(0), false, LocalTraffic.PROXY_TIMEOUT.toNanos()))
+    assertThat(traffic.recordAnswer(checks.get(0), false, LocalTraffic.PROXY_TIMEOUT.toNanos()))
         .isTrue();
   }
 
@@ -171,7 +171,7 @@ class LocalTrafficTest {
 
     assertThat(withoutUnverified(replaced).servingNodes()).containsExactly("a", "b");
     assertThat(withoutUnverified(replaced).readyNodes()).containsExactly("b");
-    assertThat(traffic.answered(checks.get(0), true, SECOND)).isTrue();
+    assertThat(traffic.recordAnswer(checks.get(0), true, SECOND)).isTrue();
     assertThat(withoutUnverified(replaced).readyNodes()).containsExactly("a", "b");
   }
 
@@ -180,7 +180,7 @@ class LocalTrafficTest {
     see(cluster(List.of("a"), List.of("a")));
     var check = see(cluster(List.of("a", "b"), List.of("a", "b"))).get(0);
     see(cluster(List.of("a"), List.of("a")));
-    assertThat(traffic.answered(check, true, SECOND)).isTrue();
+    assertThat(traffic.recordAnswer(check, true, SECOND)).isTrue();
     assertThat(see(cluster(List.of("a", "b"), List.of("a", "b")))).hasSize(1);
   }
 }

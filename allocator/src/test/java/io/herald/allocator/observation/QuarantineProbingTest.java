@@ -10,7 +10,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.HashSet;
@@ -40,7 +40,7 @@ class QuarantineProbingTest {
     Link link =
         new Link("eth0", 2, new MacAddress(2), true, true, List.of(Cidr.parse("192.0.2.1/24")));
     return Stream.of(nodes)
-        .map(node -> new SpeakerReport(node, new Lane(node + ":7946#1"), List.of(link), false))
+        .map(node -> new SpeakerReport(node, new MemberId(node + ":7946#1"), List.of(link), false))
         .toList();
   }
 

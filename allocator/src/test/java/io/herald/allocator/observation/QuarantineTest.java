@@ -12,7 +12,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Node;
@@ -164,7 +164,7 @@ class QuarantineTest {
             true,
             true,
             List.of(Cidr.parse("fe80::1/64"), Cidr.parse(address + "/24")));
-    return new SpeakerReport(node, new Lane(host + ":7946#1"), List.of(link), false);
+    return new SpeakerReport(node, new MemberId(host + ":7946#1"), List.of(link), false);
   }
 
   private static Node node(String name) {

@@ -45,7 +45,7 @@ class SpeakerWatchTest {
 
   private TestSpeaker survivor;
   private TestSpeaker victim;
-  private TestProbe<SpeakerWatch.Live> owner;
+  private TestProbe<SpeakerWatch.Speakers> owner;
 
   private void start(Config detector) {
     survivor = TestSpeaker.start("n1", null, detector);
@@ -149,7 +149,7 @@ class SpeakerWatchTest {
                 : FishingOutcomes.continueAndIgnore());
   }
 
-  private static Map<String, Boolean> unreachable(SpeakerWatch.Live live) {
+  private static Map<String, Boolean> unreachable(SpeakerWatch.Speakers live) {
     return live.reports().values().stream()
         .collect(Collectors.toMap(report -> report.node(), report -> report.unreachable()));
   }

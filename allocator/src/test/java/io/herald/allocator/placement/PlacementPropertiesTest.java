@@ -263,23 +263,23 @@ class PlacementPropertiesTest {
   }
 
   private static void assertEpochs(Plan before, Site site) {
-    for (Assignment now : site.plan.assignments().values()) {
-      Assignment then = before.assignments().get(now.address());
+    for (Assignment current : site.plan.assignments().values()) {
+      Assignment then = before.assignments().get(current.address());
       long claimed =
           site.claims.stream()
-              .filter(claim -> claim.address().equals(now.address()))
+              .filter(claim -> claim.address().equals(current.address()))
               .mapToLong(claim -> claim.epoch())
               .max()
               .orElse(0);
       if (then == null) {
         continue;
       }
-      assertThat(now.epoch()).isGreaterThanOrEqualTo(then.epoch());
-      boolean moved = now.owner().isPresent() && !then.isOwnedBy(owner(now));
+      assertThat(current.epoch()).isGreaterThanOrEqualTo(then.epoch());
+      boolean moved = current.owner().isPresent() && !then.isOwnedBy(owner(current));
       if (moved) {
-        assertThat(now.epoch()).isGreaterThan(then.epoch()).isGreaterThanOrEqualTo(claimed);
+        assertThat(current.epoch()).isGreaterThan(then.epoch()).isGreaterThanOrEqualTo(claimed);
       } else if (claimed <= then.epoch()) {
-        assertThat(now.epoch()).isLessThanOrEqualTo(then.epoch() + 1);
+        assertThat(current.epoch()).isLessThanOrEqualTo(then.epoch() + 1);
       }
     }
   }
@@ -288,24 +288,25 @@ class PlacementPropertiesTest {
    * An owner changes only when the old one is ineligible or outranked, or another node took over.
    */
   private static void assertOnlyNeededMoves(Plan before, Site site, Referee referee) {
-    for (Assignment now : site.plan.assignments().values()) {
-      Assignment then = before.assignments().get(now.address());
-      if (then == null || then.owner().isEmpty() || then.isOwnedBy(owner(now))) {
+    for (Assignment current : site.plan.assignments().values()) {
+      Assignment then = before.assignments().get(current.address());
+      if (then == null || then.owner().isEmpty() || then.isOwnedBy(owner(current))) {
         continue;
       }
       String old = owner(then);
-      boolean refused = !referee.may(old, now.address());
-      boolean outranked = !refused && referee.isOutranked(old, now.address());
+      boolean refused = !referee.may(old, current.address());
+      boolean outranked = !refused && referee.isOutranked(old, current.address());
       boolean takenOver =
           site.claims.stream()
               .anyMatch(
-                  claim -> claim.address().equals(now.address()) && claim.epoch() > then.epoch());
+                  claim ->
+                      claim.address().equals(current.address()) && claim.epoch() > then.epoch());
       assertThat(refused || outranked || takenOver)
-          .describedAs("%s moved from %s to %s", now.address(), old, owner(now))
+          .describedAs("%s moved from %s to %s", current.address(), old, owner(current))
           .isTrue();
-      if (now.owner().isPresent() && !takenOver) {
-        assertThat(referee.isOutranked(owner(now), now.address()))
-            .describedAs("%s moved to %s, whose pods end soon", now.address(), owner(now))
+      if (current.owner().isPresent() && !takenOver) {
+        assertThat(referee.isOutranked(owner(current), current.address()))
+            .describedAs("%s moved to %s, whose pods end soon", current.address(), owner(current))
             .isFalse();
       }
     }
@@ -320,9 +321,9 @@ class PlacementPropertiesTest {
       IpAddress address = then.address();
       boolean mayStay =
           referee.may(owner(then), address) && !referee.isOutranked(owner(then), address);
-      Assignment now = site.plan.assignments().get(address);
+      Assignment current = site.plan.assignments().get(address);
       if (mayStay && site.claims.stream().noneMatch(claim -> claim.address().equals(address))) {
-        assertThat(now.isOwnedBy(owner(then))).isTrue();
+        assertThat(current.isOwnedBy(owner(then))).isTrue();
       }
     }
   }

@@ -82,16 +82,16 @@ class PlacementTest {
         .assignments()
         .forEach(
             (address, assignment) -> {
-              var now = site.plan.assignment(address).orElseThrow();
+              var current = site.plan.assignment(address).orElseThrow();
               if (assignment.isOwnedBy("b")) {
-                assertThat(now.owner().orElseThrow().node())
+                assertThat(current.owner().orElseThrow().node())
                     .isEqualTo(assignment.candidates().get(1).node());
-                assertThat(now.epoch()).isEqualTo(assignment.epoch() + 1);
+                assertThat(current.epoch()).isEqualTo(assignment.epoch() + 1);
               } else {
-                assertThat(now.owner()).isEqualTo(assignment.owner());
-                assertThat(now.epoch()).isEqualTo(assignment.epoch());
+                assertThat(current.owner()).isEqualTo(assignment.owner());
+                assertThat(current.epoch()).isEqualTo(assignment.epoch());
               }
-              assertThat(now.candidate("b")).isEmpty();
+              assertThat(current.candidate("b")).isEmpty();
             });
     assertThat(site.load().values()).allMatch(count -> count >= 13 && count <= 14);
   }
@@ -259,7 +259,7 @@ class PlacementTest {
   }
 
   @Test
-  void provisionalClaim_whileOwnerIsAlive_planFollowsTheWire() {
+  void provisionalClaim_whileOwnerIsAlive_planFollowsTheClaim() {
     Site site = Site.with("a", "b").service(service("s"), VIP).place();
     String standby = site.candidates(VIP).get(1);
     site.claim(VIP, standby, 2).place();

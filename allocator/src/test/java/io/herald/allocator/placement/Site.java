@@ -17,10 +17,10 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.RingReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
@@ -104,8 +104,8 @@ final class Site {
   /** Lets a speaker report that it has verified the IPv4 path to these nodes. */
   Site ring(String name, String... members) {
     var ring = new RingReport("eth0", IpFamily.IPV4, List.of(members));
-    var status = Optional.of(DataPathStatus.STARTING.withRings(List.of(ring)));
-    speakers.computeIfPresent(name, (same, report) -> report.withDataPath(status));
+    var status = Optional.of(NodeRulesStatus.STARTING.withRings(List.of(ring)));
+    speakers.computeIfPresent(name, (same, report) -> report.withNodeRules(status));
     return this;
   }
 
@@ -124,13 +124,14 @@ final class Site {
   }
 
   Site speaker(String name, Link... links) {
-    speakers.put(name, new SpeakerReport(name, new Lane(name + ":7946#1"), List.of(links), false));
+    speakers.put(
+        name, new SpeakerReport(name, new MemberId(name + ":7946#1"), List.of(links), false));
     return this;
   }
 
   Site leavingSpeaker(String name) {
     SpeakerReport old = Optional.ofNullable(speakers.get(name)).orElseThrow();
-    speakers.put(name, new SpeakerReport(name, old.lane(), old.links(), true));
+    speakers.put(name, new SpeakerReport(name, old.memberId(), old.links(), true));
     return this;
   }
 
@@ -186,10 +187,10 @@ final class Site {
   Site terminatingOn(String service, String... names) {
     endpoints.computeIfPresent(
         ServiceBuilder.service(service).build().key(),
-        (key, now) -> {
-          TreeSet<String> ready = new TreeSet<>(now.servingNodes());
+        (key, current) -> {
+          TreeSet<String> ready = new TreeSet<>(current.servingNodes());
           ready.removeAll(Set.of(names));
-          return new Endpoints(now.anyServing(), now.servingNodes(), ready);
+          return new Endpoints(current.anyServing(), current.servingNodes(), ready);
         });
     return this;
   }

@@ -242,13 +242,13 @@ class UnreachableOwnersTest {
 
     place(site, missingSpeakers.toArray(String[]::new));
 
-    for (Assignment now : site.plan.assignments().values()) {
-      Assignment then = before.assignment(now.address()).orElseThrow();
-      assertThat(now.owner()).isEqualTo(then.owner());
-      assertThat(now.epoch()).isEqualTo(then.epoch());
-      assertThat(now.candidates())
+    for (Assignment current : site.plan.assignments().values()) {
+      Assignment then = before.assignment(current.address()).orElseThrow();
+      assertThat(current.owner()).isEqualTo(then.owner());
+      assertThat(current.epoch()).isEqualTo(then.epoch());
+      assertThat(current.candidates())
           .anyMatch(candidate -> !missingSpeakers.contains(candidate.node()));
-      assertThat(now.candidates()).hasSizeLessThanOrEqualTo(site.settings.maxCandidates());
+      assertThat(current.candidates()).hasSizeLessThanOrEqualTo(site.settings.maxCandidates());
     }
     Plan once = site.plan;
     assertThat(place(site, missingSpeakers.toArray(String[]::new)).plan.sameContent(once)).isTrue();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.actors.replication.MessageSizes;
 import io.herald.actors.replication.TableReplica;
-import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.actors.serialization.ReplicatedCodecs;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
@@ -15,14 +15,14 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
-import io.herald.model.plan.PartedPlan;
+import io.herald.model.plan.MemberId;
+import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.CheckReport;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.PathResult;
 import io.herald.model.report.RingReport;
 import io.herald.model.report.SilentPath;
@@ -116,15 +116,15 @@ class LargestMessagesTest {
             .map(ipAddress -> new ProbeTarget(ipAddress, 443, Set.copyOf(someSpeakers(12))))
             .toList();
 
-    PartedPlan plan =
-        PartedPlan.of(
+    MultipartPlan plan =
+        MultipartPlan.of(
             Plan.of(VERSION, assignments, pools).withProbeTargets(targets), Optional.empty());
 
-    assertFits("plan head, addresses " + addresses, ReplicatedBytes.PLAN_HEAD.write(plan.head()));
+    assertFits("plan head, addresses " + addresses, ReplicatedCodecs.PLAN_HEAD.write(plan.head()));
     assertFits(
         "plan part, addresses " + addresses,
         plan.parts().stream()
-            .map(ReplicatedBytes.PLAN_PART::write)
+            .map(ReplicatedCodecs.PLAN_PART::write)
             .max(Comparator.comparingInt(bytes -> bytes.length))
             .orElseThrow());
   }
@@ -175,14 +175,14 @@ class LargestMessagesTest {
     "10000, 10000, 0, true"
   })
   void speakerReport_fits(int installed, int held, int reported, boolean problem) {
-    Map<DataPathStatus.Path, PathResult> paths = new HashMap<>();
-    for (int port = 1; port <= DataPathStatus.MAX_PATHS; port++) {
+    Map<NodeRulesStatus.Path, PathResult> paths = new HashMap<>();
+    for (int port = 1; port <= NodeRulesStatus.MAX_PATHS; port++) {
       paths.put(
-          new DataPathStatus.Path("enp1s0f0", IpFamily.IPV6, new ServicePort("TCP", port)),
+          new NodeRulesStatus.Path("enp1s0f0", IpFamily.IPV6, new ServicePort("TCP", port)),
           new PathResult(PathResult.Delivery.WORKS, true, PathResult.Exit.SAME_LINK));
     }
     var status =
-        new DataPathStatus(
+        new NodeRulesStatus(
                 "",
                 true,
                 Set.copyOf(ADDRESSES.subList(0, installed)),
@@ -213,15 +213,15 @@ class LargestMessagesTest {
 
     SpeakerReport report =
         new SpeakerReport(
-                name(), new Lane("10.0.0.1:7946#1"), Collections.nCopies(100, link), false)
+                name(), new MemberId("10.0.0.1:7946#1"), Collections.nCopies(100, link), false)
             .withChecks(Optional.empty(), checks)
-            .withDataPath(Optional.of(status));
+            .withNodeRules(Optional.of(status));
 
     assertFits(
         "report, installed %d, held %d".formatted(installed, held),
-        ReplicatedBytes.SPEAKER.write(report));
-    assertThat(report.dataPath().orElseThrow().installed()).hasSize(reported);
-    assertThat(!report.dataPath().orElseThrow().problem().isEmpty()).isEqualTo(problem);
+        ReplicatedCodecs.SPEAKER.write(report));
+    assertThat(report.nodeRules().orElseThrow().installed()).hasSize(reported);
+    assertThat(!report.nodeRules().orElseThrow().problem().isEmpty()).isEqualTo(problem);
   }
 
   @ParameterizedTest
@@ -233,7 +233,7 @@ class LargestMessagesTest {
         .forEach(address -> nodes.put(name(), new NodeList.Entry(List.of(address), false)));
 
     assertFits(
-        "node list, nodes " + count, ReplicatedBytes.NODE_LIST.write(new NodeList(1, nodes)));
+        "node list, nodes " + count, ReplicatedCodecs.NODE_LIST.write(new NodeList(1, nodes)));
   }
 
   private static void assertFits(String what, byte[] message) {
@@ -264,7 +264,7 @@ class LargestMessagesTest {
       Backend.Share share = random.nextBoolean() ? Backend.Share.ACTIVE : Backend.Share.DRAINING;
       backends.add(
           new Backend(
-              speakers.get(i), "enp1s0f0", ADDRESSES.get(i), Backend.Proof.VERIFIED, share));
+              speakers.get(i), "enp1s0f0", ADDRESSES.get(i), Backend.Verification.VERIFIED, share));
     }
     Ports ports =
         Ports.of(random.ints(4, 1, 65536).mapToObj(port -> new ServicePort("TCP", port)).toList());

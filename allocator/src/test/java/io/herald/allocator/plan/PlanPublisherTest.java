@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import com.typesafe.config.Config;
-import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.PlanPublisher;
+import io.herald.actors.replication.PlanReplica;
 import io.herald.allocator.TestSpeaker;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
@@ -68,7 +68,7 @@ class PlanPublisherTest {
     TestSpeaker three = null;
     try {
       AtomicReference<Plan> seen = new AtomicReference<>(Plan.EMPTY);
-      two.kit.spawn(PlanParts.follow(seen::set));
+      two.kit.spawn(PlanReplica.follow(seen::set));
       ActorRef<PlanPublisher.Command> publisher = publisher(one);
       Plan large = plan(1, 100_000);
       publisher.tell(new PlanPublisher.Publish(large));

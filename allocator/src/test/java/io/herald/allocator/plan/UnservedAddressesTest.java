@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.CheckReport;
@@ -57,7 +57,7 @@ class UnservedAddressesTest {
   }
 
   private static SpeakerReport report(String node, String serving) {
-    return new SpeakerReport(node, new Lane("192.0.2.1:7946#1"), List.of(), false)
+    return new SpeakerReport(node, new MemberId("192.0.2.1:7946#1"), List.of(), false)
         .withChecks(
             Optional.empty(),
             new CheckReport(

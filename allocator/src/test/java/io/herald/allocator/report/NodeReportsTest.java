@@ -8,7 +8,7 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ class NodeReportsTest {
   private final NodeReports reports = new NodeReports(events::add);
 
   private static SpeakerReport speaker(String node, boolean leaving, Link... links) {
-    return new SpeakerReport(node, new Lane(node + ":7946#1"), List.of(links), leaving);
+    return new SpeakerReport(node, new MemberId(node + ":7946#1"), List.of(links), leaving);
   }
 
   @Test

@@ -100,9 +100,9 @@ class ReportedClaimsTest {
     announced(V4, "b", 2);
     announced(V6, "c", 1);
 
-    assertThat(announcements.ahead(plan(1))).containsExactly(new Claim(V4, "b", 2, false));
+    assertThat(announcements.newerThan(plan(1))).containsExactly(new Claim(V4, "b", 2, false));
     announcements.retainNodes(Set.of("a", "c"));
-    assertThat(announcements.ahead(plan(1))).isEmpty();
+    assertThat(announcements.newerThan(plan(1))).isEmpty();
   }
 
   @Test
@@ -110,14 +110,14 @@ class ReportedClaimsTest {
     announced(V4, "b", 3);
     announced(V4, "c", 2);
 
-    assertThat(announcements.ahead(plan(1))).containsExactly(new Claim(V4, "b", 3, false));
+    assertThat(announcements.newerThan(plan(1))).containsExactly(new Claim(V4, "b", 3, false));
   }
 
   @Test
   void claimThatThePlanHasConfirmed_forgotten() {
     announced(V4, "b", 2);
 
-    assertThat(announcements.ahead(plan(2))).isEmpty();
-    assertThat(announcements.ahead(plan(1))).isEmpty();
+    assertThat(announcements.newerThan(plan(2))).isEmpty();
+    assertThat(announcements.newerThan(plan(1))).isEmpty();
   }
 }

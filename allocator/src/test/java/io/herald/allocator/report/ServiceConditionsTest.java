@@ -8,8 +8,8 @@ import io.herald.allocator.ServiceBuilder;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
-import io.herald.allocator.allocation.Ledger;
-import io.herald.allocator.allocation.Remarks;
+import io.herald.allocator.allocation.AllocationState;
+import io.herald.allocator.allocation.AllocationWarnings;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.model.api.Event;
@@ -54,7 +54,7 @@ class ServiceConditionsTest {
 
   private final List<Event> events = new ArrayList<>();
   private final ServiceConditions conditions = new ServiceConditions(events::add, "n1");
-  private Ledger ledger = Ledger.EMPTY;
+  private AllocationState ledger = AllocationState.EMPTY;
   private ClusterSnapshot snapshot = snapshot();
   private AllocationResult allocation;
 
@@ -82,15 +82,15 @@ class ServiceConditionsTest {
   private void see(ServiceBuilder... services) {
     snapshot = snapshot(services);
     allocation = Allocation.reconcile(snapshot, ledger, SETTINGS);
-    ledger = allocation.ledger();
+    ledger = allocation.state();
   }
 
   private List<StatusUpdate> complete(Optional<Map<ServiceKey, Unannounced>> unannounced) {
-    return conditions.complete(allocation, unannounced);
+    return conditions.addressWrites(allocation, unannounced);
   }
 
   private List<StatusUpdate> due(Optional<Map<ServiceKey, Unannounced>> unannounced, long nanos) {
-    return conditions.due(
+    return conditions.conditionWrites(
         snapshot,
         service -> Allocation.isOurs(service, SETTINGS.loadBalancerClass()),
         allocation,
@@ -235,7 +235,7 @@ class ServiceConditionsTest {
             .toList();
     allocation =
         new AllocationResult(
-            Ledger.EMPTY,
+            AllocationState.EMPTY,
             written,
             List.of(),
             Map.of(),
@@ -245,7 +245,7 @@ class ServiceConditionsTest {
             Map.of(),
             Map.of(),
             Set.of(),
-            Remarks.NONE);
+            AllocationWarnings.NONE);
     complete(Optional.empty());
 
     assertThat(due(ALL_WELL, 0)).hasSize(ConditionBackfill.COMPLETION_BATCH);
@@ -339,7 +339,7 @@ class ServiceConditionsTest {
     snapshot = snapshot(many);
     allocation =
         new AllocationResult(
-            Ledger.EMPTY,
+            AllocationState.EMPTY,
             List.of(),
             List.of(),
             Map.of(),
@@ -349,7 +349,7 @@ class ServiceConditionsTest {
             Map.of(),
             Map.of(),
             Set.of(),
-            Remarks.NONE);
+            AllocationWarnings.NONE);
     assertThat(due(ALL_WELL, 0)).isEmpty();
     Set<ServiceKey> written = new HashSet<>();
     long interval = ConditionBackfill.ADOPTION_INTERVAL.toNanos();
@@ -459,7 +459,7 @@ class ServiceConditionsTest {
   void noEndpointSliceYet_podsAreExpected_butAnEmptySliceIsTrusted() {
     see(service("web"));
     assertThat(
-            ServiceConditions.expectingEndpoints(snapshot, allocation.writes())
+            ServiceConditions.withExpectedEndpoints(snapshot, allocation.writes())
                 .endpointsOf(WEB)
                 .anyServing())
         .isTrue();
@@ -473,7 +473,7 @@ class ServiceConditionsTest {
             snapshot.configuration(),
             List.of(),
             PendingConfiguration.NONE);
-    assertThat(ServiceConditions.expectingEndpoints(withSlice, allocation.writes()))
+    assertThat(ServiceConditions.withExpectedEndpoints(withSlice, allocation.writes()))
         .isSameAs(withSlice);
   }
 }

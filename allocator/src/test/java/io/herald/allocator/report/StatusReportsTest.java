@@ -3,7 +3,7 @@ package io.herald.allocator.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.allocator.allocation.PoolUsage;
-import io.herald.allocator.routing.RoutingTerm;
+import io.herald.allocator.routing.RoutingActor;
 import io.herald.model.api.L2Announcement;
 import io.herald.model.api.StatusReport;
 import io.herald.model.api.StatusReport.PoolStatus;
@@ -89,8 +89,8 @@ class StatusReportsTest {
 
   @Test
   void update_nothingChanged_isReportedOnce() {
-    assertThat(reports.update(Plan.EMPTY, RoutingTerm.State.NONE, POOLS, 0)).isFalse();
-    assertThat(reports.update(Plan.EMPTY, RoutingTerm.State.NONE, POOLS, 10 * SECOND)).isFalse();
+    assertThat(reports.update(Plan.EMPTY, RoutingActor.State.NONE, POOLS, 0)).isFalse();
+    assertThat(reports.update(Plan.EMPTY, RoutingActor.State.NONE, POOLS, 10 * SECOND)).isFalse();
 
     assertThat(reported).hasSize(1);
     assertThat(reported.get(0).pools()).containsEntry("lan", new PoolStatus(1, 2, 3, 4));
@@ -98,16 +98,16 @@ class StatusReportsTest {
 
   @Test
   void update_manyChangesInASecond_areOneReport() {
-    reports.update(Plan.EMPTY, RoutingTerm.State.NONE, POOLS, 0);
+    reports.update(Plan.EMPTY, RoutingActor.State.NONE, POOLS, 0);
     for (int i = 1; i <= 50; i++) {
       List<PoolUsage> usage = List.of(new PoolUsage("lan", i, 0, 50 - i, 0, NetworkState.NONE));
-      assertThat(reports.update(Plan.EMPTY, RoutingTerm.State.NONE, usage, i * SECOND / 100))
+      assertThat(reports.update(Plan.EMPTY, RoutingActor.State.NONE, usage, i * SECOND / 100))
           .isTrue();
     }
     assertThat(reported).hasSize(1);
 
     List<PoolUsage> last = List.of(new PoolUsage("lan", 50, 0, 0, 0, NetworkState.NONE));
-    assertThat(reports.update(Plan.EMPTY, RoutingTerm.State.NONE, last, SECOND)).isFalse();
+    assertThat(reports.update(Plan.EMPTY, RoutingActor.State.NONE, last, SECOND)).isFalse();
     assertThat(reported).hasSize(2);
     assertThat(reported.get(1).pools()).containsEntry("lan", new PoolStatus(50, 0, 0, 0));
   }

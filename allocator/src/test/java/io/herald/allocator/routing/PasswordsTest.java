@@ -49,7 +49,7 @@ class PasswordsTest {
     assertThat(passwords.update("login", PasswordAnswer.refused("gone"))).isTrue();
     assertThat(passwords.problem(PEER)).contains("gone");
     assertThat(used()).isEqualTo(password("one"));
-    assertThat(passwords.update("login", PasswordAnswer.SILENCE)).isFalse();
+    assertThat(passwords.update("login", PasswordAnswer.NO_RESPONSE)).isFalse();
     assertThat(passwords.update("login", PasswordAnswer.found("one"))).as("is mended").isTrue();
     assertThat(passwords.problem(PEER)).isEmpty();
   }

@@ -20,11 +20,11 @@ import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.PathResult;
 import io.herald.model.report.PathResult.Delivery;
 import io.herald.model.report.PathResult.Exit;
@@ -100,9 +100,9 @@ class SpreadPlannerTest {
     return new MacAddress(node.charAt(0) - 'a' + 1);
   }
 
-  private static DataPathStatus probed(PathResult result) {
-    var path = new DataPathStatus.Path("eth0", IpFamily.IPV4, new ServicePort("TCP", 80));
-    return new DataPathStatus("", true, Set.of(ADDRESS), Set.of(), Map.of(path, result), false);
+  private static NodeRulesStatus probed(PathResult result) {
+    var path = new NodeRulesStatus.Path("eth0", IpFamily.IPV4, new ServicePort("TCP", 80));
+    return new NodeRulesStatus("", true, Set.of(ADDRESS), Set.of(), Map.of(path, result), false);
   }
 
   private Configuration configuration() {
@@ -116,7 +116,7 @@ class SpreadPlannerTest {
   }
 
   /** Every node also has a private bridge, and an address that all nodes share. */
-  private void report(String node, Optional<DataPathStatus> status, String subnet) {
+  private void report(String node, Optional<NodeRulesStatus> status, String subnet) {
     Link lan =
         new Link(
             "eth0",
@@ -129,8 +129,8 @@ class SpreadPlannerTest {
         new Link("br-1", 3, new MacAddress(99), true, true, List.of(Cidr.parse("172.18.0.1/16")));
     speakers.put(
         node,
-        new SpeakerReport(node, new Lane(node + ":1#1"), List.of(bridge, lan), false)
-            .withDataPath(status));
+        new SpeakerReport(node, new MemberId(node + ":1#1"), List.of(bridge, lan), false)
+            .withNodeRules(status));
   }
 
   /** A speaker no longer lists the address once it has loaded a table in which it is verified. */
@@ -143,12 +143,12 @@ class SpreadPlannerTest {
                 speakers.computeIfPresent(
                     backend.node(),
                     (node, report) ->
-                        report.withDataPath(
+                        report.withNodeRules(
                             report
-                                .dataPath()
+                                .nodeRules()
                                 .map(
                                     status ->
-                                        new DataPathStatus(
+                                        new NodeRulesStatus(
                                                 status.problem(),
                                                 status.settled(),
                                                 Set.of(),
@@ -268,7 +268,7 @@ class SpreadPlannerTest {
   void restartedSpeakerOrAllocator_changesNothing() {
     settle();
     var before = result.table();
-    report("b", Optional.of(DataPathStatus.STARTING), "10.0.0.");
+    report("b", Optional.of(NodeRulesStatus.STARTING), "10.0.0.");
     planner =
         new SpreadPlanner(
             before, SETTINGS, new SpreadSettings(true, Set.of(), Set.of(), Duration.ofSeconds(5)));
@@ -289,7 +289,7 @@ class SpreadPlannerTest {
     assertThat(entry().backend("c").orElseThrow().share()).isEqualTo(Share.NONE);
 
     down.clear();
-    report("c", Optional.of(DataPathStatus.STARTING), "10.0.0.");
+    report("c", Optional.of(NodeRulesStatus.STARTING), "10.0.0.");
     pass(1);
     assertThat(entry().share("c")).isZero();
     report("c", Optional.of(probed(WORKS)), "10.0.0.");
@@ -321,7 +321,7 @@ class SpreadPlannerTest {
   /** A node searches for a connection on the announcing node only if that node is verified. */
   @Test
   void nodesOfANewAddress_areNotVerifiedBeforeItsAnnouncer() {
-    report("a", Optional.of(DataPathStatus.STARTING), "10.0.0.");
+    report("a", Optional.of(NodeRulesStatus.STARTING), "10.0.0.");
     settle();
 
     assertThat(entry().backends()).hasSize(3).noneMatch(backend -> backend.pathVerified());
@@ -519,7 +519,7 @@ class SpreadPlannerTest {
   @Test
   void unsupportedNode_isLeftOut_unlessItAnnounces() {
     var unsupported =
-        Optional.of(new DataPathStatus("no nft", false, Set.of(), Set.of(), Map.of(), false));
+        Optional.of(new NodeRulesStatus("no nft", false, Set.of(), Set.of(), Map.of(), false));
     report("c", unsupported, "10.0.0.");
     settle();
     assertThat(percentages()).containsExactly(50L, 50L, 0L);

@@ -139,8 +139,8 @@ public final class ArpNdpResponder {
           if (!arp.isLastResort() && mayTake(arp.senderHardware(), entry)) {
             return;
           }
-          sendProofOfLife(port, entry, arp.senderHardware());
-        } else if (!toUs && isLeftToAnother(port, entry, arp.senderHardware())) {
+          sendLivenessSignal(port, entry, arp.senderHardware());
+        } else if (!toUs && isLeftToSuccessor(port, entry, arp.senderHardware())) {
           return;
         }
         answer(port, entry, ArpPacket.reply(port.mac(), arp));
@@ -151,8 +151,8 @@ public final class ArpNdpResponder {
   private void onSolicitation(
       FramePort port, EthernetFrame frame, NeighborSolicitation solicitation) {
     IpAddress address = solicitation.target();
-    boolean probes = solicitation.isDuplicateAddressDetection();
-    if (probes) {
+    boolean isProbe = solicitation.isDuplicateAddressDetection();
+    if (isProbe) {
       events.claimed(port, address, frame.source(), HolderEvidence.PROBE);
     } else if (isTracked(solicitation.source())) {
       HolderEvidence evidence =
@@ -166,7 +166,7 @@ public final class ArpNdpResponder {
     if (!toUs && !toGroup) {
       return;
     }
-    if (!probes) {
+    if (!isProbe) {
       MacAddress linkLayer = solicitation.sourceLinkLayer();
       remember(
           port, address, solicitation.source(), linkLayer == null ? frame.source() : linkLayer);
@@ -174,12 +174,12 @@ public final class ArpNdpResponder {
     WireEntry entry = entries.get(address);
     if (entry != null && entry.isOn(port)) {
       boolean mayTake = mayTake(frame.source(), entry);
-      if (probes && mayTake) {
+      if (isProbe && mayTake) {
         return;
       }
-      if (probes || mayTake) {
-        sendProofOfLife(port, entry, frame.source());
-      } else if (!toUs && isLeftToAnother(port, entry, frame.source())) {
+      if (isProbe || mayTake) {
+        sendLivenessSignal(port, entry, frame.source());
+      } else if (!toUs && isLeftToSuccessor(port, entry, frame.source())) {
         return;
       }
       IpAddress source = port.advertisementSource(address);
@@ -187,7 +187,7 @@ public final class ArpNdpResponder {
           NeighborAdvertisement.answer(port.mac(), source, solicitation, frame.source());
       // Answer a unicast probe by unicast. Other probes are answered to all nodes, because a host
       // in duplicate address detection has no address yet.
-      answer(port, entry, probes && toUs ? advertisement.to(frame.source()) : advertisement);
+      answer(port, entry, isProbe && toUs ? advertisement.to(frame.source()) : advertisement);
     }
   }
 
@@ -200,7 +200,7 @@ public final class ArpNdpResponder {
    * drained and the address's next owner answers new clients. The request is recorded, and is not
    * ignored if the client repeats it.
    */
-  private boolean isLeftToAnother(FramePort port, WireEntry entry, MacAddress client) {
+  private boolean isLeftToSuccessor(FramePort port, WireEntry entry, MacAddress client) {
     return entry.retiring()
         && !speakers.test(client)
         && !deferredClients.asksAgain(port, entry.address, client, nanoTime.getAsLong());
@@ -231,7 +231,7 @@ public final class ArpNdpResponder {
 
   private void acknowledged(FramePort port, IpAddress address, IpAddress client) {
     WireEntry entry = entries.get(address);
-    if (entry != null && entry.asking) {
+    if (entry != null && entry.awaitsClientReplies) {
       events.acknowledged(port, entry, client);
     }
   }
@@ -241,7 +241,7 @@ public final class ArpNdpResponder {
    * may send replies from its cache on behalf of a dead node, but never requests, so this frame
    * shows another speaker that this node is alive and has the address.
    */
-  static void sendProofOfLife(FramePort port, WireEntry entry, MacAddress host) {
+  static void sendLivenessSignal(FramePort port, WireEntry entry, MacAddress host) {
     if (!port.yieldsTo(entry)) {
       IpAddress address = entry.address;
       EthernetFrame request =

@@ -60,8 +60,8 @@ public record ForeignClaims(
       return;
     }
     entry.conflictsSeen.increment();
-    if (fromSpeaker && entry.announces() && entry.provesLifeAt(now)) {
-      ArpNdpResponder.sendProofOfLife(port, entry, mac);
+    if (fromSpeaker && entry.announces() && entry.allowsLivenessSignalAt(now)) {
+      ArpNdpResponder.sendLivenessSignal(port, entry, mac);
     }
     if (isConflict(entry, fromSpeaker, evidence) && entry.reportsConflictAt(now)) {
       boolean lasting = !fromSpeaker || entry.recordCompetitorAt(now);

@@ -22,7 +22,7 @@ final class FrameBudget {
    * Refills the token bucket for the time up to {@code now}, and returns whether it has a token for
    * one more frame.
    */
-  boolean isLeft(long now) {
+  boolean hasToken(long now) {
     remainingFrames =
         Math.min(perSecond * BURST_SECONDS, remainingFrames + (now - filledAt) * 1e-9 * perSecond);
     filledAt = now;

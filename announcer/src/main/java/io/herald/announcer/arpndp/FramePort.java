@@ -15,5 +15,5 @@ public interface FramePort extends Port {
    * Returns whether another local interface on the same segment answers for this address instead of
    * this interface, so that the address has only one MAC address on the segment.
    */
-  boolean yieldsTo(WireEntry answer);
+  boolean yieldsTo(WireEntry entry);
 }

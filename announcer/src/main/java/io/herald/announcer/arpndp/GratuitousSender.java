@@ -43,7 +43,7 @@ public final class GratuitousSender {
    * The minimum time between two announcements that defend an address against a conflicting host
    * (RFC 5227, 2.4).
    */
-  private static final long DEFENCE_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long DEFENSE_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 
   /**
    * The limit for the frames per second of all addresses together. The first announcement of an
@@ -81,7 +81,7 @@ public final class GratuitousSender {
   private final Deque<Series> firstAnnouncements = new ArrayDeque<>();
   private final PriorityQueue<Series> repeats =
       new PriorityQueue<>(Comparator.comparingLong((Series s) -> s.due));
-  private final Map<Key, Long> defences = new HashMap<>();
+  private final Map<Key, Long> defendedAt = new HashMap<>();
   private final SplittableRandom jitter = new SplittableRandom();
   private final long refreshNanos;
   private final FrameBudget budget;
@@ -129,7 +129,7 @@ public final class GratuitousSender {
       }
     }
     if (entry == null) {
-      defences.keySet().removeIf(key -> key.address.equals(address));
+      defendedAt.keySet().removeIf(key -> key.address.equals(address));
     }
   }
 
@@ -152,7 +152,7 @@ public final class GratuitousSender {
         cancel(key);
       }
     }
-    defences.keySet().removeIf(key -> key.port == port);
+    defendedAt.keySet().removeIf(key -> key.port == port);
   }
 
   private void start(Key key, WireEntry entry, long now) {
@@ -179,9 +179,9 @@ public final class GratuitousSender {
    */
   public void defend(WireEntry entry, FramePort port, long now) {
     Key key = new Key(entry.address, port);
-    Long last = defences.get(key);
-    if (series.containsKey(key) && (last == null || now - last >= DEFENCE_NANOS)) {
-      defences.put(key, now);
+    Long last = defendedAt.get(key);
+    if (series.containsKey(key) && (last == null || now - last >= DEFENSE_INTERVAL_NANOS)) {
+      defendedAt.put(key, now);
       ceiling.sent(sendGratuitous(entry, port), now);
     }
   }
@@ -214,7 +214,7 @@ public final class GratuitousSender {
         repeats.remove();
       } else if (next.due - now > 0) {
         return next.due;
-      } else if (!budget.isLeft(now)) {
+      } else if (!budget.hasToken(now)) {
         return now + MILLI;
       } else if (ceiling.repeatAt(now, activeBursts) > now) {
         return ceiling.repeatAt(now, activeBursts);
@@ -227,7 +227,7 @@ public final class GratuitousSender {
   }
 
   private void sendNext(Series next, long now) {
-    if (next.cancelled || next.entry.hasEnded()) {
+    if (next.cancelled || next.entry.isWithdrawn()) {
       return;
     }
     boolean refreshing = next.isRefreshing();
@@ -244,7 +244,7 @@ public final class GratuitousSender {
       if (!refreshing) {
         activeBursts--;
         next.unconfirmed = null;
-        next.entry.asking = false;
+        next.entry.awaitsClientReplies = false;
       }
     }
     if (!next.isRefreshing() || refreshNanos > 0) {
@@ -330,7 +330,7 @@ public final class GratuitousSender {
       unconfirmed = new ArrayList<>(series.port.clients().clientsOf(series.entry.address, limit));
       series.unconfirmed = unconfirmed;
       if (!unconfirmed.isEmpty()) {
-        series.entry.asking = true;
+        series.entry.awaitsClientReplies = true;
       }
     }
     int asked = Math.max(0, Math.min(room, unconfirmed.size()));

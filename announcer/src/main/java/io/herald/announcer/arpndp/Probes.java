@@ -112,7 +112,7 @@ public final class Probes {
    */
   private final Map<IpAddress, Found> recentSpeakers = new LinkedHashMap<>();
 
-  private @Nullable Long speakerHeardAt;
+  private @Nullable Long lastSpeakerFrameAt;
 
   public Probes(PacketCeiling ceiling) {
     this.ceiling = ceiling;
@@ -139,7 +139,7 @@ public final class Probes {
       return;
     }
     Running probe = new Running(address, ports, plan, result, now);
-    running.merge(address, List.of(probe), Probes::joined);
+    running.merge(address, List.of(probe), Probes::concat);
     forgetBefore(now - RECENT_NANOS);
     Found last = recentSpeakers.get(address);
     if (last != null) {
@@ -147,9 +147,9 @@ public final class Probes {
     }
   }
 
-  private static List<Running> joined(List<Running> some, List<Running> more) {
-    List<Running> all = new ArrayList<>(some);
-    all.addAll(more);
+  private static List<Running> concat(List<Running> first, List<Running> second) {
+    List<Running> all = new ArrayList<>(first);
+    all.addAll(second);
     return List.copyOf(all);
   }
 
@@ -181,7 +181,7 @@ public final class Probes {
    */
   public void claimed(FramePort port, ProbeResult.Held held, long now) {
     if (held.speaker()) {
-      speakerHeardAt = now;
+      lastSpeakerFrameAt = now;
     }
     for (Running probe : running.getOrDefault(held.address(), List.of())) {
       if (!probe.ports.contains(port)) {
@@ -221,11 +221,11 @@ public final class Probes {
    */
   private Optional<ProbeResult> advance(Running probe, long now) {
     long wait = probe.plan.lastWait().toNanos();
-    if (probe.isWaiting(now) && speakerHeardAt != null && now - speakerHeardAt < wait) {
+    if (probe.isWaiting(now) && lastSpeakerFrameAt != null && now - lastSpeakerFrameAt < wait) {
       // Keep waiting while replies from speakers are still arriving for other addresses. A speaker
       // with thousands of addresses answers one probe after the other, so it may not have reached
       // this one yet.
-      probe.due = speakerHeardAt + wait;
+      probe.due = lastSpeakerFrameAt + wait;
       return Optional.empty();
     }
     if (probe.sent == probe.plan.probes()) {

@@ -46,7 +46,7 @@ public final class WireEntry {
   final LongAdder conflictsSeen = new LongAdder();
 
   private final AtomicLong nextReport = new AtomicLong(announcedAt);
-  private final AtomicLong nextProofOfLife = new AtomicLong(announcedAt);
+  private final AtomicLong nextLivenessSignal = new AtomicLong(announcedAt);
   private long competitorSince;
   private long competitorSeenAt = announcedAt - COMPETITOR_SILENCE_NANOS;
   private volatile AnnouncedAddress announced;
@@ -56,7 +56,7 @@ public final class WireEntry {
    * True while this node waits for clients to reply to the unicast requests that update their
    * caches. At other times, replies to this address are ignored.
    */
-  volatile boolean asking;
+  volatile boolean awaitsClientReplies;
 
   /**
    * True once this node has stopped answering for the address. Announcements that are still
@@ -108,11 +108,11 @@ public final class WireEntry {
     return announced.retiring();
   }
 
-  public void end() {
+  public void markWithdrawn() {
     withdrawn = true;
   }
 
-  boolean hasEnded() {
+  boolean isWithdrawn() {
     return withdrawn;
   }
 
@@ -150,8 +150,8 @@ public final class WireEntry {
    * node is alive and has the address. After it has returned true, this method returns false for a
    * second.
    */
-  boolean provesLifeAt(long now) {
-    return isDue(nextProofOfLife, now);
+  boolean allowsLivenessSignalAt(long now) {
+    return isDue(nextLivenessSignal, now);
   }
 
   private static boolean isDue(AtomicLong at, long now) {

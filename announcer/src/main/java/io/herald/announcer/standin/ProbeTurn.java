@@ -39,7 +39,7 @@ public record ProbeTurn(boolean standby, int rank, int count, Duration slot) {
    * when it leaves or returns. A returning speaker needs most of the ARP packets that its switch
    * port allows for its announcements.
    */
-  private static final int SLOWER_WHILE_HEARD = 4;
+  private static final int SLOWDOWN_WHILE_HEARTBEATS_ARRIVE = 4;
 
   /**
    * Returns the speakers that probe a node at the high rate while its speaker is down, in the order
@@ -82,7 +82,8 @@ public record ProbeTurn(boolean standby, int rank, int count, Duration slot) {
         standby,
         group.indexOf(self),
         Math.max(group.size(), MIN_STANDBYS),
-        (standby ? STANDBY_SLOT : OTHER_SLOT).multipliedBy(heard ? SLOWER_WHILE_HEARD : 1));
+        (standby ? STANDBY_SLOT : OTHER_SLOT)
+            .multipliedBy(heard ? SLOWDOWN_WHILE_HEARTBEATS_ARRIVE : 1));
   }
 
   /**

@@ -45,7 +45,7 @@ final class ProbedNode {
    * interfaces have changed. There is one {@link NeighborProbe} for each pair of interfaces that
    * can be probed, and those of unchanged pairs keep their state.
    */
-  void follow(Collection<? extends Port> ports, long now) {
+  void updateProbes(Collection<? extends Port> ports, long now) {
     List<Link> links = ports.stream().map(Port::link).toList();
     if (ownLinks.equals(Optional.of(links))
         && probes.stream().allMatch(p -> ports.contains(p.port))) {
@@ -77,7 +77,7 @@ final class ProbedNode {
   }
 
   /** Returns whether {@code mac} belongs to an interface of the probed node. */
-  boolean has(MacAddress mac) {
+  boolean hasMac(MacAddress mac) {
     return target.identity().links().stream().flatMap(Link::macs).anyMatch(mac::equals);
   }
 

@@ -103,7 +103,7 @@ final class StandInProber {
         giveUp(node);
       }
       if (!node.silent) {
-        node.follow(ports, now);
+        node.updateProbes(ports, now);
         evaluate(node, now);
       }
       if (!node.silent) {
@@ -111,9 +111,12 @@ final class StandInProber {
         next = node.probes.isEmpty() ? Math.min(next, node.since + PATH_TIMEOUT) : next;
       }
     }
-    due.sort(Comparator.comparing((Due one) -> !one.probe().isRetrying()).thenComparing(Due::at));
-    for (Due one : due) {
-      next = Math.min(next, one.at() - now > 0 ? one.at() : send(one.probe(), now));
+    due.sort(
+        Comparator.comparing((Due scheduled) -> !scheduled.probe().isRetrying())
+            .thenComparing(Due::at));
+    for (Due scheduled : due) {
+      next =
+          Math.min(next, scheduled.at() - now > 0 ? scheduled.at() : send(scheduled.probe(), now));
     }
     wakeAt = next;
     return next;

@@ -88,7 +88,7 @@ final class StandInResponder {
    * the next owner's speaker is down, it is the next owner, but only for broadcast and multicast
    * requests: a unicast request comes from an existing client, which should stay where it is.
    */
-  private Optional<ProbedNode> answerer(IpAddress address, EthernetFrame request) {
+  private Optional<ProbedNode> nodeToAnswerFor(IpAddress address, EthernetFrame request) {
     // Do not answer for the owner if this node has taken the address over, because that reply would
     // direct the client back to the old owner.
     return owner(address)
@@ -118,7 +118,7 @@ final class StandInResponder {
    */
   void onClaim(Port port, EthernetFrame frame, IpAddress address, MacAddress mac) {
     ProbedNode owner = frame.destination().isMulticast() ? owners.get(address) : null;
-    if (owner != null && speakers.test(mac) && !owner.has(mac)) {
+    if (owner != null && speakers.test(mac) && !owner.hasMac(mac)) {
       events.announcedElsewhere(address, mac, port.name());
     }
   }
@@ -135,7 +135,7 @@ final class StandInResponder {
                     port,
                     frame,
                     ip ->
-                        answerer(ip, frame)
+                        nodeToAnswerFor(ip, frame)
                             .filter(node::equals)
                             .flatMap(probedNode -> node.mac(port, ip)))
                 .ifPresent(reply -> replies.add(() -> port.send(reply))));
@@ -156,7 +156,7 @@ final class StandInResponder {
       return Optional.of(port.mac());
     }
     owner(address).filter(node -> node.cannotBeAnsweredFor(port, address)).ifPresent(giveUp);
-    return answerer(address, request).flatMap(node -> node.mac(port, address));
+    return nodeToAnswerFor(address, request).flatMap(node -> node.mac(port, address));
   }
 
   private Optional<byte[]> reply(

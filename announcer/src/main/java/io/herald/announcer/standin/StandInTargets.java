@@ -155,7 +155,7 @@ public final class StandInTargets {
         addresses,
         newClients(node, states, plan, isWithItsOwner),
         tests ? others : List.of(),
-        report.lane().port(),
+        report.memberId().port(),
         turn,
         turn.standby() && states.get(node).kernelAnswers());
   }

@@ -52,7 +52,7 @@ public record AnnouncedAddress(
   /**
    * Returns a copy for which this node still replies to clients, but sends no gratuitous frames.
    */
-  public AnnouncedAddress asQuiet() {
+  public AnnouncedAddress withAnnouncementsStopped() {
     return new AnnouncedAddress(claim, assignment, since, true);
   }
 
@@ -61,12 +61,12 @@ public record AnnouncedAddress(
    * epoch, Services, interfaces and drain state are the same, and the gratuitous frames have not
    * been stopped.
    */
-  public boolean matches(Claim next, Assignment of) {
+  public boolean matches(Claim next, Assignment nextAssignment) {
     return !announcementsStopped
         && claim.equals(next)
-        && assignment.services().equals(of.services())
-        && assignment.retiring() == of.retiring()
-        && links().equals(linksOf(claim.node(), of));
+        && assignment.services().equals(nextAssignment.services())
+        && assignment.retiring() == nextAssignment.retiring()
+        && links().equals(linksOf(claim.node(), nextAssignment));
   }
 
   /**

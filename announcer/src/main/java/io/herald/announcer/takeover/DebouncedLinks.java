@@ -2,7 +2,7 @@ package io.herald.announcer.takeover;
 
 import io.herald.model.net.Cidr;
 import io.herald.model.net.Link;
-import io.herald.model.report.Fitness;
+import io.herald.model.report.IpConnectivity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,9 +28,9 @@ public final class DebouncedLinks {
    * Something of the interface {@code link} that can go missing: the interface itself, its carrier,
    * an IP address or a route.
    */
-  private record Part(String link, Object what) {}
+  private record Feature(String link, Object what) {}
 
-  private enum Whole {
+  private enum LinkState {
     INTERFACE,
     CARRIER
   }
@@ -41,17 +41,17 @@ public final class DebouncedLinks {
    * The time at which each interface, carrier, IP address or route went missing, for those that are
    * still reported as present.
    */
-  private final Map<Part, Long> missingSince = new HashMap<>();
+  private final Map<Feature, Long> missingSince = new HashMap<>();
 
   private Map<String, Link> reported = Map.of();
-  private Duration tolerated = Fitness.TOLERATED;
+  private Duration tolerated = IpConnectivity.GRACE_PERIOD;
 
   /**
-   * Sets an extra delay, on top of {@link Fitness#TOLERATED}, before a lost interface, carrier, IP
-   * address or route is reported.
+   * Sets an extra delay, on top of {@link IpConnectivity#GRACE_PERIOD}, before a lost interface,
+   * carrier, IP address or route is reported.
    */
   public void delayLosses(Duration delay) {
-    tolerated = Fitness.TOLERATED.plus(delay);
+    tolerated = IpConnectivity.GRACE_PERIOD.plus(delay);
   }
 
   /** Returns the interfaces to report, given their actual state at {@code now}. */
@@ -62,11 +62,11 @@ public final class DebouncedLinks {
     }
     reported.forEach(
         (name, before) -> {
-          if (!next.containsKey(name) && stillCounts(name, Whole.INTERFACE, now)) {
+          if (!next.containsKey(name) && stillCounts(name, LinkState.INTERFACE, now)) {
             next.put(name, before);
           }
         });
-    missingSince.keySet().removeIf(part -> !next.containsKey(part.link()));
+    missingSince.keySet().removeIf(feature -> !next.containsKey(feature.link()));
     reported = next;
     return List.copyOf(next.values());
   }
@@ -78,9 +78,9 @@ public final class DebouncedLinks {
 
   private Link debounce(Link seen, Optional<Link> before, long now) {
     String name = seen.name();
-    missingSince.remove(new Part(name, Whole.INTERFACE));
+    missingSince.remove(new Feature(name, LinkState.INTERFACE));
     boolean carrier =
-        has(name, Whole.CARRIER, seen.carrier(), before.filter(Link::carrier).isPresent(), now);
+        has(name, LinkState.CARRIER, seen.carrier(), before.filter(Link::carrier).isPresent(), now);
     List<Cidr> had = before.map(Link::subnets).orElse(List.of());
     List<Cidr> subnets =
         Stream.concat(seen.subnets().stream(), had.stream())
@@ -89,13 +89,15 @@ public final class DebouncedLinks {
             .sorted(ORDER)
             .toList();
     List<Cidr> unrouted = new ArrayList<>();
-    for (Cidr one : seen.unrouted()) {
-      boolean routed = before.filter(link -> !link.unrouted().contains(one)).isPresent();
-      if (!has(name, new Route(one), false, routed, now)) {
-        unrouted.add(one);
+    for (Cidr subnet : seen.unrouted()) {
+      boolean routed = before.filter(link -> !link.unrouted().contains(subnet)).isPresent();
+      if (!has(name, new Route(subnet), false, routed, now)) {
+        unrouted.add(subnet);
       }
     }
-    missingSince.keySet().removeIf(part -> part.link().equals(name) && isBack(part.what(), seen));
+    missingSince
+        .keySet()
+        .removeIf(feature -> feature.link().equals(name) && isBack(feature.what(), seen));
     return new Link(
         name, seen.index(), seen.mac(), carrier, seen.arp(), subnets, unrouted, seen.memberMacs());
   }
@@ -113,19 +115,19 @@ public final class DebouncedLinks {
    */
   private boolean has(String link, Object what, boolean has, boolean counted, long now) {
     if (has) {
-      missingSince.remove(new Part(link, what));
+      missingSince.remove(new Feature(link, what));
       return true;
     }
     return counted && stillCounts(link, what, now);
   }
 
   private boolean stillCounts(String link, Object what, long now) {
-    Part part = new Part(link, what);
-    long since = missingSince.computeIfAbsent(part, unused -> now);
+    Feature feature = new Feature(link, what);
+    long since = missingSince.computeIfAbsent(feature, unused -> now);
     if (now - since < tolerated.toNanos()) {
       return true;
     }
-    missingSince.remove(part);
+    missingSince.remove(feature);
     return false;
   }
 }

@@ -31,7 +31,7 @@ final class IsolationTracker {
    * Records whether most of the nodes that this speaker watches seem dead at the time {@code now}.
    */
   void isolated(boolean nowIsolated, long now) {
-    if (nowIsolated && !isolated && !isActive(now)) {
+    if (nowIsolated && !isolated && !isInOrJustAfterIsolation(now)) {
       isolatedFrom = now;
     } else if (isolated && !nowIsolated) {
       isolatedUntil = now;
@@ -40,7 +40,7 @@ final class IsolationTracker {
     everIsolated |= nowIsolated;
   }
 
-  private boolean isActive(long now) {
+  private boolean isInOrJustAfterIsolation(long now) {
     return isolated || (everIsolated && now - isolatedUntil <= GRACE_PERIOD.toNanos());
   }
 
@@ -49,7 +49,7 @@ final class IsolationTracker {
    * seemed cut off then or shortly afterwards. The doubt ends a second after the isolation does.
    */
   boolean isInDoubt(long since, long now) {
-    return isActive(now)
+    return isInOrJustAfterIsolation(now)
         && isRecent(since, isolatedFrom)
         && (isolated || since - isolatedUntil <= 0);
   }

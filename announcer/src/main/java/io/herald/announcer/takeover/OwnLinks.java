@@ -3,7 +3,7 @@ package io.herald.announcer.takeover;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.plan.LinkSelection;
-import io.herald.model.report.Fitness;
+import io.herald.model.report.IpConnectivity;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,8 +22,8 @@ public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
     links = links.map(List::copyOf);
   }
 
-  public OwnLinks with(List<Link> now) {
-    return new OwnLinks(Optional.of(now), leaving);
+  public OwnLinks with(List<Link> next) {
+    return new OwnLinks(Optional.of(next), leaving);
   }
 
   public OwnLinks asLeaving() {
@@ -60,8 +60,10 @@ public record OwnLinks(Optional<List<Link>> links, boolean leaving) {
    * Returns what this node lacks to carry the address's traffic: an IP address in its subnet, a
    * route to that subnet, or a default route.
    */
-  Fitness fitness(IpAddress address, LinkSelection selection) {
-    return links.map(known -> Fitness.of(known, selection, address)).orElse(Fitness.COMPLETE);
+  IpConnectivity connectivity(IpAddress address, LinkSelection selection) {
+    return links
+        .map(known -> IpConnectivity.of(known, selection, address))
+        .orElse(IpConnectivity.COMPLETE);
   }
 
   /**

@@ -9,8 +9,8 @@ import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Lane;
-import io.herald.model.report.Fitness;
+import io.herald.model.plan.MemberId;
+import io.herald.model.report.IpConnectivity;
 import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.HashMap;
@@ -152,8 +152,8 @@ public final class PeerFacts {
    * Returns the cluster member ID of a node's speaker, or empty until that speaker has published a
    * report.
    */
-  public Optional<Lane> laneOf(String other) {
-    return Optional.ofNullable(reports.get(other)).map(known -> known.report().lane());
+  public Optional<MemberId> memberIdOf(String other) {
+    return Optional.ofNullable(reports.get(other)).map(known -> known.report().memberId());
   }
 
   /**
@@ -168,7 +168,7 @@ public final class PeerFacts {
             (other, entry) -> {
               boolean member =
                   entry.status() != NodeStatus.RESTARTED && isUnchangedFor(other, RECONNECT_TIME);
-              if (entry.status().isHeard() && !(member && isConnected(other))) {
+              if (entry.status().hasHeartbeat() && !(member && isConnected(other))) {
                 disconnected.add(other);
               }
             });
@@ -178,7 +178,7 @@ public final class PeerFacts {
   /** Returns the name of the node whose speaker is the Akka cluster member at {@code host:port}. */
   Optional<String> nodeAt(String hostPort) {
     return reports.entrySet().stream()
-        .filter(known -> known.getValue().report().lane().hostPort().equals(hostPort))
+        .filter(known -> known.getValue().report().memberId().hostPort().equals(hostPort))
         .map(Map.Entry::getKey)
         .findFirst();
   }
@@ -232,7 +232,7 @@ public final class PeerFacts {
    * Returns whether this node has been cut off for so long that the other speakers may have
    * declared it failed.
    */
-  boolean areCutOff() {
+  boolean isSelfCutOff() {
     long now = nanoTime.getAsLong();
     return nodes.isolatedSince().filter(since -> now - since > MIN_ISOLATION.toNanos()).isPresent();
   }
@@ -274,11 +274,11 @@ public final class PeerFacts {
    * node lacks, and lacks nothing that this node has. This node is judged by its published report,
    * in which a loss appears only after 200 ms or more.
    */
-  boolean isOutdone(Assignment assignment) {
+  boolean hasBetterCandidateByReports(Assignment assignment) {
     return assignment
         .candidate(node)
-        .map(own -> fitness(own, assignment.address()))
-        .filter(own -> !own.equals(Fitness.NONE))
+        .map(own -> connectivity(own, assignment.address()))
+        .filter(own -> !own.equals(IpConnectivity.NONE))
         .filter(own -> !withBetterLinks(own, assignment).isEmpty())
         .isPresent();
   }
@@ -298,7 +298,7 @@ public final class PeerFacts {
    * Returns the other owner or standbys that pass their health checks and could carry the address's
    * traffic better than this node, which lacks the IP addresses or routes in {@code own}.
    */
-  Set<String> betterThan(Fitness own, Assignment planned) {
+  Set<String> betterThan(IpConnectivity own, Assignment planned) {
     return withBetterLinks(own, planned).stream()
         .filter(name -> !nodes.fails(name, planned.address()))
         .collect(Collectors.toSet());
@@ -323,14 +323,14 @@ public final class PeerFacts {
    * Returns the owner and standbys, other than this node, that have a carrier and lack only a
    * strict subset of the IP addresses and routes that are missing in {@code own}.
    */
-  private Set<String> withBetterLinks(Fitness own, Assignment assignment) {
+  private Set<String> withBetterLinks(IpConnectivity own, Assignment assignment) {
     if (own.missing().isEmpty()) {
       return Set.of();
     }
     return assignment.candidates().stream()
         .filter(candidate -> !candidate.node().equals(node))
         .filter(candidate -> couldAnswer(candidate, assignment.address()))
-        .filter(candidate -> fitness(candidate, assignment.address()).isBetterThan(own))
+        .filter(candidate -> connectivity(candidate, assignment.address()).isBetterThan(own))
         .map(Candidate::node)
         .collect(Collectors.toSet());
   }
@@ -339,11 +339,11 @@ public final class PeerFacts {
    * Returns which IP addresses and routes an owner or standby lacks for the address's traffic,
    * according to its speaker's report. Without a report, it counts as lacking all of them.
    */
-  private Fitness fitness(Candidate candidate, IpAddress address) {
+  private IpConnectivity connectivity(Candidate candidate, IpAddress address) {
     Reported known = reports.get(candidate.node());
     return known == null
-        ? Fitness.NONE
-        : Fitness.of(known.report().links(), candidate.links(), address);
+        ? IpConnectivity.NONE
+        : IpConnectivity.of(known.report().links(), candidate.links(), address);
   }
 
   /**
@@ -360,6 +360,6 @@ public final class PeerFacts {
   }
 
   private boolean isConnected(String other) {
-    return laneOf(other).map(lane -> connected.contains(lane.hostPort())).orElse(false);
+    return memberIdOf(other).map(memberId -> connected.contains(memberId.hostPort())).orElse(false);
   }
 }

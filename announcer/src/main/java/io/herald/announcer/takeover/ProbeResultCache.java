@@ -49,7 +49,7 @@ final class ProbeResultCache {
    * @param proxySince since when probes have got replies in a speaker's name, but not the request
    *     by which a live speaker shows that it sent them itself
    */
-  private record Answer(WireProbe result, long epoch, long at, Optional<Long> proxySince) {}
+  private record Answer(LanProbeState result, long epoch, long at, Optional<Long> proxySince) {}
 
   private final Map<IpAddress, Answer> answers = new HashMap<>();
 
@@ -57,7 +57,7 @@ final class ProbeResultCache {
    * Stores a probe's start or result, and returns true if nothing was stored for this address and
    * epoch in the last 2 s.
    */
-  boolean put(IpAddress address, WireProbe result, long epoch, long now) {
+  boolean put(IpAddress address, LanProbeState result, long epoch, long now) {
     Optional<Answer> before =
         Optional.ofNullable(answers.get(address))
             .filter(last -> last.epoch() == epoch && now - last.at() < TTL.toNanos());
@@ -65,26 +65,26 @@ final class ProbeResultCache {
     Optional<Long> proxySince =
         switch (result) {
           case PROXY -> since.or(() -> Optional.of(now));
-          case ASKED -> since;
-          case NOT_ASKED, NOBODY, SPEAKER, OTHER_HOST -> Optional.empty();
+          case PENDING -> since;
+          case NOT_PROBED, NOBODY, SPEAKER, OTHER_HOST -> Optional.empty();
         };
     answers.put(address, new Answer(result, epoch, now, proxySince));
     return before.isEmpty();
   }
 
   /**
-   * Returns the result of the last probe for the address, or {@link WireProbe#NOT_ASKED} if it has
-   * expired or the plan's {@code epoch} has changed since. Replies that may come from a switch's
-   * cache count as a live speaker's for the first 2 s.
+   * Returns the result of the last probe for the address, or {@link LanProbeState#NOT_PROBED} if it
+   * has expired or the plan's {@code epoch} has changed since. Replies that may come from a
+   * switch's cache count as a live speaker's for the first 2 s.
    */
-  WireProbe of(IpAddress address, long epoch, long now) {
+  LanProbeState of(IpAddress address, long epoch, long now) {
     Answer last = answers.get(address);
     if (last == null || last.epoch() != epoch || now - last.at() > ttl(last.result()).toNanos()) {
-      return WireProbe.NOT_ASKED;
+      return LanProbeState.NOT_PROBED;
     }
     boolean mayLive =
         last.proxySince().filter(since -> now - since < PROXY_AFTER.toNanos()).isPresent();
-    return last.result() == WireProbe.PROXY && mayLive ? WireProbe.SPEAKER : last.result();
+    return last.result() == LanProbeState.PROXY && mayLive ? LanProbeState.SPEAKER : last.result();
   }
 
   /**
@@ -93,15 +93,17 @@ final class ProbeResultCache {
    */
   boolean hadSpeaker(IpAddress address, long now) {
     Answer last = answers.get(address);
-    return last != null && last.result() == WireProbe.SPEAKER && now - last.at() < TTL.toNanos();
+    return last != null
+        && last.result() == LanProbeState.SPEAKER
+        && now - last.at() < TTL.toNanos();
   }
 
-  private static Duration ttl(WireProbe result) {
+  private static Duration ttl(LanProbeState result) {
     return switch (result) {
       case OTHER_HOST -> OTHER_HOST_TTL;
       case SPEAKER, PROXY -> SPEAKER_TTL;
-      case ASKED -> PENDING_TTL;
-      case NOT_ASKED, NOBODY -> TTL;
+      case PENDING -> PENDING_TTL;
+      case NOT_PROBED, NOBODY -> TTL;
     };
   }
 
@@ -116,8 +118,8 @@ final class ProbeResultCache {
   void invalidateSpeakers() {
     answers.replaceAll(
         (address, last) ->
-            last.result() == WireProbe.SPEAKER || last.result() == WireProbe.PROXY
-                ? new Answer(WireProbe.NOT_ASKED, last.epoch(), last.at(), last.proxySince())
+            last.result() == LanProbeState.SPEAKER || last.result() == LanProbeState.PROXY
+                ? new Answer(LanProbeState.NOT_PROBED, last.epoch(), last.at(), last.proxySince())
                 : last);
   }
 

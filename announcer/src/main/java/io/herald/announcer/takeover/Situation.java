@@ -36,8 +36,8 @@ import java.util.Set;
  *     interface and is not about to stop
  * @param betterCandidates the other candidates that, by their last reports, have an IP address or a
  *     route that this node lacks, and lack nothing that it has
- * @param hasBetterAlternative whether this node has lacked that IP address or route for so long, at
- *     least 200 ms, that it should hand the address over
+ * @param lossPersists whether this node has lacked that IP address or route for so long, at least
+ *     200 ms, that it should hand the address over
  */
 public record Situation(
     String node,
@@ -49,11 +49,11 @@ public record Situation(
     boolean resuming,
     Optional<Claim> competitor,
     long epochSeen,
-    WireProbe probe,
+    LanProbeState probe,
     boolean carrier,
     boolean eligible,
     Set<String> betterCandidates,
-    boolean hasBetterAlternative) {
+    boolean lossPersists) {
 
   /** Returns the status of a node. This node itself is always {@link NodeStatus#UP}. */
   NodeStatus status(String other) {
@@ -74,7 +74,7 @@ public record Situation(
    * section 2.1). An address that Herald has announced before is defended instead.
    */
   public boolean isNew() {
-    return isUnheard()
+    return isOwnedWithoutHistory()
         && assignment.filter(plan -> plan.epoch() == Assignment.FIRST_EPOCH).isPresent();
   }
 
@@ -83,10 +83,10 @@ public record Situation(
    * including this one, that has announced the address. Either the address is new, or this process
    * has just started.
    */
-  public boolean isUnheard() {
+  public boolean isOwnedWithoutHistory() {
     return assignment.filter(plan -> plan.isOwnedBy(node)).isPresent()
         && ownClaim.isEmpty()
-        && competitorEpoch() == 0;
+        && highestKnownEpoch() == 0;
   }
 
   /**
@@ -106,7 +106,7 @@ public record Situation(
    * Returns the highest epoch that any node is known to have used for the address, even if that
    * node has stopped announcing it since; 0 for none.
    */
-  long competitorEpoch() {
+  long highestKnownEpoch() {
     return Math.max(epochSeen, competitor.map(Claim::epoch).orElse(0L));
   }
 }

@@ -30,9 +30,9 @@ public final class SituationTracker {
   private final LongSupplier nanoTime;
   private final OwnClaims own;
   private final PeerFacts peers;
-  private final HeardClaims competitors;
+  private final ReceivedClaims competitors;
   private final EpochHistory epochs = new EpochHistory();
-  private final ProbeResultCache lan = new ProbeResultCache();
+  private final ProbeResultCache probeResults = new ProbeResultCache();
   private final UnreachableCompetitors unreachableCompetitors = new UnreachableCompetitors();
   private Plan plan = Plan.EMPTY;
   private OwnLinks links = OwnLinks.UNKNOWN;
@@ -48,7 +48,7 @@ public final class SituationTracker {
     this.nanoTime = nanoTime;
     own = new OwnClaims(announced, nanoTime);
     peers = new PeerFacts(node, nanoTime);
-    competitors = new HeardClaims(nanoTime);
+    competitors = new ReceivedClaims(nanoTime);
   }
 
   // ---- Methods that record new facts
@@ -67,9 +67,9 @@ public final class SituationTracker {
         .forEach(assignment -> epochs.requireProbe(assignment.address(), assignment.epoch()));
     Plan before = plan;
     plan = next.sharing(before);
-    competitors.forgetSettled(plan);
+    competitors.removeObsolete(plan);
     epochs.retain(plan.assignments().keySet());
-    lan.retain(plan.assignments().keySet());
+    probeResults.retain(plan.assignments().keySet());
     return Optional.of(changes(before));
   }
 
@@ -106,8 +106,8 @@ public final class SituationTracker {
     return changed;
   }
 
-  public void updateLinks(OwnLinks now) {
-    links = now;
+  public void updateLinks(OwnLinks next) {
+    links = next;
   }
 
   /**
@@ -120,10 +120,10 @@ public final class SituationTracker {
     Set<String> changed = peers.updateNodes(next);
     for (String other : changed) {
       if (peers.isDown(other)) {
-        competitors.forgetNode(other);
+        competitors.removeNode(other);
       }
       if (peers.isDown(other) || next.failures().containsKey(other)) {
-        lan.invalidateSpeakers();
+        probeResults.invalidateSpeakers();
       }
     }
     own.updateIsolation(next);
@@ -141,7 +141,7 @@ public final class SituationTracker {
       epochs.requireProbe(address, claim.epoch());
       epochs.recordSeen(address, claim.epoch());
     }
-    lan.remove(address);
+    probeResults.remove(address);
     if (own.announcedAddress(address).isEmpty()) {
       unreachableCompetitors.remove(address);
     }
@@ -197,7 +197,7 @@ public final class SituationTracker {
    */
   private boolean isReplacedBy(String other, IpAddress address) {
     return peers.isOutOfReach(other)
-        && peers.areCutOff()
+        && peers.isSelfCutOff()
         && plan.assignment(address).filter(planned -> planned.isOwnedBy(node)).isPresent();
   }
 
@@ -206,12 +206,13 @@ public final class SituationTracker {
    * already probed in the last 2 s, so that the caller can avoid logging each repetition.
    */
   public boolean recordProbeStart(IpAddress address) {
-    return lan.put(address, WireProbe.ASKED, plannedEpoch(address), nanoTime.getAsLong());
+    return probeResults.put(
+        address, LanProbeState.PENDING, plannedEpoch(address), nanoTime.getAsLong());
   }
 
   /** Records who answered an ARP or NDP probe for the address. */
-  public void recordProbeResult(IpAddress address, WireProbe answer) {
-    lan.put(address, answer, plannedEpoch(address), nanoTime.getAsLong());
+  public void recordProbeResult(IpAddress address, LanProbeState answer) {
+    probeResults.put(address, answer, plannedEpoch(address), nanoTime.getAsLong());
   }
 
   private long plannedEpoch(IpAddress address) {
@@ -273,7 +274,7 @@ public final class SituationTracker {
         .filter(
             owner ->
                 peers.nodes().status(owner) == NodeStatus.RESTARTED
-                    || lan.hadSpeaker(address, nanoTime.getAsLong()))
+                    || probeResults.hadSpeaker(address, nanoTime.getAsLong()))
         .isPresent();
   }
 
@@ -363,13 +364,13 @@ public final class SituationTracker {
         assignment.filter(epochs::needsProbe).isPresent(),
         competitors.current(address),
         epochs.highestSeen(address),
-        lan.of(address, plannedEpoch(address), nanoTime.getAsLong()),
+        probeResults.of(address, plannedEpoch(address), nanoTime.getAsLong()),
         links.hasCarrier(address, selection),
         links.mayTake(address, selection) && !failsCheck,
         assignment
-            .map(planned -> peers.betterThan(links.fitness(address, selection), planned))
+            .map(planned -> peers.betterThan(links.connectivity(address, selection), planned))
             .orElse(Set.of()),
-        assignment.filter(peers::isOutdone).isPresent());
+        assignment.filter(peers::hasBetterCandidateByReports).isPresent());
   }
 
   /**
@@ -378,6 +379,6 @@ public final class SituationTracker {
    * not reached this node.
    */
   private boolean isFresh(AnnouncedAddress announced) {
-    return nanoTime.getAsLong() - announced.since() < HeardClaims.CLAIM_TTL.toNanos();
+    return nanoTime.getAsLong() - announced.since() < ReceivedClaims.CLAIM_TTL.toNanos();
   }
 }

@@ -78,12 +78,12 @@ public final class Takeover {
           : new StopAnswering("not eligible");
     }
     if (isAnswering() && !situation.betterCandidates().isEmpty()) {
-      return stepBack();
+      return yieldToBetterNode();
     }
     if (assignment.isOwnedBy(situation.node())) {
-      return planned();
+      return decideAsOwner();
     }
-    return isAnswering() ? answeringUnplanned() : silentUnplanned();
+    return isAnswering() ? decideAsAnsweringNonOwner() : decideAsSilentNonOwner();
   }
 
   /**
@@ -123,12 +123,11 @@ public final class Takeover {
    * for the address, so this node ignores such probes from the start. If the loss lasts 200 ms and
    * the standby's heartbeats still arrive, this node hands the address over itself.
    */
-  private Decision stepBack() {
+  private Decision yieldToBetterNode() {
     String reason = "this node lacks an address or a route that others have";
     return assignment.candidates().stream()
         .map(Candidate::node)
-        .filter(
-            node -> situation.hasBetterAlternative() && situation.betterCandidates().contains(node))
+        .filter(node -> situation.lossPersists() && situation.betterCandidates().contains(node))
         .filter(node -> situation.status(node) == NodeStatus.UP)
         .findFirst()
         .<Decision>map(node -> new HandOver(node, handOverEpoch(node), reason))
@@ -137,14 +136,15 @@ public final class Takeover {
 
   // ---- The plan names this node as the owner
 
-  private Decision planned() {
+  private Decision decideAsOwner() {
     long epoch = Math.max(assignment.epoch(), situation.ownEpoch());
-    if (situation.competitorEpoch() > epoch || outrankingClaim().isPresent()) {
+    if (situation.highestKnownEpoch() > epoch || outrankingClaim().isPresent()) {
       // Announce with an epoch above the one that another node has used. That node is dead or took
       // over while it was cut off, and must not win a later conflict with its epoch.
       Decision above =
           new Provisional(
-              nextEpoch(), "planned, superseding the earlier epoch " + situation.competitorEpoch());
+              nextEpoch(),
+              "planned, superseding the earlier epoch " + situation.highestKnownEpoch());
       return isAnswering() ? above : ifFree(above);
     }
     if (epoch > assignment.epoch()) {
@@ -162,7 +162,7 @@ public final class Takeover {
 
   // ---- The plan names another node as the owner
 
-  private Decision answeringUnplanned() {
+  private Decision decideAsAnsweringNonOwner() {
     Optional<String> first = firstInLine();
     if (first.isEmpty()) {
       return new Hold("nobody else can answer");
@@ -172,16 +172,18 @@ public final class Takeover {
         situation.ownEpoch() > assignment.epoch()
             && assignment.candidate(situation.node()).isPresent();
     if (node.equals(situation.node())) {
-      return ahead ? holding() : new Provisional(nextEpoch(), ownerIsGone());
+      return ahead ? keepUnlessOwnerAnswers() : new Provisional(nextEpoch(), takeoverReason());
     }
     if (!ahead) {
       return new HandOver(node, handOverEpoch(node), "the plan says node " + node);
     }
-    return giveBack() ? new HandOver(owner(), nextEpoch(), "the owner is alive") : holding();
+    return shouldGiveBack()
+        ? new HandOver(owner(), nextEpoch(), "the owner is alive")
+        : keepUnlessOwnerAnswers();
   }
 
-  private Decision holding() {
-    return situation.probe() == WireProbe.SPEAKER && isAble(owner())
+  private Decision keepUnlessOwnerAnswers() {
+    return situation.probe() == LanProbeState.SPEAKER && isAble(owner())
         ? new HandOver(owner(), nextEpoch(), "the owner still answers on the LAN")
         : new Provisional(situation.ownEpoch(), "keeping the takeover until the plan confirms it");
   }
@@ -190,18 +192,18 @@ public final class Takeover {
    * Returns whether this node should hand an address that it took over back to the owner. The owner
    * must be usable, and either have been up for 15 s or still answer probes for the address.
    */
-  private boolean giveBack() {
+  private boolean shouldGiveBack() {
     boolean back = situation.status(owner()) == NodeStatus.UP && situation.ownerSettled();
-    return isAble(owner()) && (back || situation.probe() == WireProbe.SPEAKER);
+    return isAble(owner()) && (back || situation.probe() == LanProbeState.SPEAKER);
   }
 
-  private Decision silentUnplanned() {
+  private Decision decideAsSilentNonOwner() {
     if (assignment.candidate(situation.node()).isEmpty()) {
       return new StopAnswering("not a candidate");
     }
     String node = firstInLine().orElseThrow();
     if (node.equals(situation.node())) {
-      return ifFree(new Provisional(nextEpoch(), ownerIsGone()));
+      return ifFree(new Provisional(nextEpoch(), takeoverReason()));
     }
     return node.equals(owner()) && situation.status(node) == NodeStatus.LEAVING
         ? new Hold("the owner is leaving and hands over")
@@ -248,8 +250,8 @@ public final class Takeover {
     // answers for the address's previous Service, and will stop when it reads the plan.
     boolean leftOver = situation.isNew() && !situation.resuming();
     return switch (situation.probe()) {
-      case NOT_ASKED -> new Probe(reason);
-      case ASKED -> new Hold("the LAN is asked: " + reason);
+      case NOT_PROBED -> new Probe(reason);
+      case PENDING -> new Hold("the LAN is asked: " + reason);
       case SPEAKER -> leftOver ? claim : new Hold("a speaker answers on the LAN: " + reason);
       case OTHER_HOST -> situation.isNew() ? new StopAnswering("another host holds it") : claim;
       case NOBODY, PROXY -> claim;
@@ -279,7 +281,8 @@ public final class Takeover {
 
   private long nextEpoch() {
     return Claim.epochAfter(
-        Math.max(assignment.epoch(), Math.max(situation.ownEpoch(), situation.competitorEpoch())));
+        Math.max(
+            assignment.epoch(), Math.max(situation.ownEpoch(), situation.highestKnownEpoch())));
   }
 
   private boolean isAnswering() {
@@ -290,7 +293,7 @@ public final class Takeover {
     return assignment.candidates().get(0).node();
   }
 
-  private String ownerIsGone() {
+  private String takeoverReason() {
     return "owner "
         + owner()
         + (isAble(owner()) ? " is gone" : " fails a check or has no usable interface");

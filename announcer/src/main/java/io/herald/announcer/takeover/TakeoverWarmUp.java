@@ -9,8 +9,8 @@ import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
@@ -62,7 +62,7 @@ public final class TakeoverWarmUp {
     Takeover.decide(tracker.situation(ADDRESS));
     tracker.recordProbeStart(ADDRESS);
     tracker.ownersMacs(ADDRESS);
-    tracker.recordProbeResult(ADDRESS, WireProbe.NOBODY);
+    tracker.recordProbeResult(ADDRESS, LanProbeState.NOBODY);
     Decision decision = Takeover.decide(tracker.situation(ADDRESS));
     Claim claim = new Claim(ADDRESS, STANDBY, Assignment.FIRST_EPOCH + 1, true);
     wire.put(ADDRESS, new AnnouncedAddress(claim, assignment, 0));
@@ -81,6 +81,6 @@ public final class TakeoverWarmUp {
             true,
             List.of(Cidr.parse("192.0.2.10" + number + "/24")));
     return new SpeakerReport(
-        node, new Lane("192.0.2.10" + number + ":7946#1"), List.of(link), false);
+        node, new MemberId("192.0.2.10" + number + ":7946#1"), List.of(link), false);
   }
 }

@@ -28,8 +28,8 @@ final class AnnouncedView extends AbstractMap<IpAddress, AnnouncedAddress> {
 
   @Override
   public @Nullable AnnouncedAddress get(Object address) {
-    WireEntry answer = entries.get(address);
-    return answer == null ? null : answer.announced();
+    WireEntry entry = entries.get(address);
+    return entry == null ? null : entry.announced();
   }
 
   @Override
@@ -39,12 +39,12 @@ final class AnnouncedView extends AbstractMap<IpAddress, AnnouncedAddress> {
 
   @Override
   public Set<Entry<IpAddress, AnnouncedAddress>> entrySet() {
-    return view(answer -> Map.entry(answer.address, answer.announced()));
+    return view(entry -> Map.entry(entry.address, entry.announced()));
   }
 
   @Override
   public Set<IpAddress> keySet() {
-    return view(answer -> answer.address);
+    return view(entry -> entry.address);
   }
 
   @Override

@@ -70,7 +70,7 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
     }
     for (LinkCapture own : ports.get()) {
       if (own.link().macs().anyMatch(mac::equals)) {
-        oneSegment(port, own);
+        onSharedSegment(port, own);
         return;
       }
     }
@@ -97,7 +97,7 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
    * sender announces its addresses again, so that each address has only one MAC address on the
    * segment.
    */
-  private void oneSegment(FramePort receiver, LinkCapture sender) {
+  private void onSharedSegment(FramePort receiver, LinkCapture sender) {
     if (receiver instanceof LinkCapture port
         && port.link().index() > sender.link().index()
         && port.deferTo(sender)) {

@@ -62,7 +62,7 @@ final class KernelChecks {
       links.stream()
           .filter(link -> setting(link, "arp_ignore").equals(Optional.of(0)))
           .findFirst()
-          .ifPresent(link -> problems.add(answers(link)));
+          .ifPresent(link -> problems.add(kernelAnswersProblem(link)));
     }
     List<Link> strict =
         links.stream()
@@ -75,7 +75,7 @@ final class KernelChecks {
       Optional<Link> defaultLink = defaultLink(links, IpFamily.IPV4);
       strict.stream()
           .filter(link -> defaultLink.isPresent() && !defaultLink.get().equals(link))
-          .forEach(link -> problems.add(drops(link, defaultLink.get())));
+          .forEach(link -> problems.add(strictFilterProblem(link, defaultLink.get())));
     }
     links.stream()
         .filter(
@@ -88,7 +88,7 @@ final class KernelChecks {
                     .anyMatch(
                         entry -> entry.getKey().isIpv4() && entry.getValue().includes(link.name())))
         .filter(link -> !hasRoute(link))
-        .forEach(link -> problems.add(dropsWithoutAddress(link)));
+        .forEach(link -> problems.add(noAddressFilterProblem(link)));
     return problems;
   }
 
@@ -110,7 +110,7 @@ final class KernelChecks {
    * rp_filter=2}), because on an interface without an address it drops the same packets as the
    * strict mode.
    */
-  private static WireProblem dropsWithoutAddress(Link link) {
+  private static WireProblem noAddressFilterProblem(Link link) {
     return new WireProblem(
         WireProblem.Kind.PACKETS_DROPPED,
         link.name(),
@@ -129,7 +129,7 @@ final class KernelChecks {
     return String.join(link.contains(".") ? "/" : ".", "net", "ipv4", "conf", link, "rp_filter");
   }
 
-  private static WireProblem answers(Link link) {
+  private static WireProblem kernelAnswersProblem(Link link) {
     return new WireProblem(
         WireProblem.Kind.KERNEL_ANSWERS,
         link.name(),
@@ -138,7 +138,7 @@ final class KernelChecks {
         "set ipvs.strictARP: true in kube-proxy's configuration and restart its pods");
   }
 
-  private static WireProblem drops(Link link, Link defaultLink) {
+  private static WireProblem strictFilterProblem(Link link, Link defaultLink) {
     return new WireProblem(
         WireProblem.Kind.PACKETS_DROPPED,
         link.name(),

@@ -266,9 +266,9 @@ final class LinkCapture implements FramePort, AutoCloseable {
   }
 
   @Override
-  public boolean yieldsTo(WireEntry answer) {
+  public boolean yieldsTo(WireEntry entry) {
     LinkCapture other = primary;
-    return other != null && !other.ended && answer.isOn(other) && other.isReadyFor(answer.address);
+    return other != null && !other.ended && entry.isOn(other) && other.isReadyFor(entry.address);
   }
 
   LinkStats stats() {

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * {@code LinkMonitor} finds. The class also keeps the multicast groups and the capture filter of
  * all ports up to date.
  *
- * <p>Only {@link #open} and {@link #groups} may be called outside the thread of {@code
+ * <p>Only {@link #openPorts} and {@link #groups} may be called outside the thread of {@code
  * LinkMonitor}.
  */
 final class LinkPorts implements AutoCloseable {
@@ -84,7 +84,7 @@ final class LinkPorts implements AutoCloseable {
   }
 
   /** Returns the network interfaces on which frames are currently captured. */
-  Collection<LinkCapture> open() {
+  Collection<LinkCapture> openPorts() {
     return openPorts.values();
   }
 
@@ -201,7 +201,7 @@ final class LinkPorts implements AutoCloseable {
    * covers every address that was passed to {@link #listenFor}, and otherwise capture all ARP and
    * NDP frames.
    */
-  void prefer(CaptureFilter newFilter) {
+  void preferFilter(CaptureFilter newFilter) {
     preferredFilter = newFilter;
     uncoveredAddresses.clear();
     captureCounts.keySet().stream()
@@ -211,17 +211,17 @@ final class LinkPorts implements AutoCloseable {
   }
 
   private void applyFilter() {
-    CaptureFilter wide = uncoveredAddresses.isEmpty() ? preferredFilter : CaptureFilter.BROAD;
-    if (!wide.equals(filter)) {
-      filter = wide;
-      openPorts.values().forEach(port -> port.filter(wide));
+    CaptureFilter effective = uncoveredAddresses.isEmpty() ? preferredFilter : CaptureFilter.BROAD;
+    if (!effective.equals(filter)) {
+      filter = effective;
+      openPorts.values().forEach(port -> port.filter(effective));
     }
   }
 
   /**
    * Makes all interfaces receive the ARP or NDP frames for {@code address}, by widening the capture
    * filter if necessary and, for IPv6, joining the solicited-node group. Calls are counted, and
-   * each is undone by one call of {@link #ignore}.
+   * each is undone by one call of {@link #stopListeningFor}.
    */
   void listenFor(IpAddress address) {
     if (captureCounts.merge(address, 1, Integer::sum) > 1) {
@@ -245,7 +245,7 @@ final class LinkPorts implements AutoCloseable {
    * Undoes one call of {@link #listenFor}. After the last one, the capture filter and the multicast
    * groups no longer have to include {@code address}.
    */
-  void ignore(IpAddress address) {
+  void stopListeningFor(IpAddress address) {
     if (!captureCounts.containsKey(address) || decrement(captureCounts, address)) {
       return;
     }

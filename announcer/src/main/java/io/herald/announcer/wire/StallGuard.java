@@ -32,7 +32,7 @@ final class StallGuard {
    * Sets the longest time between two calls of {@link #beat} that does not count as a stall of this
    * process.
    */
-  void expect(long nanos) {
+  void setMaxStall(long nanos) {
     maxStallNanos = nanos;
   }
 

@@ -72,9 +72,9 @@ final class Subscriptions {
   }
 
   private void ignore(IpAddress address) {
-    ports.ignore(address);
+    ports.stopListeningFor(address);
     if (!isAnnounced.test(address) && !standbys.contains(address)) {
-      ports.open().forEach(port -> port.clients().forget(address));
+      ports.openPorts().forEach(port -> port.clients().forget(address));
     }
   }
 }

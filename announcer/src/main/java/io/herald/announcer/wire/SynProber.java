@@ -101,17 +101,17 @@ final class SynProber implements ProbeWire {
     if (recent(id).filter(syn -> answers(reply, syn)).isEmpty()) {
       return true;
     }
-    if (reply.is(SYN | ACK)) {
+    if (reply.hasFlags(SYN | ACK)) {
       Endpoint self =
           new Endpoint(port.mac(), reply.destination().address(), reply.destination().port());
       port.send(TcpSegment.reset(self, reply.source(), reply.acknowledgment()).encode());
     }
-    if (reply.is(SYN | ACK) || reply.is(RST | ACK)) {
+    if (reply.hasFlags(SYN | ACK) || reply.hasFlags(RST | ACK)) {
       listener.accept(
           new Reply(
               id,
               reply.source().mac(),
-              reply.is(SYN | ACK),
+              reply.hasFlags(SYN | ACK),
               wasForwarded(reply),
               reply.hopLimit() <= PodReach.MAX_REMOTE_TTL));
     }

@@ -3,7 +3,7 @@ package io.herald.announcer.wire;
 import io.herald.announcer.arpndp.VirtualMacFrames;
 import io.herald.announcer.arpndp.WireEntry;
 import io.herald.model.net.IpAddress;
-import io.herald.model.noderules.MacWire;
+import io.herald.model.noderules.VirtualMacIo;
 import io.herald.model.noderules.VirtualMacUse;
 import io.herald.model.plan.LinkSelection;
 import java.util.Map;
@@ -22,7 +22,7 @@ record VirtualMacPort(
     StallGuard guard,
     AddressWire addresses,
     BiConsumer<String, byte[]> sender)
-    implements MacWire {
+    implements VirtualMacIo {
 
   @Override
   public Map<IpAddress, LinkSelection> announcing(Set<IpAddress> wanted) {

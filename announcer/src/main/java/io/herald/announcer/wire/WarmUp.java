@@ -58,10 +58,10 @@ final class WarmUp {
             FramePort port, IpAddress address, MacAddress mac, HolderEvidence evidence) {}
 
         @Override
-        public void acknowledged(FramePort port, WireEntry answer, IpAddress client) {}
+        public void acknowledged(FramePort port, WireEntry entry, IpAddress client) {}
 
         @Override
-        public void firstAnswer(FramePort port, WireEntry answer) {}
+        public void firstAnswer(FramePort port, WireEntry entry) {}
       };
 
   private WarmUp() {}
@@ -72,13 +72,13 @@ final class WarmUp {
    */
   static void run() {
     long start = System.nanoTime();
-    ConcurrentMap<IpAddress, WireEntry> answers = new ConcurrentHashMap<>();
+    ConcurrentMap<IpAddress, WireEntry> entries = new ConcurrentHashMap<>();
     WireEntry v4 = new WireEntry(V4, LinkSelection.ALL);
     WireEntry v6 = new WireEntry(V6, LinkSelection.ALL);
-    answers.put(V4, v4);
-    answers.put(V6, v6);
+    entries.put(V4, v4);
+    entries.put(V6, v6);
     ArpNdpResponder responder =
-        new ArpNdpResponder(answers, address -> false, mac -> false, NO_EVENTS, System::nanoTime);
+        new ArpNdpResponder(entries, address -> false, mac -> false, NO_EVENTS, System::nanoTime);
     try (LinkCapture port =
         new LinkCapture(
             LOOPBACK, false, BUFFER_BYTES, CaptureFilter.BROAD, responder::onFrame, dead -> {})) {
@@ -111,11 +111,11 @@ final class WarmUp {
     }
   }
 
-  private static void send(LinkCapture port, byte[] frame, WireEntry answer) {
-    long before = answer.responsesSent.get();
+  private static void send(LinkCapture port, byte[] frame, WireEntry entry) {
+    long before = entry.responsesSent.get();
     long deadline = System.nanoTime() + ANSWER_NANOS;
     port.send(frame);
-    while (answer.responsesSent.get() == before && System.nanoTime() - deadline < 0) {
+    while (entry.responsesSent.get() == before && System.nanoTime() - deadline < 0) {
       Thread.onSpinWait();
     }
   }
@@ -129,12 +129,12 @@ final class WarmUp {
         new GratuitousSender(Duration.ofMinutes(1), new PacketCeiling(0, start), start);
     long now = start;
     for (int i = 0; i < ROUNDS / 10; i++) {
-      for (WireEntry answer : List.of(v4, v6)) {
-        announcements.sync(answer.address, answer, List.of(port), now);
+      for (WireEntry entry : List.of(v4, v6)) {
+        announcements.sync(entry.address, entry, List.of(port), now);
         for (int step = 0; step < 8; step++) {
           now = announcements.pump(now);
         }
-        announcements.sync(answer.address, null, List.of(port), now);
+        announcements.sync(entry.address, null, List.of(port), now);
       }
     }
   }

@@ -24,13 +24,13 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.noderules.MacWire;
+import io.herald.model.noderules.VirtualMacIo;
 import io.herald.model.plan.LinkSelection;
 import io.herald.packets.capture.ProbePorts;
 import io.herald.packets.frame.EthernetFrame;
 import io.herald.packets.link.LinkMonitor;
 import io.herald.packets.link.LinkScanner;
-import io.herald.packets.link.WireThread;
+import io.herald.packets.link.SenderThread;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -81,12 +81,12 @@ public final class Wire implements LanProbes, AutoCloseable {
    * The time after which a thread of the packet I/O counts as stuck if it is still busy with the
    * same task. No normal task takes this long.
    */
-  private static final Duration STUCK = Duration.ofSeconds(30);
+  private static final Duration STUCK_AFTER = Duration.ofSeconds(30);
 
   // These fields hold the state and the helpers that do not depend on the settings.
   private final WireListener listener;
   private final ConcurrentMap<IpAddress, WireEntry> entries = new ConcurrentHashMap<>();
-  private final StallGuard guard = new StallGuard(this::silence);
+  private final StallGuard guard = new StallGuard(this::withdrawAllAfterStall);
   private final SpeakerMacs speakers = new SpeakerMacs();
   private final VirtualMacFrames virtualMacs = new VirtualMacFrames(entries, this::isSpeaker);
   private final WireProblems problems = new WireProblems();
@@ -106,12 +106,12 @@ public final class Wire implements LanProbes, AutoCloseable {
   private final ProbeBudget budget;
   private final NeighborChecks checks;
   private final StandIn standIn;
-  private final WireThread thread;
+  private final SenderThread thread;
   private final AddressWire addresses;
 
   /**
    * Creates and connects the components. None of them calls back into this object before {@link
-   * #open} starts the threads, so a callback may use a field that is assigned further down.
+   * #openPorts} starts the threads, so a callback may use a field that is assigned further down.
    */
   private Wire(WireSettings settings, WireListener listener) {
     this.listener = listener;
@@ -124,8 +124,8 @@ public final class Wire implements LanProbes, AutoCloseable {
     responder = newResponder(probes, announcements);
 
     // Create the components that manage the network interfaces or work directly on them.
-    ports = new LinkPorts(settings.promiscuous(), this::onFrame, new FromPorts(), problems);
-    synProber = new SynProber(ports::open, probePorts::next, System::nanoTime);
+    ports = new LinkPorts(settings.promiscuous(), this::onFrame, new LinkEvents(), problems);
+    synProber = new SynProber(ports::openPorts, probePorts::next, System::nanoTime);
     reports = new GroupReports(ports.groups());
     monitor = new LinkMonitor(LinkScanner.ofNode(settings.excludedInterfaces()), this::onLinkScan);
     subscriptions = new Subscriptions(ports, monitor::execute, entries::containsKey);
@@ -136,7 +136,7 @@ public final class Wire implements LanProbes, AutoCloseable {
     standIn = newStandIn(budget);
 
     // Create the thread that sends announcements and probes, and the API that gives it work.
-    thread = new WireThread(this::pump);
+    thread = new SenderThread(this::pump);
     addresses =
         new WireAddresses(
             entries,
@@ -154,7 +154,13 @@ public final class Wire implements LanProbes, AutoCloseable {
   private ArpNdpResponder newResponder(Probes probes, Announcements announcements) {
     var events =
         new CaptureHandler(
-            entries, this::openPorts, speakers, probes, announcements, this::execute, this::tell);
+            entries,
+            this::openPorts,
+            speakers,
+            probes,
+            announcements,
+            this::execute,
+            this::notifyListener);
     return new ArpNdpResponder(entries, this::isWatched, this::isSpeaker, events, System::nanoTime);
   }
 
@@ -165,7 +171,7 @@ public final class Wire implements LanProbes, AutoCloseable {
         TcpProbe::start,
         budget,
         this::execute,
-        new FromStandIn(),
+        new StandInEvents(),
         System::nanoTime);
   }
 
@@ -193,7 +199,7 @@ public final class Wire implements LanProbes, AutoCloseable {
    * open. The function {@code frame} builds the frame's bytes from the interface's MAC address.
    */
   public void sendRaw(String link, Function<MacAddress, byte[]> frame) {
-    ports.open().stream()
+    ports.openPorts().stream()
         .filter(port -> port.name().equals(link))
         .forEach(port -> port.send(frame.apply(port.mac())));
   }
@@ -207,7 +213,7 @@ public final class Wire implements LanProbes, AutoCloseable {
    * Returns the operations that the code for virtual MAC addresses needs: reading which addresses
    * are announced, choosing the MAC address in ARP and NDP replies, and sending raw frames.
    */
-  public MacWire virtualMacs() {
+  public VirtualMacIo virtualMacs() {
     return new VirtualMacPort(
         entries, virtualMacs, guard, addresses, (link, frame) -> sendRaw(link, mac -> frame));
   }
@@ -236,10 +242,10 @@ public final class Wire implements LanProbes, AutoCloseable {
    * Enables the detection of long pauses of this process, and returns a task that the heartbeat
    * thread must run at least once every {@code longestPause}. If the task is overdue, other nodes
    * may have taken over. Every address is then withdrawn before another reply or announcement is
-   * sent, and {@link WireListener#silenced} is called.
+   * sent, and {@link WireListener#withdrawnAfterStall} is called.
    */
   public Runnable detectStalls(Duration longestPause) {
-    guard.expect(longestPause.toNanos());
+    guard.setMaxStall(longestPause.toNanos());
     return () -> guard.beat(System.nanoTime());
   }
 
@@ -250,7 +256,7 @@ public final class Wire implements LanProbes, AutoCloseable {
 
   @Override
   public boolean hasReceivedSince(long nanos) {
-    return ports.open().stream().anyMatch(port -> port.hasReceivedSince(nanos));
+    return ports.openPorts().stream().anyMatch(port -> port.hasReceivedSince(nanos));
   }
 
   @Override
@@ -277,12 +283,12 @@ public final class Wire implements LanProbes, AutoCloseable {
   }
 
   /**
-   * Returns a description of each problem of the {@link WireThread} and the {@link LinkMonitor}:
+   * Returns a description of each problem of the {@link SenderThread} and the {@link LinkMonitor}:
    * the thread has ended, is stuck or keeps failing. The string is empty if both are healthy.
    */
   public String stuck() {
     return Stream.of(thread.loop(), monitor.loop())
-        .map(loop -> loop.problem(STUCK))
+        .map(loop -> loop.problem(STUCK_AFTER))
         .filter(problem -> !problem.isEmpty())
         .collect(Collectors.joining("; "));
   }
@@ -297,7 +303,7 @@ public final class Wire implements LanProbes, AutoCloseable {
   /** Returns the frame counters of every open interface, by interface name. */
   public Map<String, LinkStats> linkStats() {
     Map<String, LinkStats> stats = new TreeMap<>();
-    ports.open().forEach(port -> stats.put(port.name(), port.stats()));
+    ports.openPorts().forEach(port -> stats.put(port.name(), port.stats()));
     return stats;
   }
 
@@ -339,14 +345,15 @@ public final class Wire implements LanProbes, AutoCloseable {
 
   /**
    * Lets each component send the probes, announcements and multicast listener reports that are due,
-   * and returns the time at which the next one is due. This method runs on the {@link WireThread}.
+   * and returns the time at which the next one is due. This method runs on the {@link
+   * SenderThread}.
    */
   private long pump(long now) {
     guard.check(System.nanoTime());
     // Send the probes of other nodes first. If a packet rate limit is configured, the announcements
     // of a large takeover would otherwise use it up.
     return Stream.of(
-            standIn.pump(ports.open(), now),
+            standIn.pump(ports.openPorts(), now),
             checks.pump(now),
             announcements.pump(now),
             probes.pump(now),
@@ -369,20 +376,20 @@ public final class Wire implements LanProbes, AutoCloseable {
    * Withdraws every address after this process was paused for {@code nanos} nanoseconds, because
    * other nodes may have taken the addresses over.
    */
-  private void silence(long nanos) {
-    Set<IpAddress> silenced = Set.copyOf(entries.keySet());
-    if (!silenced.isEmpty()) {
+  private void withdrawAllAfterStall(long nanos) {
+    Set<IpAddress> withdrawn = Set.copyOf(entries.keySet());
+    if (!withdrawn.isEmpty()) {
       log.atWarn()
           .addKeyValue("millis", nanos / 1_000_000)
-          .addKeyValue("addresses", silenced.size())
+          .addKeyValue("addresses", withdrawn.size())
           .log("this process was paused; withdrawing its addresses");
-      silenced.forEach(addresses::withdraw);
-      tell(target -> target.silenced(silenced));
+      withdrawn.forEach(addresses::withdraw);
+      notifyListener(target -> target.withdrawnAfterStall(withdrawn));
     }
   }
 
-  /** Calls the {@link WireListener} on the {@link WireThread}, and logs any exception from it. */
-  private void tell(Consumer<WireListener> event) {
+  /** Calls the {@link WireListener} on the {@link SenderThread}, and logs any exception from it. */
+  private void notifyListener(Consumer<WireListener> event) {
     thread.execute(
         () -> {
           try {
@@ -394,7 +401,7 @@ public final class Wire implements LanProbes, AutoCloseable {
   }
 
   /**
-   * Queues a command for the {@link WireThread}. The constructor passes this method to the
+   * Queues a command for the {@link SenderThread}. The constructor passes this method to the
    * components that it creates before that thread.
    */
   private void execute(Runnable command) {
@@ -406,7 +413,7 @@ public final class Wire implements LanProbes, AutoCloseable {
    * creates before {@link LinkPorts}.
    */
   private Collection<LinkCapture> openPorts() {
-    return ports.open();
+    return ports.openPorts();
   }
 
   private void send(String link, EthernetFrame frame) {
@@ -427,7 +434,7 @@ public final class Wire implements LanProbes, AutoCloseable {
     return subscriptions.isStandby(address) || probes.isProbing(address);
   }
 
-  private final class FromPorts implements LinkPorts.Events {
+  private final class LinkEvents implements LinkPorts.Events {
 
     @Override
     public void changed(List<Link> current, List<LinkCapture> ready, List<LinkCapture> gone) {
@@ -444,7 +451,7 @@ public final class Wire implements LanProbes, AutoCloseable {
             announcements.restartOn(Stream.concat(gone.stream(), ready.stream()).toList());
           });
       if (differs) {
-        tell(target -> target.linksChanged(current));
+        notifyListener(target -> target.linksChanged(current));
       }
     }
 
@@ -458,21 +465,21 @@ public final class Wire implements LanProbes, AutoCloseable {
     }
   }
 
-  private final class FromStandIn implements StandIn.Events {
+  private final class StandInEvents implements StandIn.Events {
 
     @Override
     public void nodeAnswers(String node, boolean answers) {
-      tell(target -> target.nodeAnswers(node, answers));
+      notifyListener(target -> target.nodeAnswers(node, answers));
     }
 
     @Override
     public void announcedElsewhere(IpAddress address, MacAddress mac, String link) {
-      tell(target -> target.conflict(new Conflict(address, mac, link, true)));
+      notifyListener(target -> target.conflict(new Conflict(address, mac, link, true)));
     }
 
     @Override
     public void selfTestFinished(String node, String link, boolean passed) {
-      problems.standInHeard(node, link, passed);
+      problems.standInSelfTestFinished(node, link, passed);
     }
   }
 }

@@ -14,7 +14,7 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.plan.LinkSelection;
 import io.herald.packets.capture.CaptureFilter;
 import io.herald.packets.link.LinkMonitor;
-import io.herald.packets.link.WireThread;
+import io.herald.packets.link.SenderThread;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /**
  * Implements {@link AddressWire} for a {@link Wire}. A method updates the shared state, such as the
  * map of announced addresses, before it returns. It leaves the sending of frames to the {@link
- * WireThread}, and changes of capture filters and multicast groups to the {@link LinkMonitor}.
+ * SenderThread}, and changes of capture filters and multicast groups to the {@link LinkMonitor}.
  */
 record WireAddresses(
     ConcurrentMap<IpAddress, WireEntry> entries,
@@ -39,7 +39,7 @@ record WireAddresses(
     SpeakerMacs speakers,
     LinkPorts ports,
     LinkMonitor monitor,
-    WireThread thread)
+    SenderThread thread)
     implements AddressWire {
 
   @Override
@@ -68,7 +68,7 @@ record WireAddresses(
     entries.computeIfPresent(
         address,
         (key, entry) -> {
-          entry.update(entry.announced().asQuiet());
+          entry.update(entry.announced().withAnnouncementsStopped());
           return entry;
         });
     thread.execute(() -> announcements.sync(address));
@@ -78,7 +78,7 @@ record WireAddresses(
   public void withdraw(IpAddress address) {
     WireEntry withdrawn = entries.remove(address);
     if (withdrawn != null) {
-      withdrawn.end();
+      withdrawn.markWithdrawn();
       subscriptions.remove(address);
       thread.execute(() -> announcements.sync(address));
     }
@@ -97,8 +97,8 @@ record WireAddresses(
   /**
    * {@inheritDoc}
    *
-   * <p>The returned stage is completed on the {@link WireThread}, so actions that depend on it must
-   * not block.
+   * <p>The returned stage is completed on the {@link SenderThread}, so actions that depend on it
+   * must not block.
    */
   @Override
   public CompletionStage<ProbeResult> probe(
@@ -130,7 +130,7 @@ record WireAddresses(
       ProbePlan plan,
       CompletableFuture<ProbeResult> result) {
     List<LinkCapture> selected =
-        ports.open().stream()
+        ports.openPorts().stream()
             .filter(port -> selection.includes(port.name()) && port.isReadyFor(address))
             .toList();
     probes.start(address, selected, plan, result, System.nanoTime());
@@ -157,6 +157,6 @@ record WireAddresses(
   @Override
   public void updatePools(Collection<IpRange> ranges) {
     CaptureFilter filter = CaptureFilter.of(ranges);
-    monitor.execute(() -> ports.prefer(filter));
+    monitor.execute(() -> ports.preferFilter(filter));
   }
 }

@@ -32,7 +32,7 @@ public interface WireListener {
    * Called after this node has stopped answering for these addresses, because the process was
    * paused for so long that other nodes may have taken them over.
    */
-  default void silenced(Set<IpAddress> addresses) {}
+  default void withdrawnAfterStall(Set<IpAddress> addresses) {}
 
   /**
    * Called when the kernel of {@code node}, whose speaker is down, has started or stopped answering

@@ -174,8 +174,8 @@ final class WireProblems {
    * arrives on the interface {@code name}. If it did not arrive, the network drops such replies,
    * which is reported as a problem.
    */
-  void standInHeard(String node, String name, boolean heard) {
-    if (heard) {
+  void standInSelfTestFinished(String node, String name, boolean passed) {
+    if (passed) {
       remove(WireProblem.Kind.STAND_IN_DROPPED, name);
     } else {
       put(

@@ -182,8 +182,8 @@ class ArpNdpResponderTest {
   @Test
   void requestFromTheAddress_isReportedAsAQuestionByTheOtherSpeaker() {
     RecordingPort owner = new RecordingPort("eth0", OTHER);
-    ArpNdpResponder.sendProofOfLife(owner, answers.get(V4), RecordingPort.MAC);
-    ArpNdpResponder.sendProofOfLife(owner, answers.get(V6), RecordingPort.MAC);
+    ArpNdpResponder.sendLivenessSignal(owner, answers.get(V4), RecordingPort.MAC);
+    ArpNdpResponder.sendLivenessSignal(owner, answers.get(V6), RecordingPort.MAC);
     owner.sent.forEach(this::receive);
     assertThat(events)
         .containsExactly("QUESTION " + V4 + " " + OTHER, "QUESTION " + V6 + " " + OTHER);
@@ -222,8 +222,8 @@ class ArpNdpResponderTest {
     ArpPacket asked = arp(ArpPacket.unicastRequest(RecordingPort.MAC, V4, CLIENT, CLIENT_V4));
     receive(ArpPacket.reply(CLIENT, asked));
     assertThat(events).isEmpty();
-    answers.get(V4).asking = true;
-    answers.get(V6).asking = true;
+    answers.get(V4).awaitsClientReplies = true;
+    answers.get(V6).awaitsClientReplies = true;
     receive(ArpPacket.reply(CLIENT, asked));
     receive(
         new EthernetFrame(

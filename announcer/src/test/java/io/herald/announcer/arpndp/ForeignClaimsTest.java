@@ -46,7 +46,7 @@ class ForeignClaimsTest {
   private WireEntry answer(boolean quiet) {
     WireEntry answer = new WireEntry(ADDRESS, LinkSelection.ALL);
     if (quiet) {
-      answer.update(answer.announced().asQuiet());
+      answer.update(answer.announced().withAnnouncementsStopped());
     }
     answers.put(ADDRESS, answer);
     return answer;

@@ -107,7 +107,7 @@ class GratuitousSenderTest {
     port.clients().remember(V4, new ClientCache.Client(SILENT, CLIENT_MAC));
     WireEntry answer = announce(V4);
     runUntil(10);
-    assertThat(answer.asking).isTrue();
+    assertThat(answer.awaitsClientReplies).isTrue();
     announcements.acknowledged(answer, port, CLIENT);
     runUntil(10_000);
     assertThat(timesOf(ArpPacket.unicastRequest(RecordingPort.MAC, V4, CLIENT_MAC, CLIENT)))
@@ -116,7 +116,7 @@ class GratuitousSenderTest {
     assertThat(timesOf(ArpPacket.unicastRequest(RecordingPort.MAC, V4, CLIENT_MAC, SILENT)))
         .containsExactly(0L, 50L, 1000L);
     assertThat(answer.stats().clientUpdatesSent()).isEqualTo(4);
-    assertThat(answer.asking).isFalse();
+    assertThat(answer.awaitsClientReplies).isFalse();
   }
 
   @Test
@@ -134,7 +134,7 @@ class GratuitousSenderTest {
     WireEntry answer = announce(V4);
     runUntil(10);
     port.sent.clear();
-    answer.end();
+    answer.markWithdrawn();
     announcements.pump(2_000 * MILLI);
     assertThat(port.sent).isEmpty();
   }
@@ -197,10 +197,10 @@ class GratuitousSenderTest {
   }
 
   @Test
-  void silenced_sendsNothingMore() {
+  void announcementsStopped_sendsNothingMore() {
     WireEntry answer = announce(V4);
     runUntil(60);
-    answer.update(answer.announced().asQuiet());
+    answer.update(answer.announced().withAnnouncementsStopped());
     announcements.sync(V4, answer, List.of(port), now);
     int before = port.sent.size();
     announcements.defend(answer, port, now);

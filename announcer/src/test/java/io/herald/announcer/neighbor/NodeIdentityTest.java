@@ -9,7 +9,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import java.util.List;
 import java.util.stream.Stream;
@@ -27,7 +27,8 @@ class NodeIdentityTest {
   private static SpeakerReport report(String name, int node, String subnets) {
     List<Cidr> cidrs = Stream.of(subnets.split(" ")).map(Cidr::parse).toList();
     Link link = new Link("eth0", 2, mac(node), true, true, cidrs);
-    return new SpeakerReport(name, new Lane("10.0.0." + node + ":7946#1"), List.of(link), false);
+    return new SpeakerReport(
+        name, new MemberId("10.0.0." + node + ":7946#1"), List.of(link), false);
   }
 
   private static List<NeighborPath> paths(
@@ -87,7 +88,7 @@ class NodeIdentityTest {
 
   @Test
   void nodeWithoutASpeaker_isAskedByBroadcastFromOurOwnAddress() {
-    SpeakerReport node = new SpeakerReport("b", new Lane("10.0.0.2:7946#0"), List.of(), false);
+    SpeakerReport node = new SpeakerReport("b", new MemberId("10.0.0.2:7946#0"), List.of(), false);
     NeighborPath path =
         paths(report("a", 1, "10.0.0.1/24"), node, report("c", 3, "10.0.0.3/24")).get(0);
 

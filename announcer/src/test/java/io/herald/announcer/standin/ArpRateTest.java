@@ -17,8 +17,8 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
@@ -83,7 +83,7 @@ class ArpRateTest {
       targets =
           new StandInTargets(name, states::states, () -> now, all -> standIn.update(all, now));
       reports.put(
-          name, new SpeakerReport(name, new Lane(address + ":7946#1"), List.of(link), false));
+          name, new SpeakerReport(name, new MemberId(address + ":7946#1"), List.of(link), false));
     }
 
     @Override

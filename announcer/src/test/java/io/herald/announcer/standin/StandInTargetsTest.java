@@ -11,8 +11,8 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
@@ -53,7 +53,8 @@ class StandInTargetsTest {
             true,
             true,
             List.of(Cidr.parse("192.0.2." + number + "/24")));
-    return new SpeakerReport(node, new Lane("192.0.2." + number + ":7946#1"), List.of(link), false);
+    return new SpeakerReport(
+        node, new MemberId("192.0.2." + number + ":7946#1"), List.of(link), false);
   }
 
   private static Assignment assignment(IpAddress address) {

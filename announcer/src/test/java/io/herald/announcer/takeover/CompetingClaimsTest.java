@@ -1,8 +1,8 @@
 package io.herald.announcer.takeover;
 
+import static io.herald.announcer.takeover.LanProbeState.NOBODY;
 import static io.herald.announcer.takeover.Row.ME;
 import static io.herald.announcer.takeover.Row.row;
-import static io.herald.announcer.takeover.WireProbe.NOBODY;
 import static io.herald.model.nodes.NodeStatus.NODE_DOWN;
 import static io.herald.model.nodes.NodeStatus.UP;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -6,7 +6,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.report.Fitness;
+import io.herald.model.report.IpConnectivity;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +16,7 @@ class DebouncedLinksTest {
   private static final Cidr IPV4 = Cidr.parse("192.0.2.1/24");
   private static final Cidr IPV6 = Cidr.parse("fe80::1/64");
   private static final Cidr LAN = Cidr.parse("192.0.2.0/24");
-  private static final long A_MOMENT = Fitness.TOLERATED.toNanos() / 2;
+  private static final long A_MOMENT = IpConnectivity.GRACE_PERIOD.toNanos() / 2;
 
   private static final List<Link> WHOLE = List.of(link(true, List.of(IPV4, IPV6), List.of()));
 
@@ -33,7 +33,7 @@ class DebouncedLinksTest {
   }
 
   static Stream<List<Link>> losses() {
-    Cidr everywhere = Link.EVERYWHERE.get(IpFamily.IPV4);
+    Cidr everywhere = Link.DEFAULT_ROUTES.get(IpFamily.IPV4);
     return Stream.of(
         List.of(),
         List.of(link(false, List.of(IPV4, IPV6), List.of())),

@@ -66,7 +66,7 @@ class DecisionTableTest {
                   is("unknown", row -> row.owner(NodeStatus.UNKNOWN)))),
           new Dimension(
               "the LAN says",
-              Stream.of(WireProbe.values())
+              Stream.of(LanProbeState.values())
                   .map(probe -> is(probeLabel(probe), row -> row.probe(probe)))
                   .toList()));
 
@@ -92,10 +92,10 @@ class DecisionTableTest {
     return new Value(label, means);
   }
 
-  private static String probeLabel(WireProbe probe) {
+  private static String probeLabel(LanProbeState probe) {
     return switch (probe) {
-      case NOT_ASKED -> "not probed";
-      case ASKED -> "probing";
+      case NOT_PROBED -> "not probed";
+      case PENDING -> "probing";
       default -> label(probe);
     };
   }

@@ -6,8 +6,8 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ class PeerFactsTest {
   }
 
   private static SpeakerReport report(String node, String host, Link... links) {
-    return new SpeakerReport(node, new Lane(host + ":7946#1"), List.of(links), false);
+    return new SpeakerReport(node, new MemberId(host + ":7946#1"), List.of(links), false);
   }
 
   private static Set<MacAddress> macsOf(LinkSelection selection, Link... links) {

@@ -77,7 +77,7 @@ class ResumeTest {
     take(plan(7, 1, assignment(ANOTHERS, 3, "b", "a")));
     assertThat(decision(ANOTHERS)).isInstanceOf(Probe.class);
 
-    tracker.recordProbeResult(ANOTHERS, WireProbe.NOBODY);
+    tracker.recordProbeResult(ANOTHERS, LanProbeState.NOBODY);
 
     assertThat(decision(ANOTHERS))
         .isInstanceOfSatisfying(Provisional.class, own -> assertThat(own.epoch()).isEqualTo(6));

@@ -53,7 +53,7 @@ class RetirementTest {
         false,
         competitor,
         5,
-        WireProbe.NOT_ASKED,
+        LanProbeState.NOT_PROBED,
         true,
         true,
         Set.of(),

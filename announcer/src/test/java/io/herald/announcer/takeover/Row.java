@@ -31,7 +31,7 @@ final class Row {
   private boolean resuming;
   private Optional<Claim> competitor = Optional.empty();
   private long seen;
-  private WireProbe probe = WireProbe.NOT_ASKED;
+  private LanProbeState probe = LanProbeState.NOT_PROBED;
   private boolean carrier = true;
   private boolean eligible = true;
   private final Set<String> better = new HashSet<>();
@@ -113,7 +113,7 @@ final class Row {
     return this;
   }
 
-  Row probe(WireProbe said) {
+  Row probe(LanProbeState said) {
     probe = said;
     return this;
   }

@@ -10,8 +10,8 @@ import io.herald.model.nodes.NodeStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
@@ -85,7 +85,7 @@ class SituationTrackerTest {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
 
-    tracker.recordProbeResult(VIP, WireProbe.NOBODY);
+    tracker.recordProbeResult(VIP, LanProbeState.NOBODY);
     assertThat(decision()).isInstanceOf(Decision.Provisional.class);
   }
 
@@ -98,23 +98,23 @@ class SituationTrackerTest {
     tracker.applyPlan(plan(4, 1, "b", "a"));
 
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
-    tracker.recordProbeResult(VIP, WireProbe.OTHER_HOST);
+    tracker.recordProbeResult(VIP, LanProbeState.OTHER_HOST);
     assertThat(decision())
         .as("somebody took it meanwhile")
         .isInstanceOf(Decision.StopAnswering.class);
   }
 
   @Test
-  void addressInUse_isUnheardOnlyForAnOwnerThatHasJustStarted() {
+  void addressInUse_hasNoHistoryOnlyForAnOwnerThatHasJustStarted() {
     SituationTracker owner = new SituationTracker("a", Map.of(), () -> now);
     Plan first = plan(1, 4, "a", "b", "c");
     owner.applyPlan(first);
-    assertThat(owner.situation(VIP).isUnheard()).isTrue();
+    assertThat(owner.situation(VIP).isOwnedWithoutHistory()).isTrue();
     assertThat(owner.situation(VIP).isNew()).isFalse();
-    assertThat(tracker.situation(VIP).isUnheard()).isFalse();
+    assertThat(tracker.situation(VIP).isOwnedWithoutHistory()).isFalse();
 
     owner.recordOwnClaim(new Claim(VIP, "a", 4, false));
-    assertThat(owner.situation(VIP).isUnheard()).isFalse();
+    assertThat(owner.situation(VIP).isOwnedWithoutHistory()).isFalse();
   }
 
   @Test
@@ -188,7 +188,7 @@ class SituationTrackerTest {
   @Test
   void probeResult_expiresAfterAWhile() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
-    tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
+    tracker.recordProbeResult(VIP, LanProbeState.SPEAKER);
     assertThat(decision()).isInstanceOf(Decision.Hold.class);
 
     pass(Duration.ofSeconds(3));
@@ -332,7 +332,7 @@ class SituationTrackerTest {
     tracker.updateLinks(OwnLinks.UNKNOWN.with(List.of(link(true))));
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
 
-    tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
+    tracker.recordProbeResult(VIP, LanProbeState.SPEAKER);
     assertThat(decision()).isInstanceOf(Decision.Hold.class);
   }
 
@@ -344,7 +344,7 @@ class SituationTrackerTest {
     wire.remove(VIP);
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
 
-    tracker.recordProbeResult(VIP, WireProbe.NOBODY);
+    tracker.recordProbeResult(VIP, LanProbeState.NOBODY);
     assertThat(decision()).isInstanceOf(Decision.Announce.class);
   }
 
@@ -384,7 +384,7 @@ class SituationTrackerTest {
   @Test
   void speakerThatAnswered_isSuspected_probesAgain() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
-    tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
+    tracker.recordProbeResult(VIP, LanProbeState.SPEAKER);
     assertThat(decision()).isInstanceOf(Decision.Hold.class);
 
     Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
@@ -396,26 +396,28 @@ class SituationTrackerTest {
   void speakerOnlyAnswers_for2Seconds_isTreatedAsAProxyOfTheDeadOwner() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     for (int millis = 0; millis < 2000; millis += 500) {
-      assertThat(asked(WireProbe.PROXY))
+      assertThat(asked(LanProbeState.PROXY))
           .as("after %d ms", millis)
           .isInstanceOf(Decision.Hold.class);
       pass(Duration.ofMillis(500));
     }
 
-    assertThat(asked(WireProbe.PROXY)).isEqualTo(new Decision.Provisional(5, "owner a is gone"));
+    assertThat(asked(LanProbeState.PROXY))
+        .isEqualTo(new Decision.Provisional(5, "owner a is gone"));
   }
 
   @Test
   void speakerOnlyAnswers_othersDieMeanwhile_isTreatedAsAProxyWithoutExtraDelay() {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
-    asked(WireProbe.PROXY);
+    asked(LanProbeState.PROXY);
     pass(Duration.ofSeconds(1));
-    asked(WireProbe.PROXY);
+    asked(LanProbeState.PROXY);
     Views.set(tracker, "c", NodeStatus.NODE_DOWN, now);
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
     pass(Duration.ofSeconds(1));
 
-    assertThat(asked(WireProbe.PROXY)).isEqualTo(new Decision.Provisional(5, "owner a is gone"));
+    assertThat(asked(LanProbeState.PROXY))
+        .isEqualTo(new Decision.Provisional(5, "owner a is gone"));
   }
 
   @Test
@@ -423,15 +425,16 @@ class SituationTrackerTest {
     Views.set(tracker, "a", NodeStatus.NODE_DOWN, now);
     for (int i = 0; i < 200; i++) {
       // Every second sign of life is lost.
-      assertThat(asked(i % 2 == 0 ? WireProbe.SPEAKER : WireProbe.PROXY))
+      assertThat(asked(i % 2 == 0 ? LanProbeState.SPEAKER : LanProbeState.PROXY))
           .isInstanceOf(Decision.Hold.class);
       pass(Duration.ofMillis(500));
     }
 
-    assertThat(asked(WireProbe.NOBODY)).isEqualTo(new Decision.Provisional(5, "owner a is gone"));
+    assertThat(asked(LanProbeState.NOBODY))
+        .isEqualTo(new Decision.Provisional(5, "owner a is gone"));
   }
 
-  private Decision asked(WireProbe answer) {
+  private Decision asked(LanProbeState answer) {
     tracker.recordProbeStart(VIP);
     tracker.recordProbeResult(VIP, answer);
     return decision();
@@ -440,7 +443,7 @@ class SituationTrackerTest {
   @Test
   void recordProbeStart_returnsFalseForAQuickRepeat() {
     assertThat(tracker.recordProbeStart(VIP)).isTrue();
-    tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
+    tracker.recordProbeResult(VIP, LanProbeState.SPEAKER);
     pass(Duration.ofMillis(500));
     assertThat(tracker.recordProbeStart(VIP)).isFalse();
     pass(Duration.ofSeconds(5));
@@ -454,22 +457,22 @@ class SituationTrackerTest {
     tracker.applyPlan(plan(2, 5, "b", "c"));
     assertThat(decision()).isInstanceOf(Decision.Probe.class);
 
-    tracker.recordProbeResult(VIP, WireProbe.SPEAKER);
+    tracker.recordProbeResult(VIP, LanProbeState.SPEAKER);
     assertThat(decision()).isInstanceOf(Decision.Hold.class);
 
-    tracker.recordProbeResult(VIP, WireProbe.NOBODY);
+    tracker.recordProbeResult(VIP, LanProbeState.NOBODY);
     assertThat(decision()).isInstanceOf(Decision.Announce.class);
   }
 
   @Test
   void otherHostAnswers_afterASilence_onlyAnAddressThatWasAnnouncedIsDefended() {
     tracker.applyPlan(plan(2, 1, "b", "a"));
-    tracker.recordProbeResult(VIP, WireProbe.OTHER_HOST);
+    tracker.recordProbeResult(VIP, LanProbeState.OTHER_HOST);
     assertThat(decision()).isInstanceOf(Decision.StopAnswering.class);
 
     started(new Claim(VIP, "b", 1, false));
     wire.remove(VIP);
-    tracker.recordProbeResult(VIP, WireProbe.OTHER_HOST);
+    tracker.recordProbeResult(VIP, LanProbeState.OTHER_HOST);
     assertThat(decision()).isInstanceOf(Decision.Announce.class);
   }
 
@@ -479,8 +482,8 @@ class SituationTrackerTest {
         .peers()
         .updateReports(
             Map.of(
-                "a", new SpeakerReport("a", new Lane("10.0.0.1:7946#1"), List.of(), false),
-                "c", new SpeakerReport("c", new Lane("10.0.0.3:7946#3"), List.of(), false)));
+                "a", new SpeakerReport("a", new MemberId("10.0.0.1:7946#1"), List.of(), false),
+                "c", new SpeakerReport("c", new MemberId("10.0.0.3:7946#3"), List.of(), false)));
     pass(Duration.ofSeconds(10));
     tracker.peers().updateConnected(Set.of("10.0.0.1:7946"));
     assertThat(tracker.peers().disconnected()).containsExactly("c");
@@ -590,12 +593,12 @@ class SituationTrackerTest {
   }
 
   private static Map<String, SpeakerReport> reports(boolean carrier) {
-    Lane lane = new Lane("10.0.0.1:7946#1");
-    return Map.of("a", new SpeakerReport("a", lane, List.of(link(carrier)), false));
+    MemberId memberId = new MemberId("10.0.0.1:7946#1");
+    return Map.of("a", new SpeakerReport("a", memberId, List.of(link(carrier)), false));
   }
 
   private static SpeakerReport report(String node, String host) {
-    return new SpeakerReport(node, new Lane(host + ":7946#1"), List.of(link(true)), false);
+    return new SpeakerReport(node, new MemberId(host + ":7946#1"), List.of(link(true)), false);
   }
 
   @Test

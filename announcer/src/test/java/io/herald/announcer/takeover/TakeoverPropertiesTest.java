@@ -55,8 +55,8 @@ class TakeoverPropertiesTest {
           Row.claim("a", 6));
 
   /** The probe results that allow a node to start answering for a previously announced address. */
-  private static final Set<WireProbe> FREE =
-      EnumSet.of(WireProbe.NOBODY, WireProbe.PROXY, WireProbe.OTHER_HOST);
+  private static final Set<LanProbeState> FREE =
+      EnumSet.of(LanProbeState.NOBODY, LanProbeState.PROXY, LanProbeState.OTHER_HOST);
 
   private static Optional<Claim> inDoubt(Optional<Claim> claim) {
     return claim.map(sure -> sure.markedInDoubt(true));
@@ -76,7 +76,7 @@ class TakeoverPropertiesTest {
 
   private static void check(Situation situation, Decision decision) {
     boolean answering = situation.ownClaim().isPresent();
-    long seen = Math.max(situation.competitorEpoch(), situation.ownEpoch());
+    long seen = Math.max(situation.highestKnownEpoch(), situation.ownEpoch());
     long plan = situation.assignment().map(Assignment::epoch).orElse(0L);
     if (decision instanceof Decision.Announce announce) {
       must(isOurs(situation), "only the owner announces by the plan's word", situation);
@@ -191,7 +191,7 @@ class TakeoverPropertiesTest {
         false,
         Optional.of(competitor),
         competitor.epoch(),
-        WireProbe.NOT_ASKED,
+        LanProbeState.NOT_PROBED,
         true,
         true,
         Set.of(),
@@ -222,7 +222,7 @@ class TakeoverPropertiesTest {
       Optional<Claim> competitor,
       long seen,
       Consumer<Situation> each) {
-    for (WireProbe probe : WireProbe.values()) {
+    for (LanProbeState probe : LanProbeState.values()) {
       for (int bits = 0; bits < 96; bits++) {
         each.accept(
             new Situation(

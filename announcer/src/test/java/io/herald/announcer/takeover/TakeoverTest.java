@@ -1,13 +1,13 @@
 package io.herald.announcer.takeover;
 
+import static io.herald.announcer.takeover.LanProbeState.NOBODY;
+import static io.herald.announcer.takeover.LanProbeState.NOT_PROBED;
+import static io.herald.announcer.takeover.LanProbeState.OTHER_HOST;
+import static io.herald.announcer.takeover.LanProbeState.PENDING;
+import static io.herald.announcer.takeover.LanProbeState.PROXY;
+import static io.herald.announcer.takeover.LanProbeState.SPEAKER;
 import static io.herald.announcer.takeover.Row.ME;
 import static io.herald.announcer.takeover.Row.row;
-import static io.herald.announcer.takeover.WireProbe.ASKED;
-import static io.herald.announcer.takeover.WireProbe.NOBODY;
-import static io.herald.announcer.takeover.WireProbe.NOT_ASKED;
-import static io.herald.announcer.takeover.WireProbe.OTHER_HOST;
-import static io.herald.announcer.takeover.WireProbe.PROXY;
-import static io.herald.announcer.takeover.WireProbe.SPEAKER;
 import static io.herald.model.nodes.NodeStatus.LEAVING;
 import static io.herald.model.nodes.NodeStatus.NODE_DOWN;
 import static io.herald.model.nodes.NodeStatus.RESTARTED;
@@ -83,12 +83,12 @@ class TakeoverTest {
             .seen(6)
             .gives(new Decision.Provisional(7, "planned, superseding the earlier epoch 6")));
     Decision announce = new Decision.Announce(1, "planned, new to the LAN");
-    rows.add(first(NOT_ASKED).gives(new Decision.Probe("planned, new to the LAN")));
-    rows.add(first(ASKED).gives(new Decision.Hold("the LAN is asked: planned, new to the LAN")));
+    rows.add(first(NOT_PROBED).gives(new Decision.Probe("planned, new to the LAN")));
+    rows.add(first(PENDING).gives(new Decision.Hold("the LAN is asked: planned, new to the LAN")));
     rows.add(first(NOBODY).gives(announce));
     rows.add(first(SPEAKER).gives(announce));
     rows.add(first(OTHER_HOST).gives(yields("another host holds it")));
-    rows.add(first(NOT_ASKED).own(1).gives(new Decision.Announce(1, "planned")));
+    rows.add(first(NOT_PROBED).own(1).gives(new Decision.Announce(1, "planned")));
   }
 
   /** This node has lost its address or its routes, and others have not. */
@@ -143,9 +143,9 @@ class TakeoverTest {
   /** The carrier is back, or the process has resumed after a pause or has just started. */
   private static void resuming(List<Row> rows) {
     Decision announce = new Decision.Announce(5, "planned, resuming after an interruption");
-    rows.add(back(NOT_ASKED).gives(new Decision.Probe("planned, resuming after an interruption")));
+    rows.add(back(NOT_PROBED).gives(new Decision.Probe("planned, resuming after an interruption")));
     rows.add(
-        back(ASKED)
+        back(PENDING)
             .gives(new Decision.Hold("the LAN is asked: planned, resuming after an interruption")));
     rows.add(
         back(SPEAKER)
@@ -174,7 +174,7 @@ class TakeoverTest {
             .gives(new Decision.Announce(5, "planned")));
   }
 
-  private static Row back(WireProbe probe) {
+  private static Row back(LanProbeState probe) {
     return row("mine, after a silence, LAN " + probe, ME, "s").resumes().probe(probe);
   }
 
@@ -196,8 +196,8 @@ class TakeoverTest {
             .owner(SPEAKER_DOWN)
             .own(4)
             .gives(new Decision.Provisional(6, "owner o is gone")));
-    rows.add(dead(NOT_ASKED).gives(new Decision.Probe("owner o is gone")));
-    rows.add(dead(ASKED).gives(new Decision.Hold("the LAN is asked: owner o is gone")));
+    rows.add(dead(NOT_PROBED).gives(new Decision.Probe("owner o is gone")));
+    rows.add(dead(PENDING).gives(new Decision.Hold("the LAN is asked: owner o is gone")));
     rows.add(
         dead(SPEAKER).gives(new Decision.Hold("a speaker answers on the LAN: owner o is gone")));
     rows.add(dead(NOBODY).gives(new Decision.Provisional(6, "owner o is gone")));
@@ -412,11 +412,11 @@ class TakeoverTest {
             .gives(new Decision.HandOver("a", 6, "this node is not eligible")));
   }
 
-  private static Row first(WireProbe probe) {
+  private static Row first(LanProbeState probe) {
     return row("mine, new, LAN " + probe, 1, ME, "s").probe(probe);
   }
 
-  private static Row dead(WireProbe probe) {
+  private static Row dead(LanProbeState probe) {
     return row("owner dead, LAN " + probe, "o", ME, "s").owner(NODE_DOWN).probe(probe);
   }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 class UnreachableCompetitorsTest {
   private static final IpAddress VIP = IpAddress.parse("192.0.2.10");
-  private static final Duration SIGHTS = Duration.ofSeconds(1);
+  private static final Duration FRAME_INTERVAL = Duration.ofSeconds(1);
 
   private long now;
   private final Map<String, Map<IpAddress, AnnouncedAddress>> wires =
@@ -58,7 +58,7 @@ class UnreachableCompetitorsTest {
     assertThat(standsAgainst(a, "b")).isTrue();
     assertThat(standsAgainst(b, "a")).as("a word may be on its way").isTrue();
 
-    now += SIGHTS.toNanos();
+    now += FRAME_INTERVAL.toNanos();
     assertThat(standsAgainst(a, "b")).isTrue();
     assertThat(standsAgainst(b, "a")).isFalse();
   }
@@ -70,7 +70,7 @@ class UnreachableCompetitorsTest {
     for (int sight = 0; sight < 3; sight++) {
       assertThat(standsAgainst(a, "b")).isTrue();
       assertThat(standsAgainst(b, "a")).isTrue();
-      now += SIGHTS.toNanos();
+      now += FRAME_INTERVAL.toNanos();
     }
 
     assertThat(standsAgainst(a, "b")).isFalse();

@@ -33,7 +33,7 @@ class LinkPortsTest {
   void interfaceIsGone_itsProblemsEnd() {
     problems.interfaceFailed("testTcx", "No such device exists");
     problems.groupRefused("eth1", IpAddress.parse("ff02::1:ff00:1"), "No such device");
-    problems.standInHeard("k8s-node", "eth2", false);
+    problems.standInSelfTestFinished("k8s-node", "eth2", false);
 
     ports.reconcile(new LinkScanner.Scan(List.of(), Map.of(), new TreeMap<>(), new TreeMap<>()));
 
@@ -50,9 +50,9 @@ class LinkPortsTest {
       problems.groupRefused("eth0", NeighborDiscovery.solicitedNodeGroup(address), "no memory");
     }
 
-    ports.ignore(addresses.get(1));
+    ports.stopListeningFor(addresses.get(1));
     assertThat(problems.current()).singleElement().asString().contains("ff02::1:ff00:1 ");
-    ports.ignore(addresses.get(0));
+    ports.stopListeningFor(addresses.get(0));
     assertThat(problems.current()).isEmpty();
   }
 }

@@ -3,7 +3,7 @@ package io.herald.announcer.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.herald.packets.link.WireThread;
+import io.herald.packets.link.SenderThread;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +17,7 @@ class ProgressTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 
   private final CountDownLatch release = new CountDownLatch(1);
-  private final WireThread thread = new WireThread(now -> Long.MAX_VALUE);
+  private final SenderThread thread = new SenderThread(now -> Long.MAX_VALUE);
 
   @BeforeEach
   void start() {

@@ -13,7 +13,7 @@ class StallGuardTest {
   private final StallGuard guard = new StallGuard(stalls::add);
 
   StallGuardTest() {
-    guard.expect(300);
+    guard.setMaxStall(300);
   }
 
   @Test

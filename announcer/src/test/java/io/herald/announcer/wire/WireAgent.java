@@ -154,10 +154,11 @@ public final class WireAgent implements WireListener {
   }
 
   private static void retire(Wire wire, IpAddress address, boolean retiring) {
-    AnnouncedAddress now = Objects.requireNonNull(wire.addresses().announced().get(address));
+    AnnouncedAddress current = Objects.requireNonNull(wire.addresses().announced().get(address));
     wire.addresses()
         .announce(
-            new AnnouncedAddress(now.claim(), now.assignment().retiring(retiring), now.since()));
+            new AnnouncedAddress(
+                current.claim(), current.assignment().retiring(retiring), current.since()));
   }
 
   private static void announceMany(Wire wire, IpRange range) {

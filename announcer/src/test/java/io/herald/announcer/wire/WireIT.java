@@ -137,7 +137,7 @@ class WireIT {
   }
 
   @Test
-  void silenced_stillAnswers_butYieldsWithoutDefense() {
+  void announcementsStopped_stillAnswers_butYieldsWithoutDefense() {
     lan.nodeA.ask("announce " + V4);
     lan.nodeA.ask("stop-announcing " + V4);
     assertThat(lan.station().ask("answered " + arpRequest(V4) + " " + V4)).isEqualTo("true");
@@ -306,8 +306,8 @@ class WireIT {
         .atMost(Duration.ofSeconds(30))
         .until(
             () -> {
-              int now = gratuitous(lan.nodeA.ask("stats " + V4));
-              return last.getAndSet(now) == now;
+              int sentSoFar = gratuitous(lan.nodeA.ask("stats " + V4));
+              return last.getAndSet(sentSoFar) == sentSoFar;
             });
     return last.get();
   }

@@ -66,14 +66,14 @@ class WireProblemsTest {
 
   @Test
   void droppedStandInAnswers_areAProblemUntilOneIsReceived() {
-    problems.standInHeard("k8s-node", "eth0", false);
+    problems.standInSelfTestFinished("k8s-node", "eth0", false);
     assertThat(problems.current())
         .extracting(WireProblem::toString)
         .singleElement()
         .asString()
         .contains("network at eth0 drops", "k8s-node", "HERALD_ANNOUNCING_STAND_IN");
 
-    problems.standInHeard("k8s-node-2", "eth0", true);
+    problems.standInSelfTestFinished("k8s-node-2", "eth0", true);
     assertThat(problems.current()).isEmpty();
   }
 }

@@ -217,8 +217,8 @@ public final class NodeBgp implements AutoCloseable {
 
   private final class Listener implements RouterListener {
     @Override
-    public void sessions(List<Session> now) {
-      sessions = now;
+    public void sessions(List<Session> current) {
+      sessions = current;
       notifyListener();
     }
 

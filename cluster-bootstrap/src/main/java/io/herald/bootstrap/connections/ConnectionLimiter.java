@@ -135,7 +135,7 @@ public final class ConnectionLimiter {
         longest.remove();
       }
     }
-    evicted.forEach(one -> one.close.run());
+    evicted.forEach(idle -> idle.close.run());
     scheduler.accept(connection::closeIfIdle);
     return connection;
   }

@@ -13,7 +13,7 @@ import akka.cluster.UniqueAddress;
 import io.herald.actors.replication.LiveMembers;
 import io.herald.actors.replication.Members;
 import io.herald.bootstrap.internals.AkkaInternals;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,35 +45,37 @@ final class Downing {
   private final DowningRule<UniqueAddress> rule;
   private final LiveMembers liveMembers;
   private final Supplier<Set<Address>> allocators;
-  private final Supplier<Set<Lane>> lanes;
+  private final Supplier<Set<MemberId>> memberIds;
 
   private Downing(
       ActorSystem<?> system,
       DowningRule.Timeouts timeouts,
       Supplier<Set<Address>> allocators,
-      Supplier<Set<Lane>> lanes) {
+      Supplier<Set<MemberId>> memberIds) {
     this.cluster = Cluster.get(system);
     this.rule = new DowningRule<>(timeouts, STALL_THRESHOLD, now());
     this.liveMembers = LiveMembers.of(system);
     this.allocators = allocators;
-    this.lanes = lanes;
+    this.memberIds = memberIds;
   }
 
   /**
    * Creates the actor.
    *
    * @param allocators supplies the addresses of the reachable speakers that run an active allocator
-   * @param lanes supplies the member IDs of the speakers that have reported a running announcer
+   * @param memberIds supplies the member IDs of the speakers that have reported a running announcer
    *     shard; empty if no report has arrived yet
    */
   static Behavior<?> create(
-      DowningRule.Timeouts timeouts, Supplier<Set<Address>> allocators, Supplier<Set<Lane>> lanes) {
+      DowningRule.Timeouts timeouts,
+      Supplier<Set<Address>> allocators,
+      Supplier<Set<MemberId>> memberIds) {
     return Behaviors.<Command>setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   Members.poll(context, timers, Command.POLL);
-                  var downing = new Downing(context.getSystem(), timeouts, allocators, lanes);
+                  var downing = new Downing(context.getSystem(), timeouts, allocators, memberIds);
                   return Behaviors.receive(Command.class)
                       .onMessageEquals(Command.POLL, () -> downing.onPoll(timers))
                       .build();
@@ -113,7 +115,7 @@ final class Downing {
 
   private List<DowningRule.MemberView<UniqueAddress>> memberViews(CurrentClusterState state) {
     var views = new ArrayList<DowningRule.MemberView<UniqueAddress>>();
-    var announcing = lanes.get();
+    var announcing = memberIds.get();
     var unreachableFrom = AkkaInternals.unreachableByObserver(cluster);
     var lostHosts = liveMembers.lostHosts();
     for (Member member : Members.byAge(state)) {
@@ -131,10 +133,10 @@ final class Downing {
     return views;
   }
 
-  private static DowningRule.Stage stage(Member member, Set<Lane> announcing) {
+  private static DowningRule.Stage stage(Member member, Set<MemberId> announcing) {
     var status = member.status();
     if (status.equals(MemberStatus.up())) {
-      return announcing.isEmpty() || announcing.contains(Members.lane(member.uniqueAddress()))
+      return announcing.isEmpty() || announcing.contains(Members.memberId(member.uniqueAddress()))
           ? DowningRule.Stage.UP
           : DowningRule.Stage.STARTING;
     }

@@ -38,6 +38,7 @@ public final class SurvivorDowningProvider extends DowningProvider {
   @Override
   public Option<Props> downingActorProps() {
     return Option.apply(
-        Adapter.props(() -> Downing.create(timeouts, clusterView::allocators, clusterView::lanes)));
+        Adapter.props(
+            () -> Downing.create(timeouts, clusterView::allocators, clusterView::memberIds)));
   }
 }

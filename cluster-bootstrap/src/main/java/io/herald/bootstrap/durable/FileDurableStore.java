@@ -9,7 +9,7 @@ import akka.serialization.SerializationExtension;
 import akka.serialization.SerializerWithStringManifest;
 import com.typesafe.config.Config;
 import io.herald.actors.replication.MeshSecret;
-import io.herald.actors.replication.PlanParts;
+import io.herald.actors.replication.PlanReplica;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.TableReplica;
 import io.herald.dynamicpools.PoolReplicas;
@@ -53,11 +53,11 @@ public final class FileDurableStore extends AbstractActor {
    */
   public static final List<String> KEYS =
       List.of(
-          PlanParts.PREFIX + WILDCARD,
+          PlanReplica.PREFIX + WILDCARD,
           ReplicatedReports.SPEAKER_PREFIX + WILDCARD,
           TableReplica.ROUTING.prefix() + WILDCARD,
           TableReplica.SPREAD.prefix() + WILDCARD,
-          TableReplica.SERVED.prefix() + WILDCARD,
+          TableReplica.NODE_RULES.prefix() + WILDCARD,
           PoolReplicas.PREFIX + WILDCARD,
           MeshSecret.KEY.id());
 
@@ -175,7 +175,7 @@ public final class FileDurableStore extends AbstractActor {
     }
     saved.remove(store.key());
     try {
-      if (isForgotten(store.key(), store.data())) {
+      if (isTombstone(store.key(), store.data())) {
         Files.deleteIfExists(folder.resolve(store.key()));
       } else {
         write(store.key(), serializer.toBinary(store.data()));
@@ -191,9 +191,9 @@ public final class FileDurableStore extends AbstractActor {
    * Returns whether the value is the marker that replaces the report of a removed node. The file of
    * such a key is deleted, because ever new node names would otherwise fill the small state volume.
    */
-  private static boolean isForgotten(String key, DurableDataEnvelope envelope) {
-    return ReplicatedReports.SPEAKERS.isForgotten(key, envelope.data())
-        || PoolReplicas.REPORTS.isForgotten(key, envelope.data());
+  private static boolean isTombstone(String key, DurableDataEnvelope envelope) {
+    return ReplicatedReports.SPEAKERS.isTombstone(key, envelope.data())
+        || PoolReplicas.REPORTS.isTombstone(key, envelope.data());
   }
 
   /**

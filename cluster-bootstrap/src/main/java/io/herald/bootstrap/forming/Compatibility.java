@@ -1,6 +1,6 @@
 package io.herald.bootstrap.forming;
 
-import io.herald.bootstrap.keys.MeshTransport;
+import io.herald.bootstrap.keys.PeerEncryption;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.model.net.Hosts;
 import java.io.IOException;
@@ -31,7 +31,7 @@ final class Compatibility {
           + " (docs/upgrade.md)";
 
   private final Settings settings;
-  private volatile String lastObstacle = "";
+  private volatile String lastReason = "";
 
   Compatibility(Settings settings) {
     this.settings = settings;
@@ -41,38 +41,38 @@ final class Compatibility {
    * Returns whether this speaker is incompatible with the speakers at {@code hosts}. If so, it logs
    * the reason, unless that is the same as in the previous call.
    */
-  boolean logObstacle(Collection<String> hosts) {
-    String obstacle = obstacle(hosts).orElse("");
-    if (!obstacle.isEmpty() && !obstacle.equals(lastObstacle)) {
-      log.atWarn().addKeyValue("reason", obstacle).log("cannot join the speakers' cluster");
+  boolean warnIfIncompatible(Collection<String> hosts) {
+    String reason = incompatibility(hosts).orElse("");
+    if (!reason.isEmpty() && !reason.equals(lastReason)) {
+      log.atWarn().addKeyValue("reason", reason).log("cannot join the speakers' cluster");
     }
-    lastObstacle = obstacle;
-    return !obstacle.isEmpty();
+    lastReason = reason;
+    return !reason.isEmpty();
   }
 
   /**
    * Probes the speakers at {@code hosts}, and returns why this speaker cannot join them and how to
    * fix that. The result is empty if no incompatibility is found. Blocks for a few seconds at most.
    */
-  Optional<String> obstacle(Collection<String> hosts) {
+  Optional<String> incompatibility(Collection<String> hosts) {
     boolean encrypts = settings.encryption().isOn();
     for (String host : hosts) {
-      MeshTransport transport = MeshTransport.of(host, settings.network().meshPort());
-      if (transport == MeshTransport.PLAIN && encrypts) {
+      PeerEncryption transport = PeerEncryption.probe(host, settings.network().meshPort());
+      if (transport == PeerEncryption.PLAIN && encrypts) {
         return Optional.of(
             "the speaker at " + host + " does not encrypt, and this one does" + UPGRADE_ADVICE);
       }
-      if (transport == MeshTransport.ENCRYPTED && !encrypts) {
+      if (transport == PeerEncryption.ENCRYPTED && !encrypts) {
         return Optional.of(
             "the speaker at %s encrypts, and this one does not: set herald.encryption.secret, as"
                     .formatted(host)
                 + " Herald's manifests do");
       }
-      if (transport == MeshTransport.PLAIN && lacksStatusPage(host)) {
+      if (transport == PeerEncryption.PLAIN && lacksStatusPage(host)) {
         return Optional.of(
             "the speaker at " + host + " runs a release that is too old" + UPGRADE_ADVICE);
       }
-      if (transport == MeshTransport.ENCRYPTED) {
+      if (transport == PeerEncryption.ENCRYPTED) {
         // Skip the remaining hosts. This member encrypts as this speaker does, and all members of a
         // cluster are alike in that.
         return Optional.empty();

@@ -93,7 +93,7 @@ public final class FormingRule<A> {
    * come from a monotonic clock.
    */
   public Decision decide(View<A> view, Duration now) {
-    if (hasChanged(view)) {
+    if (mustRestartWait(view)) {
       unchangedSince = now;
     }
     if (!view.clusterMembers().isEmpty()) {
@@ -113,7 +113,7 @@ public final class FormingRule<A> {
    * address. Each speaker causes such a restart only once, so that one in a crash loop cannot block
    * the others.
    */
-  private boolean hasChanged(View<A> view) {
+  private boolean mustRestartWait(View<A> view) {
     Set<A> before = listed;
     listed = new HashSet<>(view.present());
     listed.addAll(view.absent());

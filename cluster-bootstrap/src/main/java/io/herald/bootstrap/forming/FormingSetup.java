@@ -6,7 +6,7 @@ import io.herald.bootstrap.settings.Settings;
 
 /**
  * Passes the settings and the known speaker addresses to {@link PodDiscovery} and {@link
- * PatientJoinDecider}. Akka creates both by reflection, so they cannot get these as constructor
+ * FormingJoinDecider}. Akka creates both by reflection, so they cannot get these as constructor
  * arguments.
  */
 public final class FormingSetup extends Setup {

@@ -103,7 +103,7 @@ public final class JoinWatch {
     }
     if (open.isEmpty()) {
       waitLog.waitsFor(WaitReason.ofJoining(seeds, false, meshPort));
-    } else if (!compatibility.logObstacle(open.stream().map(Members::host).toList())) {
+    } else if (!compatibility.warnIfIncompatible(open.stream().map(Members::host).toList())) {
       waitLog.waitsFor(WaitReason.ofJoining(open, true, meshPort));
     }
     checkLater();

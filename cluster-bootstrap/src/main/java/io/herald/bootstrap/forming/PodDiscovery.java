@@ -6,7 +6,7 @@ import akka.discovery.ServiceDiscovery;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.bootstrap.settings.Settings.Discovery.Method;
 import io.herald.health.probe.TcpProbe;
-import io.herald.kubernetes.pods.ServiceAccount;
+import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
 import io.herald.model.threads.Threads;
 import java.io.IOException;
@@ -111,7 +111,7 @@ public final class PodDiscovery extends ServiceDiscovery {
       throws IOException {
     var pods =
         new SpeakerPods(
-            ServiceAccount.ofPod(System.getenv()),
+            ServiceAccountClient.ofPod(System.getenv()),
             settings.node().namespace(),
             settings.discovery().podLabelSelector());
     var addresses =

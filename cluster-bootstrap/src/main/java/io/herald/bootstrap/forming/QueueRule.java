@@ -33,7 +33,7 @@ public final class QueueRule {
    * predecessor: the speaker at position 50 waits for the one at position 40. Later groups are thus
    * larger, and a large cluster does not take much longer to start.
    */
-  private static final int POSITIONS_PER_PLACE = 5;
+  private static final int DISTANCE_DIVISOR = 5;
 
   /**
    * How long a speaker waits for a predecessor in the join queue that does not answer its HTTP
@@ -101,7 +101,7 @@ public final class QueueRule {
     if (position < MIN_DISTANCE) {
       return Optional.empty();
     }
-    int distance = starved ? 1 : Math.max(MIN_DISTANCE, position / POSITIONS_PER_PLACE);
+    int distance = starved ? 1 : Math.max(MIN_DISTANCE, position / DISTANCE_DIVISOR);
     return Optional.of(listed.get(position - distance));
   }
 

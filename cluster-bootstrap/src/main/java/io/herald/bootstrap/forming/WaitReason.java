@@ -38,7 +38,7 @@ final class WaitReason {
    * Returns the log message for forming a new cluster, which names any listed speakers that did not
    * answer.
    */
-  static String formsWithout(FormingRule.View<Address> view, int managementPort) {
+  static String formingMessage(FormingRule.View<Address> view, int managementPort) {
     List<Address> missing = missing(view);
     return missing.isEmpty()
         ? "forming a new cluster"

@@ -149,7 +149,7 @@ public record Keyring(
   static Map<String, byte[]> next(
       Map<String, byte[]> generated, Map<String, byte[]> old, Instant now) throws IOException {
     Keyring before = read(old);
-    Keyring after = before.followedBy(read(generated), now);
+    Keyring after = before.rotatedTo(read(generated), now);
     boolean wasUsed = after.previous.equals(Optional.of(before.newest));
     Map<String, byte[]> files = first(generated, after.since);
     files.put(PREVIOUS_KEY, old.get(wasUsed ? KEY : PREVIOUS_KEY));
@@ -168,7 +168,7 @@ public record Keyring(
    * use then keeps its expiry time where possible, so that repeated rotations do not keep a leaked
    * key valid.
    */
-  private Keyring followedBy(Keyring next, Instant now) {
+  private Keyring rotatedTo(Keyring next, Instant now) {
     Instant since = now.plus(PROPAGATION);
     Instant until = since.plus(GRACE);
     if (!current(now).equals(newest)) {
@@ -193,13 +193,13 @@ public record Keyring(
    * The result then has the old key as the previous one, and delays the use of the new key until
    * all speakers have had time to read it.
    */
-  Keyring after(Keyring before, Instant now) {
+  Keyring completedFrom(Keyring before, Instant now) {
     if (previous.isPresent()) {
       return this;
     }
     return newest.equals(before.newest)
         ? new Keyring(newest, before.previous, before.since, before.until, authorities)
-        : before.followedBy(this, now);
+        : before.rotatedTo(this, now);
   }
 
   /**
@@ -220,7 +220,7 @@ public record Keyring(
    * whose first use is more than an hour in the future is due too, because it was dated by a wrong
    * clock.
    */
-  boolean isOld(Instant now) {
+  boolean isDueForRotation(Instant now) {
     return since.plus(RENEW_AFTER).isBefore(now) || since.isAfter(now.plus(MAX_CLOCK_SKEW));
   }
 
@@ -229,7 +229,7 @@ public record Keyring(
    * most {@code limit}. The result is zero if that happened within the last second, because the
    * caller may have just missed it.
    */
-  Duration unchangedFor(Instant now, Duration limit) {
+  Duration timeUntilNextChange(Instant now, Duration limit) {
     return Stream.of(since, until)
         .filter(change -> previous.isPresent() && change.isAfter(now.minusSeconds(1)))
         .map(change -> Duration.between(now, max(now, change)))

@@ -3,8 +3,8 @@ package io.herald.bootstrap.keys;
 import akka.actor.ActorSystem;
 import akka.http.javadsl.ConnectionContext;
 import akka.http.javadsl.HttpsConnectionContext;
-import io.herald.bootstrap.internals.Handshakes;
-import io.herald.bootstrap.internals.WatchedEngine;
+import io.herald.bootstrap.internals.HandshakeLimiter;
+import io.herald.bootstrap.internals.PeerCheckingSslEngine;
 import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
 import java.io.IOException;
@@ -25,7 +25,7 @@ public final class ServerCertificate {
   private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
 
   private final Path folder;
-  private final Handshakes handshakes;
+  private final HandshakeLimiter handshakes;
   private SSLContext context;
   private FileTime modifiedAt;
 
@@ -36,9 +36,9 @@ public final class ServerCertificate {
    */
   public ServerCertificate(ActorSystem system, Path folder) {
     this.folder = folder;
-    this.handshakes = new Handshakes(system);
+    this.handshakes = new HandshakeLimiter(system);
     try {
-      modifiedAt = changed();
+      modifiedAt = lastModified();
       context = read();
     } catch (IOException e) {
       throw new StartException(
@@ -46,7 +46,7 @@ public final class ServerCertificate {
     }
   }
 
-  private FileTime changed() throws IOException {
+  private FileTime lastModified() throws IOException {
     return Files.getLastModifiedTime(folder.resolve("tls.crt"));
   }
 
@@ -67,10 +67,10 @@ public final class ServerCertificate {
 
   private synchronized SSLEngine engine() {
     try {
-      FileTime now = changed();
-      if (!now.equals(modifiedAt)) {
+      FileTime modified = lastModified();
+      if (!modified.equals(modifiedAt)) {
         context = read();
-        modifiedAt = now;
+        modifiedAt = modified;
       }
     } catch (IOException e) {
       log.atWarn()
@@ -80,6 +80,6 @@ public final class ServerCertificate {
     }
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
-    return handshakes.watched(engine, new WatchedEngine.Rules() {});
+    return handshakes.track(engine, new PeerCheckingSslEngine.PeerChecks() {});
   }
 }

@@ -103,11 +103,11 @@ public record SpeakerKey(PrivateKey key, List<X509Certificate> chain) {
   }
 
   /** Returns the HMAC key for signing heartbeats, which is derived from this private key. */
-  public MeshKey heartbeat() {
+  public MeshKey heartbeatKey() {
     return MeshKey.derive(secret());
   }
 
-  public boolean isSignedBy(String text, String signature) {
+  public boolean verifies(String text, String signature) {
     return isSame(sign(text), signature);
   }
 

@@ -5,7 +5,7 @@ import io.herald.bootstrap.lifecycle.StartException;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.health.heartbeat.MeshKey;
 import io.herald.kubernetes.pods.ApiSecret;
-import io.herald.kubernetes.pods.ServiceAccount;
+import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
 import io.herald.model.threads.Loop;
 import io.herald.model.threads.Progress;
@@ -57,7 +57,7 @@ public final class SpeakerKeys implements AutoCloseable {
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(90);
 
   private final Settings settings;
-  private final Loop loop = new Loop("herald-keys", this::round);
+  private final Loop loop = new Loop("herald-keys", this::publishAndReread);
   private volatile @Nullable KeySource source;
   private volatile @Nullable TokenSecret tokenSecret;
   private volatile @Nullable Keyring keyring;
@@ -119,10 +119,10 @@ public final class SpeakerKeys implements AutoCloseable {
     var namespace = settings.node().namespace();
     var state = settings.cluster().stateFolder();
     try {
-      var account = ServiceAccount.ofPod(System.getenv());
+      var account = ServiceAccountClient.ofPod(System.getenv());
       var pods = new SpeakerPods(account, namespace, settings.discovery().podLabelSelector());
       tokenSecret = new TokenSecret(new ApiSecret(account, namespace, TokenSecret.NAME, "Opaque"));
-      return new SharedSecret(
+      return new SharedKeySecret(
           new ApiSecret(account, namespace, encryption.secret(), "kubernetes.io/tls"),
           folder,
           () -> isAnotherEncrypting(pods),
@@ -143,7 +143,7 @@ public final class SpeakerKeys implements AutoCloseable {
     var network = settings.network();
     for (String other : pods.addresses(beingDeleted -> true)) {
       if (!other.equals(network.host())
-          && MeshTransport.of(other, network.meshPort()).mayEncrypt()) {
+          && PeerEncryption.probe(other, network.meshPort()).mayEncrypt()) {
         return true;
       }
     }
@@ -163,7 +163,7 @@ public final class SpeakerKeys implements AutoCloseable {
     }
   }
 
-  private void round(Progress progress) throws InterruptedException {
+  private void publishAndReread(Progress progress) throws InterruptedException {
     progress.markBusy();
     TokenSecret published = tokenSecret;
     if (published != null) {
@@ -178,7 +178,7 @@ public final class SpeakerKeys implements AutoCloseable {
     Keyring before = known();
     try {
       Keyring read = Objects.requireNonNull(source, "opened").read();
-      keyring = read.after(before, now());
+      keyring = read.completedFrom(before, now());
       if (!read.newest().equals(before.newest())) {
         log.atInfo().addKeyValue("since", known().since()).log("the speakers have a new key");
       }
@@ -201,7 +201,7 @@ public final class SpeakerKeys implements AutoCloseable {
   private void awaitNextRead() throws InterruptedException {
     long nanos = READ_INTERVAL.toNanos();
     Duration usual = Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos));
-    long end = System.nanoTime() + known().unchangedFor(now(), usual).toNanos();
+    long end = System.nanoTime() + known().timeUntilNextChange(now(), usual).toNanos();
     TimeUnit.MILLISECONDS.sleep(MIN_READ_INTERVAL.toMillis());
     while (!readRequested && System.nanoTime() - end < 0) {
       LockSupport.parkNanos(this, end - System.nanoTime());
@@ -257,10 +257,10 @@ public final class SpeakerKeys implements AutoCloseable {
    * Returns the keys for heartbeats: first the one to sign with, and then any other that is
    * accepted. The list is empty if encryption is off.
    */
-  public List<MeshKey> forHeartbeat() {
+  public List<MeshKey> heartbeatKeys() {
     return areUsed()
         ? Stream.concat(Stream.of(current()), accepted().stream())
-            .map(SpeakerKey::heartbeat)
+            .map(SpeakerKey::heartbeatKey)
             .distinct()
             .toList()
         : List.of();

@@ -2,8 +2,8 @@ package io.herald.bootstrap.keys;
 
 import akka.actor.ActorSystem;
 import akka.remote.artery.tcp.SSLEngineProvider;
-import io.herald.bootstrap.internals.Handshakes;
-import io.herald.bootstrap.internals.WatchedEngine;
+import io.herald.bootstrap.internals.HandshakeLimiter;
+import io.herald.bootstrap.internals.PeerCheckingSslEngine;
 import io.herald.model.net.Hosts;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -50,17 +50,20 @@ public final class SpeakerTls implements SSLEngineProvider {
   private static final LogThrottle THROTTLE = new LogThrottle();
 
   private final SpeakerKeys keys;
-  private final Handshakes handshakes;
-  private final Outages outages;
+  private final HandshakeLimiter handshakes;
+  private final PeerOutages outages;
   private volatile @Nullable Material material;
 
   private record Material(
-      SpeakerKey key, Set<X509Certificate> trusted, SSLContext context, Trust trust) {}
+      SpeakerKey key,
+      Set<X509Certificate> trusted,
+      SSLContext context,
+      LoggingTrustManager trust) {}
 
   public SpeakerTls(ActorSystem system, SpeakerKeys keys) {
     this.keys = keys;
-    this.handshakes = new Handshakes(system);
-    this.outages = Outages.of(system);
+    this.handshakes = new HandshakeLimiter(system);
+    this.outages = PeerOutages.of(system);
   }
 
   @Override
@@ -69,11 +72,11 @@ public final class SpeakerTls implements SSLEngineProvider {
     tls.setUseClientMode(false);
     tls.setNeedClientAuth(true);
     tls.setEnabledProtocols(PROTOCOLS);
-    return handshakes.watched(
+    return handshakes.track(
         tls,
-        new Rules() {
+        new CertificateChecks() {
           @Override
-          public void failed(SSLException reason) {
+          public void onHandshakeFailure(SSLException reason) {
             // Log that the peer does not use TLS. A peer that does would have failed with an
             // SSLHandshakeException.
             if (!(reason instanceof SSLHandshakeException) && THROTTLE.tryAcquire()) {
@@ -81,7 +84,7 @@ public final class SpeakerTls implements SSLEngineProvider {
                   .addKeyValue("reason", reason.getMessage())
                   .log("refused a connection between speakers: it is not encrypted");
             }
-            super.failed(reason);
+            super.onHandshakeFailure(reason);
           }
         });
   }
@@ -93,14 +96,14 @@ public final class SpeakerTls implements SSLEngineProvider {
     SSLEngine tls = material().context().createSSLEngine(peer, port);
     tls.setUseClientMode(true);
     tls.setEnabledProtocols(PROTOCOLS);
-    Rules rules =
-        new Rules() {
+    CertificateChecks checks =
+        new CertificateChecks() {
           @Override
           public boolean isStale() {
-            return outages.isStale(peer, openedAt);
+            return outages.isConnectionStale(peer, openedAt);
           }
         };
-    return new WatchedEngine(tls, rules, Optional.empty());
+    return new PeerCheckingSslEngine(tls, checks, Optional.empty());
   }
 
   @Override
@@ -128,12 +131,12 @@ public final class SpeakerTls implements SSLEngineProvider {
     }
   }
 
-  private class Rules implements WatchedEngine.Rules {
+  private class CertificateChecks implements PeerCheckingSslEngine.PeerChecks {
     private @Nullable Material checkedMaterial = material;
     private long checkedAt = System.nanoTime();
 
     @Override
-    public void failed(SSLException reason) {
+    public void onHandshakeFailure(SSLException reason) {
       keys.readSoon();
     }
 
@@ -175,7 +178,7 @@ public final class SpeakerTls implements SSLEngineProvider {
 
   private static Material build(SpeakerKey key, Set<X509Certificate> trusted) {
     try {
-      Trust trust = new Trust(trusted);
+      LoggingTrustManager trust = new LoggingTrustManager(trusted);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(SingleKeyManager.managers(key), new TrustManager[] {trust}, null);
       return new Material(key, trusted, context, trust);
@@ -188,26 +191,26 @@ public final class SpeakerTls implements SSLEngineProvider {
    * A trust manager that applies Java's standard certificate validation, and logs the certificates
    * that it rejects.
    */
-  private static final class Trust implements X509TrustManager {
-    private final X509TrustManager rules;
+  private static final class LoggingTrustManager implements X509TrustManager {
+    private final X509TrustManager delegate;
 
-    Trust(Set<X509Certificate> trusted) throws GeneralSecurityException, IOException {
+    LoggingTrustManager(Set<X509Certificate> trusted) throws GeneralSecurityException, IOException {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(null, null);
       int number = 0;
-      for (X509Certificate each : trusted) {
-        store.setCertificateEntry("speaker-" + number++, each);
+      for (X509Certificate certificate : trusted) {
+        store.setCertificateEntry("speaker-" + number++, certificate);
       }
       TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
       factory.init(store);
-      rules = (X509TrustManager) factory.getTrustManagers()[0];
+      delegate = (X509TrustManager) factory.getTrustManagers()[0];
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
       try {
-        rules.checkClientTrusted(chain, type);
+        delegate.checkClientTrusted(chain, type);
       } catch (CertificateException e) {
         throw logRejection(chain[0], e);
       }
@@ -217,7 +220,7 @@ public final class SpeakerTls implements SSLEngineProvider {
     public void checkServerTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
       try {
-        rules.checkServerTrusted(chain, type);
+        delegate.checkServerTrusted(chain, type);
       } catch (CertificateException e) {
         throw logRejection(chain[0], e);
       }

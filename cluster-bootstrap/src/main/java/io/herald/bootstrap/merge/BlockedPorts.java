@@ -20,14 +20,14 @@ final class BlockedPorts {
    * How long a non-member may accept connections on only one of its two TCP ports before the other
    * is reported as blocked. A starting speaker opens them a few seconds apart.
    */
-  private static final Duration ONE_PORT = Duration.ofSeconds(25);
+  private static final Duration ONE_PORT_OPEN_DELAY = Duration.ofSeconds(25);
 
   /**
    * How long a speaker may stay outside the cluster before it is reported, if its two TCP ports are
    * both open or both closed. That need not be a fault: its pod may still be pulling the image, or
    * it may be waiting for its turn to join.
    */
-  private static final Duration UNCLEAR = Duration.ofMinutes(2);
+  private static final Duration DEFAULT_DELAY = Duration.ofMinutes(2);
 
   private static final int MAX_NAMED = 5;
 
@@ -35,9 +35,9 @@ final class BlockedPorts {
    * Which of a speaker's two TCP ports accept connections: the HTTP management port, and the mesh
    * port for Akka's remoting.
    */
-  record Open(boolean management, boolean mesh) {}
+  record OpenPorts(boolean management, boolean mesh) {}
 
-  private record Finding(Open open, long since, boolean reported) {}
+  private record Finding(OpenPorts open, long since, boolean reported) {}
 
   private final int managementPort;
   private final int meshPort;
@@ -54,7 +54,7 @@ final class BlockedPorts {
    * of such a host are closed later, its node is down and not behind a firewall, so it is not
    * reported.
    */
-  void members(Set<String> listed, Set<String> members) {
+  void recordMembers(Set<String> listed, Set<String> members) {
     formerMembers.addAll(members);
     formerMembers.retainAll(listed);
   }
@@ -64,7 +64,7 @@ final class BlockedPorts {
    * and returns warnings about those that have now stayed outside the cluster too long. A host is
    * reported once, and again only after its ports or its membership have changed.
    */
-  List<String> update(Map<String, Open> nonMembers, long nanos) {
+  List<String> update(Map<String, OpenPorts> nonMembers, long nanos) {
     findings
         .entrySet()
         .removeIf(entry -> !entry.getValue().open().equals(nonMembers.get(entry.getKey())));
@@ -74,7 +74,8 @@ final class BlockedPorts {
             (host, open) -> {
               Finding finding =
                   findings.computeIfAbsent(host, unused -> new Finding(open, nanos, false));
-              Duration wait = open.management() == open.mesh() ? UNCLEAR : ONE_PORT;
+              Duration wait =
+                  open.management() == open.mesh() ? DEFAULT_DELAY : ONE_PORT_OPEN_DELAY;
               boolean down = !open.management() && !open.mesh() && formerMembers.contains(host);
               if (!finding.reported() && !down && nanos - finding.since() >= wait.toNanos()) {
                 findings.put(host, new Finding(open, finding.since(), true));
@@ -101,7 +102,7 @@ final class BlockedPorts {
         .toList();
   }
 
-  private Problem problem(String host, Open open) {
+  private Problem problem(String host, OpenPorts open) {
     if (open.management() != open.mesh()) {
       return Problem.error(
           "PortBlocked",

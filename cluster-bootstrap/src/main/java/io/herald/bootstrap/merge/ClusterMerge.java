@@ -15,7 +15,7 @@ import io.herald.bootstrap.lifecycle.ShutdownReason;
 import io.herald.bootstrap.lifecycle.SpeakerControl;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
 import io.herald.bootstrap.settings.Settings;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -108,7 +108,7 @@ public final class ClusterMerge {
    */
   private Membership membership() {
     return ShutdownReason.REJOIN.appliesTo(context.getSystem())
-        ? new Membership(Members.lane(cluster.selfUniqueAddress()), List.of())
+        ? new Membership(Members.memberId(cluster.selfUniqueAddress()), List.of())
         : Membership.of(cluster.selfUniqueAddress(), cluster.state());
   }
 
@@ -155,7 +155,7 @@ public final class ClusterMerge {
     }
   }
 
-  private void remove(Lane member) {
+  private void remove(MemberId member) {
     log.atWarn()
         .addKeyValue("member", member.hostPort())
         .log("removing an unreachable member whose speaker is in another cluster");
@@ -164,12 +164,12 @@ public final class ClusterMerge {
 
   private Set<Address> seeds(ClusterSummary foreign) {
     return foreign.members().stream()
-        .map(id -> address(new Lane(id)))
+        .map(id -> address(new MemberId(id)))
         .filter(address -> !address.equals(cluster.selfAddress()))
         .collect(Collectors.toSet());
   }
 
-  private static Address address(Lane member) {
+  private static Address address(MemberId member) {
     return AddressFromURIString.parse("akka://" + AkkaConfig.SYSTEM + "@" + member.hostPort());
   }
 }

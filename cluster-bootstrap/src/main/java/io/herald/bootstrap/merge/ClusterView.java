@@ -1,7 +1,7 @@
 package io.herald.bootstrap.merge;
 
 import akka.actor.Address;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -19,7 +19,7 @@ public final class ClusterView {
   private volatile ClusterSummary own = ClusterSummary.NONE;
   private volatile Consumer<Optional<UUID>> identityListener = identity -> {};
   private volatile Set<Address> allocators = Set.of();
-  private volatile Set<Lane> lanes = Set.of();
+  private volatile Set<MemberId> memberIds = Set.of();
 
   private final Set<String> foreignHosts = ConcurrentHashMap.newKeySet();
 
@@ -35,7 +35,7 @@ public final class ClusterView {
    * Records the host of a speaker that may be in another cluster, so that {@link ClusterMerge} asks
    * it to describe that cluster.
    */
-  public void foreign(String host) {
+  public void addForeignHost(String host) {
     foreignHosts.add(Membership.normalize(host));
   }
 
@@ -62,16 +62,16 @@ public final class ClusterView {
     return allocators;
   }
 
-  public void lanes(Set<Lane> known) {
-    lanes = Set.copyOf(known);
+  public void memberIds(Set<MemberId> known) {
+    memberIds = Set.copyOf(known);
   }
 
   /**
    * Returns the member IDs of the speakers that have reported a running announcer shard. A member
    * without one cannot announce addresses yet.
    */
-  public Set<Lane> lanes() {
-    return lanes;
+  public Set<MemberId> memberIds() {
+    return memberIds;
   }
 
   /**
@@ -95,7 +95,7 @@ public final class ClusterView {
     return Set.copyOf(foreignHosts);
   }
 
-  void forget(String host) {
+  void removeForeignHost(String host) {
     foreignHosts.remove(host);
   }
 }

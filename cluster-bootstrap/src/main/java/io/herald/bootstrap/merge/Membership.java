@@ -5,7 +5,7 @@ import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import io.herald.actors.replication.Members;
 import io.herald.model.net.IpAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * @param members the oldest first, without those that are marked as down; empty before the speaker
  *     has joined
  */
-public record Membership(Lane self, List<Entry> members) {
+public record Membership(MemberId self, List<Entry> members) {
   private static final Set<MemberStatus> FULL =
       Set.of(MemberStatus.up(), MemberStatus.leaving(), MemberStatus.exiting());
   private static final Set<MemberStatus> GONE = Set.of(MemberStatus.down(), MemberStatus.removed());
@@ -28,14 +28,14 @@ public record Membership(Lane self, List<Entry> members) {
   /**
    * One member of this speaker's cluster.
    *
-   * @param lane the member's ID
+   * @param memberId the member's ID
    * @param admitted whether it is a full member; false while its Akka status is Joining or WeaklyUp
    * @param seenGossip whether it is known to have seen the same version of Akka's membership gossip
    *     as this speaker
    */
-  public record Entry(Lane lane, boolean admitted, boolean reachable, boolean seenGossip) {
+  public record Entry(MemberId memberId, boolean admitted, boolean reachable, boolean seenGossip) {
     public String host() {
-      return normalize(lane.host());
+      return normalize(memberId.host());
     }
   }
 
@@ -45,13 +45,13 @@ public record Membership(Lane self, List<Entry> members) {
 
   public static Membership of(UniqueAddress self, CurrentClusterState state) {
     return new Membership(
-        Members.lane(self),
+        Members.memberId(self),
         Members.byAge(state).stream()
             .filter(member -> !GONE.contains(member.status()))
             .map(
                 member ->
                     new Entry(
-                        Members.lane(member.uniqueAddress()),
+                        Members.memberId(member.uniqueAddress()),
                         FULL.contains(member.status()),
                         !state.unreachable().contains(member),
                         state.seenBy().contains(member.address())))
@@ -67,17 +67,17 @@ public record Membership(Lane self, List<Entry> members) {
   }
 
   public boolean hasJoined() {
-    return members.stream().anyMatch(member -> member.lane().equals(self));
+    return members.stream().anyMatch(member -> member.memberId().equals(self));
   }
 
   /** Returns whether this speaker is a full member: its Akka status is Up, Leaving or Exiting. */
-  public boolean isFull() {
-    return members.stream().anyMatch(member -> member.lane().equals(self) && member.admitted());
+  public boolean isFullMember() {
+    return members.stream().anyMatch(member -> member.memberId().equals(self) && member.admitted());
   }
 
   /** Returns whether this speaker is the oldest of the full members that it can reach. */
   public boolean isOldestReachable() {
-    return reachableFull().stream().limit(1).anyMatch(member -> member.lane().equals(self));
+    return reachableFull().stream().limit(1).anyMatch(member -> member.memberId().equals(self));
   }
 
   public List<Entry> reachableFull() {
@@ -93,22 +93,22 @@ public record Membership(Lane self, List<Entry> members) {
    * ClusterSummary#NONE} if this speaker is not a full member.
    */
   public ClusterSummary summary() {
-    if (!isFull()) {
+    if (!isFullMember()) {
       return ClusterSummary.NONE;
     }
     Optional<UUID> identity =
         members.stream()
             .filter(Entry::admitted)
             .findFirst()
-            .map(oldest -> oldest.lane().id().getBytes(StandardCharsets.UTF_8))
+            .map(oldest -> oldest.memberId().id().getBytes(StandardCharsets.UTF_8))
             .map(UUID::nameUUIDFromBytes);
-    return new ClusterSummary(identity, lanes(true), lanes(false));
+    return new ClusterSummary(identity, memberIds(true), memberIds(false));
   }
 
-  private Set<String> lanes(boolean full) {
+  private Set<String> memberIds(boolean full) {
     return members.stream()
         .filter(member -> member.admitted() == full)
-        .map(member -> member.lane().id())
+        .map(member -> member.memberId().id())
         .collect(Collectors.toSet());
   }
 }

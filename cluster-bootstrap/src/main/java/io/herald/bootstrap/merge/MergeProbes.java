@@ -72,7 +72,7 @@ public final class MergeProbes {
     Set<String> present = own.hosts();
     // Probe the hosts that are no longer members. Their speakers may be alive in another cluster,
     // behind a partition that will heal.
-    members.stream().filter(host -> !present.contains(host)).forEach(view::foreign);
+    members.stream().filter(host -> !present.contains(host)).forEach(view::addForeignHost);
     members = present;
   }
 
@@ -89,7 +89,7 @@ public final class MergeProbes {
     Set<String> healthy = new HashSet<>(own.hosts());
     suspects.forEach(healthy::remove);
     healthy.add(Membership.normalize(own.self().host()));
-    healthy.forEach(view::forget);
+    healthy.forEach(view::removeForeignHost);
     Set<String> hosts = new TreeSet<>(view.foreignHosts());
     histories.keySet().removeIf(host -> !hosts.contains(host) && !suspects.contains(host));
     histories.forEach(
@@ -111,7 +111,8 @@ public final class MergeProbes {
    * two ever connected still answers Akka's heartbeats.
    */
   private List<String> suspects(Membership own) {
-    List<Entry> others = own.members().stream().filter(m -> !m.lane().equals(own.self())).toList();
+    List<Entry> others =
+        own.members().stream().filter(m -> !m.memberId().equals(own.self())).toList();
     Set<String> before = behindOnGossip;
     behindOnGossip =
         Set.copyOf(others.stream().filter(m -> !m.seenGossip()).map(Entry::host).toList());
@@ -122,8 +123,8 @@ public final class MergeProbes {
   }
 
   /**
-   * Records that the speaker at {@code host} has described its cluster as {@code foreign}, and
-   * returns what this speaker must do about that cluster.
+   * Records that the speaker at {@code host} has described its cluster as {@code addForeignHost},
+   * and returns what this speaker must do about that cluster.
    */
   public Outcome answered(Membership own, String host, ClusterSummary foreign) {
     History before = histories.getOrDefault(host, History.NONE);
@@ -137,7 +138,7 @@ public final class MergeProbes {
     // Stop probing the host if it is in this cluster, if this speaker now joins its cluster, or if
     // it has no cluster. In the last case it looks for one itself.
     if (verdict == Verdict.SAME || rejoinNow || foreign.identity().isEmpty()) {
-      forget(host);
+      stopProbing(host);
     } else {
       histories.put(host, new History(verdict, foreign.identity(), rejoins, 0));
     }
@@ -151,15 +152,15 @@ public final class MergeProbes {
   public void unanswered(String host) {
     History before = histories.getOrDefault(host, History.NONE);
     if (before.failures() >= MAX_FAILURES) {
-      forget(host);
+      stopProbing(host);
     } else {
       histories.put(
           host, new History(before.verdict(), Optional.empty(), 0, before.failures() + 1));
     }
   }
 
-  private void forget(String host) {
+  private void stopProbing(String host) {
     histories.remove(host);
-    view.forget(host);
+    view.removeForeignHost(host);
   }
 }

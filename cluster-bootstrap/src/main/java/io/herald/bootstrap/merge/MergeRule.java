@@ -1,7 +1,7 @@
 package io.herald.bootstrap.merge;
 
 import io.herald.bootstrap.merge.Membership.Entry;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -75,7 +75,7 @@ public final class MergeRule {
       return own.hosts().contains(host) ? Verdict.SAME : Verdict.WAIT;
     }
     List<Entry> reachable = own.reachableFull();
-    if (!own.isFull()) {
+    if (!own.isFullMember()) {
       return reachable.isEmpty() ? Verdict.REJOIN : Verdict.WAIT;
     }
     boolean overlaps = reachable.stream().anyMatch(member -> isIn(foreign, member));
@@ -115,24 +115,26 @@ public final class MergeRule {
     if (!Collections.disjoint(own.members(), foreign.members())) {
       return Verdict.WAIT;
     }
-    return weaker(own, foreign) ? Verdict.REJOIN : Verdict.STAY;
+    return mustJoin(own, foreign) ? Verdict.REJOIN : Verdict.STAY;
   }
 
   /**
    * Returns the members of this speaker's cluster that have moved to the cluster {@code foreign}:
    * they are unreachable here, and that cluster has a member with the same host and port.
    */
-  public static List<Lane> departed(Membership own, ClusterSummary foreign) {
+  public static List<MemberId> departed(Membership own, ClusterSummary foreign) {
     Set<String> addresses =
-        foreign.members().stream().map(id -> new Lane(id).hostPort()).collect(Collectors.toSet());
+        foreign.members().stream()
+            .map(id -> new MemberId(id).hostPort())
+            .collect(Collectors.toSet());
     return own.members().stream()
-        .filter(member -> !member.reachable() && addresses.contains(member.lane().hostPort()))
-        .map(Entry::lane)
+        .filter(member -> !member.reachable() && addresses.contains(member.memberId().hostPort()))
+        .map(Entry::memberId)
         .toList();
   }
 
   private static boolean isIn(ClusterSummary cluster, Entry member) {
-    return cluster.members().contains(member.lane().id());
+    return cluster.members().contains(member.memberId().id());
   }
 
   /**
@@ -141,13 +143,13 @@ public final class MergeRule {
    */
   private static long sizeWithout(List<Entry> ours, ClusterSummary foreign) {
     Set<String> addresses =
-        ours.stream().map(member -> member.lane().hostPort()).collect(Collectors.toSet());
+        ours.stream().map(member -> member.memberId().hostPort()).collect(Collectors.toSet());
     return foreign.members().stream()
-        .filter(id -> !addresses.contains(new Lane(id).hostPort()))
+        .filter(id -> !addresses.contains(new MemberId(id).hostPort()))
         .count();
   }
 
-  private static boolean weaker(ClusterSummary own, ClusterSummary foreign) {
+  private static boolean mustJoin(ClusterSummary own, ClusterSummary foreign) {
     if (own.members().size() != foreign.members().size()) {
       return own.members().size() < foreign.members().size();
     }

@@ -55,7 +55,7 @@ public final class NonMemberWatch {
   private record Found(@Nullable Resolved speakers, @Nullable Throwable failure)
       implements Command {}
 
-  private record Probed(Map<String, BlockedPorts.Open> nonMembers) implements Command {}
+  private record Probed(Map<String, BlockedPorts.OpenPorts> nonMembers) implements Command {}
 
   private final ActorContext<Command> context;
   private final Settings settings;
@@ -149,11 +149,11 @@ public final class NonMemberWatch {
       var host = target.getAddress().map(InetAddress::getHostAddress).orElse(target.host());
       listed.add(Membership.normalize(host));
       if (!members.contains(Membership.normalize(host)) && !members.contains(target.host())) {
-        clusterView.foreign(host);
+        clusterView.addForeignHost(host);
         nonMembers.add(Membership.normalize(host));
       }
     }
-    blocked.members(listed, members);
+    blocked.recordMembers(listed, members);
     if (nonMembers.isEmpty()) {
       return onProbed(new Probed(Map.of()));
     }
@@ -171,10 +171,11 @@ public final class NonMemberWatch {
     var management =
         TcpProbe.listening(hosts, host -> new InetSocketAddress(host, network.managementPort()));
     var mesh = TcpProbe.listening(hosts, host -> new InetSocketAddress(host, network.meshPort()));
-    var open = new HashMap<String, BlockedPorts.Open>();
+    var open = new HashMap<String, BlockedPorts.OpenPorts>();
     hosts.forEach(
         host ->
-            open.put(host, new BlockedPorts.Open(management.contains(host), mesh.contains(host))));
+            open.put(
+                host, new BlockedPorts.OpenPorts(management.contains(host), mesh.contains(host))));
     return new Probed(open);
   }
 

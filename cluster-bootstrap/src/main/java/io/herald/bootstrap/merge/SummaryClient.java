@@ -99,6 +99,6 @@ public final class SummaryClient {
 
   private boolean isFromSpeaker(String signed, String signature) {
     return !keys.areUsed()
-        || keys.accepted().stream().anyMatch(key -> key.isSignedBy(signed, signature));
+        || keys.accepted().stream().anyMatch(key -> key.verifies(signed, signature));
   }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** The JSON format in which speakers exchange a {@link ClusterSummary}. */
 public final class SummaryFormat {
-  private static final Pattern LANE = Pattern.compile("[^\\s#@/]+:\\d{1,5}#-?\\d{1,19}");
+  private static final Pattern SHARD = Pattern.compile("[^\\s#@/]+:\\d{1,5}#-?\\d{1,19}");
 
   private SummaryFormat() {}
 
@@ -32,23 +32,25 @@ public final class SummaryFormat {
           Optional.of(Json.text(summary, "identity"))
               .filter(identity -> !identity.isEmpty())
               .map(UUID::fromString),
-          lanes(summary, "members"),
-          lanes(summary, "joining"));
+          memberIds(summary, "members"),
+          memberIds(summary, "joining"));
     } catch (JsonParseException | IllegalArgumentException e) {
       throw new IllegalArgumentException("not a cluster summary: " + e.getMessage(), e);
     }
   }
 
-  private static Set<String> lanes(JsonObject summary, String name) {
-    return Json.texts(summary, name).stream().map(SummaryFormat::lane).collect(Collectors.toSet());
+  private static Set<String> memberIds(JsonObject summary, String name) {
+    return Json.texts(summary, name).stream()
+        .map(SummaryFormat::memberId)
+        .collect(Collectors.toSet());
   }
 
   /**
    * Returns {@code text} if it is a member ID of the form {@code host:port#number}, and throws
    * otherwise. IDs from another speaker are validated because this speaker may connect to them.
    */
-  private static String lane(String text) {
-    if (!LANE.matcher(text).matches()) {
+  private static String memberId(String text) {
+    if (!SHARD.matcher(text).matches()) {
       throw new IllegalArgumentException("\"" + text + "\" is not a member address");
     }
     return text;

@@ -25,8 +25,8 @@ final class OwnAddress {
     }
     // Ask the kernel which source address it would use for a remote IPv4 or IPv6 host. The
     // destinations are reserved for documentation, and no packet is sent to them.
-    return towards("198.51.100.1")
-        .or(() -> towards("2001:db8::1"))
+    return sourceAddressFor("198.51.100.1")
+        .or(() -> sourceAddressFor("2001:db8::1"))
         .orElseGet(
             () -> {
               network.problem(
@@ -37,7 +37,7 @@ final class OwnAddress {
             });
   }
 
-  private static Optional<String> towards(String destination) {
+  private static Optional<String> sourceAddressFor(String destination) {
     try (var socket = new DatagramSocket()) {
       socket.connect(new InetSocketAddress(InetAddress.getByName(destination), 9));
       var local = socket.getLocalAddress();

@@ -266,7 +266,7 @@ public record Settings(
     }
     var namespace = section.text("namespace");
     if (namespace.isEmpty()) {
-      namespace = InCluster.namespace().orElse("metallb-system");
+      namespace = PodNamespace.read().orElse("metallb-system");
     }
     if (!DNS_LABEL.matcher(namespace).matches()) {
       section.problem("namespace", "\"" + namespace + "\" is not a namespace name");
@@ -379,7 +379,7 @@ public record Settings(
   private static Allocator allocator(Section section) {
     var max = Duration.ofMinutes(5);
     var duration = section.duration("lease-duration", LeaseSettings.MIN_DURATION, max);
-    var renew = section.duration("lease-renew-deadline", LeaseSettings.MIN_TENURE, max);
+    var renew = section.duration("lease-renew-deadline", LeaseSettings.MIN_RENEW_DEADLINE, max);
     var retry = section.duration("lease-retry-period", Duration.ofMillis(100), max);
     // The Lease's durations must satisfy retry period < renew deadline < duration. If the user has
     // set only some of them, adjust the defaults of the others to fit.

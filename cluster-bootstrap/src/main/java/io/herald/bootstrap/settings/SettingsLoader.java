@@ -91,8 +91,8 @@ public final class SettingsLoader {
    * Returns a problem for each {@code HERALD_} environment variable that is not a setting, which
    * suggests the most similar one that is. {@code subject} says where the variables were found.
    */
-  public List<Problem> suspectVariables(String subject) {
-    var known = KnownKeys.ALL.keySet().stream().map(KnownKeys::variable).toList();
+  public List<Problem> unknownVariables(String subject) {
+    var known = SettingKeys.ALL.keySet().stream().map(SettingKeys::variable).toList();
     return environment.keySet().stream()
         .filter(name -> name.startsWith("HERALD_") && !known.contains(name))
         .filter(name -> !SERVICE_LINK.matcher(name).matches())
@@ -108,8 +108,8 @@ public final class SettingsLoader {
   }
 
   private static String nearestVariable(String name) {
-    return KnownKeys.variable(
-        KnownKeys.nearest(name.toLowerCase(java.util.Locale.ROOT).replace('_', '.')));
+    return SettingKeys.variable(
+        SettingKeys.nearest(name.toLowerCase(java.util.Locale.ROOT).replace('_', '.')));
   }
 
   private static Config reference() {
@@ -120,7 +120,7 @@ public final class SettingsLoader {
   private Config layer(Map<String, String> values, String origin) {
     var config = ConfigFactory.empty();
     for (var entry : values.entrySet()) {
-      var known = KnownKeys.ALL.get(entry.getKey());
+      var known = SettingKeys.ALL.get(entry.getKey());
       boolean list = known != null && known.valueType() == ConfigValueType.LIST;
       Object value = list ? elements(entry.getValue()) : entry.getValue();
       config = config.withValue(entry.getKey(), ConfigValueFactory.fromAnyRef(value, origin));
@@ -134,8 +134,8 @@ public final class SettingsLoader {
 
   private Map<String, String> fromVariables() {
     var values = new LinkedHashMap<String, String>();
-    for (var key : KnownKeys.ALL.keySet()) {
-      var value = environment.get(KnownKeys.variable(key));
+    for (var key : SettingKeys.ALL.keySet()) {
+      var value = environment.get(SettingKeys.variable(key));
       if (value != null && !SERVICE_LINK_VALUE.matcher(value).matches()) {
         values.put(key, value);
       }
@@ -176,11 +176,11 @@ public final class SettingsLoader {
     if (user.hasPathOrNull("herald")) {
       for (var entry : user.getObject("herald").toConfig().entrySet()) {
         var path = "herald." + entry.getKey();
-        if (!KnownKeys.contains(path)) {
+        if (!SettingKeys.contains(path)) {
           var origin = entry.getValue().origin().description();
           problems.add(
               "%s (%s): no such setting; did you mean %s?"
-                  .formatted(path, origin, KnownKeys.nearest(path)));
+                  .formatted(path, origin, SettingKeys.nearest(path)));
         }
       }
     }

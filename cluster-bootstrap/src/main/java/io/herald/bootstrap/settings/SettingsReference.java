@@ -58,7 +58,7 @@ public final class SettingsReference {
   }
 
   private static Iterable<Map.Entry<String, ConfigValue>> inFileOrder() {
-    return KnownKeys.ALL.entrySet().stream()
+    return SettingKeys.ALL.entrySet().stream()
         .sorted(Comparator.comparingInt(entry -> entry.getValue().origin().lineNumber()))
         .toList();
   }
@@ -66,7 +66,7 @@ public final class SettingsReference {
   private static void row(StringBuilder page, String path, ConfigValue value) {
     var cells =
         new String[] {
-          code(path) + "<br>" + code(KnownKeys.variable(path)),
+          code(path) + "<br>" + code(SettingKeys.variable(path)),
           code(value.render(ConfigRenderOptions.concise())),
           comments(value).stream()
               .filter(line -> !line.equals(ADVANCED))

@@ -88,7 +88,7 @@ class DowningRuleTest {
    */
   @ParameterizedTest(name = "speaker {0} removes at {1}")
   @CsvSource({"4, 21", "5, 26", "6, 31"})
-  void check_smallerPartIsBlocked_itsSpeakersDecideInTurn(int self, int second) {
+  void check_minorityIsBlocked_itsSpeakersDecideInTurn(int self, int second) {
     var members = with(NEWCOMER, members(7, self, range(4, 7)));
 
     assertThat(lookEverySecond(second - 1, Allocator.NOWHERE, members)).isEmpty();
@@ -113,7 +113,7 @@ class DowningRuleTest {
   }
 
   @Test
-  void check_smallerPartAfterALongPartition_waitsFromWhenAMemberIsBlocked() {
+  void check_minorityAfterALongPartition_waitsFromWhenAMemberIsBlocked() {
     var members = members(3, 2, Set.of(2));
     assertThat(lookEverySecond(60, Allocator.NOWHERE, members)).isEmpty();
 
@@ -304,7 +304,8 @@ class DowningRuleTest {
   /** A large cluster may need longer than the timeout to retract all reports after a partition. */
   @ParameterizedTest(name = "silent {0}: removed at {1}")
   @CsvSource({"true, 6", "false, 12"})
-  void check_membersAreComingBack_reporterThatIsHeardGetsMoreTime(boolean silent, int removed) {
+  void check_membersAreComingBack_reporterThatSendsHeartbeatsGetsMoreTime(
+      boolean silent, int removed) {
     var accused = new MemberView<>(50, false, false, false, true, Stage.UP, Set.<Integer>of());
     var reporter = new MemberView<>(51, false, false, silent, false, Stage.UP, Set.of(50));
     int second = 0;

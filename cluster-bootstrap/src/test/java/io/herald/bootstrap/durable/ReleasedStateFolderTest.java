@@ -10,13 +10,13 @@ import akka.cluster.ddata.DurableStore;
 import akka.cluster.ddata.LWWRegister;
 import com.typesafe.config.ConfigFactory;
 import io.herald.actors.replication.MeshSecret;
-import io.herald.actors.replication.PlanParts;
+import io.herald.actors.replication.PlanReplica;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.TableReplica;
-import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.actors.serialization.ReplicatedCodecs;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
-import io.herald.model.noderules.ServedAddress;
+import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Plan;
@@ -55,23 +55,23 @@ class ReleasedStateFolderTest {
     DurableStore.LoadData loaded = load(release, folder);
 
     PlanAssembly assembly = new PlanAssembly();
-    assembly.add(ReplicatedBytes.PLAN_HEAD.read(bytes(loaded, PlanParts.TABLE.headKey().id())));
+    assembly.add(ReplicatedCodecs.PLAN_HEAD.read(bytes(loaded, PlanReplica.TABLE.headKey().id())));
     Plan plan = assembly.planAfter(PlanVersion.NONE).orElseThrow();
     assertThat(plan.version()).isEqualTo(new PlanVersion(3, 14));
     Assignment assignment = plan.assignment(IpAddress.parse("192.168.1.210")).orElseThrow();
     assertThat(assignment.candidates()).extracting(Candidate::node).containsExactly("n1", "n2");
-    assertThat(ReplicatedBytes.PLAN_PART.read(bytes(loaded, PlanParts.PREFIX + 0)).assignments())
+    assertThat(ReplicatedCodecs.PLAN_PART.read(bytes(loaded, PlanReplica.PREFIX + 0)).assignments())
         .containsExactly(assignment);
 
     var head =
-        ReplicatedBytes.ROUTING_HEAD.read(
+        ReplicatedCodecs.ROUTING_HEAD.read(
             bytes(loaded, TableReplica.ROUTING.pieces().headKey().id()));
     assertThat(head.shared().of("n2")).hasSize(2);
-    var part = ReplicatedBytes.ROUTING_PART.read(bytes(loaded, TableReplica.ROUTING.prefix() + 0));
+    var part = ReplicatedCodecs.ROUTING_PART.read(bytes(loaded, TableReplica.ROUTING.prefix() + 0));
     assertThat(part.entries().get(0).address()).isEqualTo(assignment.address());
 
     var report =
-        ReplicatedBytes.SPEAKER.read(bytes(loaded, ReplicatedReports.SPEAKER_PREFIX + "n1"));
+        ReplicatedCodecs.SPEAKER.read(bytes(loaded, ReplicatedReports.SPEAKER_PREFIX + "n1"));
     assertThat(report.links().get(0).name()).isEqualTo("bond0");
     assertThat(value(loaded, MeshSecret.KEY.id())).isEqualTo("example");
   }
@@ -81,9 +81,9 @@ class ReleasedStateFolderTest {
     DurableStore.LoadData loaded = load("91a824d9", folder);
 
     var head =
-        ReplicatedBytes.SPREAD_HEAD.read(
+        ReplicatedCodecs.SPREAD_HEAD.read(
             bytes(loaded, TableReplica.SPREAD.pieces().headKey().id()));
-    var part = ReplicatedBytes.SPREAD_PART.read(bytes(loaded, TableReplica.SPREAD.prefix() + 0));
+    var part = ReplicatedCodecs.SPREAD_PART.read(bytes(loaded, TableReplica.SPREAD.prefix() + 0));
     assertThat(List.of(head.version(), part.version())).containsOnly(new PlanVersion(3, 14));
     assertThat(part.entries().get(0).address()).isEqualTo(IpAddress.parse("192.168.1.210"));
     assertThat(part.entries().get(0).backends())
@@ -94,12 +94,12 @@ class ReleasedStateFolderTest {
   @Test
   void files_giveTheServedAddresses(@TempDir Path folder) throws Exception {
     var part =
-        ReplicatedBytes.SERVED_PART.read(
-            bytes(load("c4d2f7ad", folder), TableReplica.SERVED.prefix() + 0));
+        ReplicatedCodecs.NODE_RULES_PART.read(
+            bytes(load("c4d2f7ad", folder), TableReplica.NODE_RULES.prefix() + 0));
 
     assertThat(part.entries())
         .containsExactly(
-            new ServedAddress(
+            new NodeRulesAddress(
                 IpAddress.parse("192.168.1.210"),
                 true,
                 List.of(Cidr.parse("10.0.0.0/8")),

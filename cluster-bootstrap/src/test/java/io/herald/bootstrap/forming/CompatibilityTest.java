@@ -26,7 +26,7 @@ class CompatibilityTest {
    * @param page the HTTP status of the other speaker's page, which the first release does not have
    * @param keys the folder with this speaker's key
    */
-  private String obstacle(int page, String keys) throws IOException {
+  private String incompatibility(int page, String keys) throws IOException {
     InetAddress host = InetAddress.getByName(Loopback.host(1));
     HttpServer management =
         HttpServer.create(new InetSocketAddress(host, network.managementPort()), 0);
@@ -42,7 +42,7 @@ class CompatibilityTest {
       plain.start();
       var settings = network.settings(Map.of("HERALD_ENCRYPTION_FOLDER", keys), 2, 1, 2);
       return new Compatibility(settings)
-          .obstacle(List.of(Loopback.host(3), Loopback.host(1)))
+          .incompatibility(List.of(Loopback.host(3), Loopback.host(1)))
           .orElse("");
     } finally {
       management.stop(0);
@@ -68,13 +68,13 @@ class CompatibilityTest {
     "404, /keys, '127.0.0.1 does not encrypt, and this one does: install version 0.0.2'",
     "200, /keys, '127.0.0.1 does not encrypt, and this one does: install version 0.0.2'"
   })
-  void obstacle_incompatibleSpeaker_isNamedWithTheFix(int page, String keys, String said)
+  void incompatibility_incompatibleSpeaker_isNamedWithTheFix(int page, String keys, String said)
       throws IOException {
-    assertThat(obstacle(page, keys)).contains(said);
+    assertThat(incompatibility(page, keys)).contains(said);
   }
 
   @Test
-  void obstacle_previousRelease_isEmpty() throws IOException {
-    assertThat(obstacle(200, "")).isEmpty();
+  void incompatibility_previousRelease_isEmpty() throws IOException {
+    assertThat(incompatibility(200, "")).isEmpty();
   }
 }

@@ -49,9 +49,10 @@ class TicklessSchedulerTest {
     "1600, 60000, 62000",
     "1130, 333, 1463"
   })
-  void periodicTimers_areAlignedToACommonBeat(long now, long delay, long due) {
+  void periodicTimers_areAlignedToACommonGrid(long now, long delay, long due) {
     long milli = 1_000_000;
-    assertThat(TicklessScheduler.nextBeat(now * milli, delay * milli)).isEqualTo(due * milli);
+    assertThat(TicklessScheduler.nextAlignedTime(now * milli, delay * milli))
+        .isEqualTo(due * milli);
   }
 
   @Test

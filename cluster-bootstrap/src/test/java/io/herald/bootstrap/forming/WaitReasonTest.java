@@ -41,10 +41,10 @@ class WaitReasonTest {
   }
 
   @Test
-  void formsWithout_firewall_namesThePortAndTheFix() {
-    assertThat(WaitReason.formsWithout(view("b", null, "a c"), 8558))
+  void formingMessage_firewall_namesThePortAndTheFix() {
+    assertThat(WaitReason.formingMessage(view("b", null, "a c"), 8558))
         .contains("without a, c", "TCP port 8558", "open that port");
-    assertThat(WaitReason.formsWithout(view("b c", null, null), 8558))
+    assertThat(WaitReason.formingMessage(view("b c", null, null), 8558))
         .isEqualTo("forming a new cluster");
   }
 

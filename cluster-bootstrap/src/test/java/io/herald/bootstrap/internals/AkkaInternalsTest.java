@@ -42,7 +42,10 @@ class AkkaInternalsTest {
   void handshake_outsideTheConnectionActor_fails() throws Exception {
     var engine = SSLContext.getDefault().createSSLEngine();
 
-    assertThatThrownBy(() -> new Handshakes(system).watched(engine, new WatchedEngine.Rules() {}))
+    assertThatThrownBy(
+            () ->
+                new HandshakeLimiter(system)
+                    .track(engine, new PeerCheckingSslEngine.PeerChecks() {}))
         .hasMessageContaining("constructor of its TLSActor");
   }
 

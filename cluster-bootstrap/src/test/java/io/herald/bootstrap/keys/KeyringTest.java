@@ -105,10 +105,10 @@ class KeyringTest {
    */
   @ParameterizedTest
   @CsvSource({"0, 300", "800, 100", "900, 0", "901, 300", "1400, 40", "1441, 300"})
-  void unchangedFor_endsWithTheNextChange(int now, int seconds) throws IOException {
+  void timeUntilNextChange_endsWithTheNextChange(int now, int seconds) throws IOException {
     Keyring keyring = Keyring.read(Keyring.next(SECOND, FIRST, THEN));
 
-    assertThat(keyring.unchangedFor(THEN.plusSeconds(now), Duration.ofMinutes(5)))
+    assertThat(keyring.timeUntilNextChange(THEN.plusSeconds(now), Duration.ofMinutes(5)))
         .hasSeconds(seconds);
   }
 
@@ -116,13 +116,13 @@ class KeyringTest {
   @Test
   void keyDatedFarInTheFuture_isReplaced_andTheOneInUseStays() throws IOException {
     Map<String, byte[]> files = Keyring.next(SECOND, FIRST, THEN.plusSeconds(100 * 86_400));
-    assertThat(Keyring.read(files).isOld(THEN)).isTrue();
+    assertThat(Keyring.read(files).isDueForRotation(THEN)).isTrue();
 
     Keyring next = Keyring.read(Keyring.next(THIRD, files, THEN));
 
     assertThat(next.current(THEN)).isEqualTo(key(FIRST));
     assertThat(next.accepted(THEN.plusSeconds(1800))).containsExactly(key(THIRD));
-    assertThat(next.isOld(THEN)).isFalse();
+    assertThat(next.isDueForRotation(THEN)).isFalse();
   }
 
   /** The certificate authority also signed the revoked key. */
@@ -171,8 +171,8 @@ class KeyringTest {
     Instant noticed = THEN.plusSeconds(86_400);
     Keyring before = Keyring.read(FIRST);
 
-    Keyring after = Keyring.read(SECOND).after(before, noticed);
-    Keyring later = Keyring.read(SECOND).after(after, noticed.plusSeconds(60));
+    Keyring after = Keyring.read(SECOND).completedFrom(before, noticed);
+    Keyring later = Keyring.read(SECOND).completedFrom(after, noticed.plusSeconds(60));
 
     for (Keyring keyring : List.of(after, later)) {
       assertThat(keyring.current(noticed)).isEqualTo(before.newest());
@@ -210,9 +210,9 @@ class KeyringTest {
     SpeakerKey first = Keyring.read(FIRST).newest();
     SpeakerKey second = Keyring.read(SECOND).newest();
 
-    assertThat(first.isSignedBy("text", first.sign("text"))).isTrue();
-    assertThat(first.isSignedBy("other", first.sign("text"))).isFalse();
-    assertThat(second.isSignedBy("text", first.sign("text"))).isFalse();
+    assertThat(first.verifies("text", first.sign("text"))).isTrue();
+    assertThat(first.verifies("other", first.sign("text"))).isFalse();
+    assertThat(second.verifies("text", first.sign("text"))).isFalse();
     assertThat(first.isToken(first.token())).isTrue();
     assertThat(first.isToken(second.token())).isFalse();
     assertThat(first.isToken("")).isFalse();

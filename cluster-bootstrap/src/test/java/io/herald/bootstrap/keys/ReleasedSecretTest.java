@@ -39,7 +39,7 @@ class ReleasedSecretTest {
   void tokenSecret_isWrittenAsTheReleaseDid() throws Exception {
     Map<String, String> stored = ReleasedFiles.read("91a824d9", "token-secret.properties");
     Keyring keyring = Keyring.read(files(ReleasedFiles.read("91a824d9", "secret.properties")));
-    var server = new SharedSecretTest.Server();
+    var server = new SharedKeySecretTest.Server();
 
     new TokenSecret(server).publish(keyring.current(SINCE).token());
 

@@ -22,11 +22,11 @@ class SpeakerKeysTest {
   /** The periodic read happens after two and a half minutes at the earliest. */
   @Test
   void nextKeyBecomesCurrent_theHeartbeatIsNotifiedSoon(@TempDir Path folder) throws Exception {
-    MeshKey next = Keyring.read(Keys.SECOND).newest().heartbeat();
+    MeshKey next = Keyring.read(Keys.SECOND).newest().heartbeatKey();
     var variables = Map.of("HERALD_ENCRYPTION_FOLDER", folder.toString());
     try (var keys = new SpeakerKeys(new Loopback().settings(variables, 1, 1))) {
       var told = new CompletableFuture<List<MeshKey>>();
-      keys.listen(() -> told.complete(keys.forHeartbeat()));
+      keys.listen(() -> told.complete(keys.heartbeatKeys()));
       Instant made = Instant.now().plusSeconds(8).minus(Keyring.PROPAGATION);
       Keys.write(folder, Keyring.next(Keys.SECOND, Keys.FIRST, made));
 

@@ -2,7 +2,7 @@ package io.herald.bootstrap.merge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.bootstrap.merge.BlockedPorts.Open;
+import io.herald.bootstrap.merge.BlockedPorts.OpenPorts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BlockedPortsTest {
   private final BlockedPorts blocked = new BlockedPorts(8558, 7946);
 
-  private List<String> at(int second, Open open) {
+  private List<String> at(int second, OpenPorts open) {
     return blocked.update(
         Map.of("10.0.0.2", open, "10.0.0.3", open), Duration.ofSeconds(second).toNanos());
   }
@@ -28,7 +28,7 @@ class BlockedPortsTest {
   })
   void persistentFinding_isReportedOnceWithThePort(
       boolean management, boolean mesh, int seconds, String text) {
-    Open open = new Open(management, mesh);
+    OpenPorts open = new OpenPorts(management, mesh);
     assertThat(at(0, open)).isEmpty();
     assertThat(at(seconds - 1, open)).isEmpty();
     assertThat(at(seconds, open)).singleElement().asString().contains("10.0.0.2, 10.0.0.3", text);
@@ -41,18 +41,18 @@ class BlockedPortsTest {
 
   @Test
   void speakerThatStartsSlowly_isNotReported() {
-    assertThat(at(0, new Open(false, false))).isEmpty();
-    assertThat(at(90, new Open(true, false))).isEmpty();
-    assertThat(at(120, new Open(true, true))).isEmpty();
+    assertThat(at(0, new OpenPorts(false, false))).isEmpty();
+    assertThat(at(90, new OpenPorts(true, false))).isEmpty();
+    assertThat(at(120, new OpenPorts(true, true))).isEmpty();
   }
 
   @Test
   void formerMemberThatIsDown_isNotReported() {
     Set<String> listed = Set.of("10.0.0.2", "10.0.0.3");
-    blocked.members(listed, Set.of("10.0.0.2"));
-    blocked.members(listed, Set.of());
-    at(0, new Open(false, false));
-    assertThat(at(600, new Open(false, false)))
+    blocked.recordMembers(listed, Set.of("10.0.0.2"));
+    blocked.recordMembers(listed, Set.of());
+    at(0, new OpenPorts(false, false));
+    assertThat(at(600, new OpenPorts(false, false)))
         .singleElement()
         .asString()
         .contains("10.0.0.3")

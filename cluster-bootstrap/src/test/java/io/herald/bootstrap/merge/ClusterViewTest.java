@@ -16,7 +16,7 @@ class ClusterViewTest {
     for (int i = 0; i < 5000; i++) {
       clusterView.recordRequester("10.0." + i / 256 + "." + i % 256);
     }
-    clusterView.foreign("192.0.2.1");
+    clusterView.addForeignHost("192.0.2.1");
 
     assertThat(clusterView.foreignHosts()).hasSizeLessThan(100).contains("192.0.2.1");
   }

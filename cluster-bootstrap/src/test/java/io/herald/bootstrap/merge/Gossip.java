@@ -1,6 +1,6 @@
 package io.herald.bootstrap.merge;
 
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +14,8 @@ import java.util.TreeMap;
  * @param removed the members that have been removed and never return
  * @param observations the observations, by observer
  */
-record Gossip(Map<Lane, Member> members, Set<Lane> removed, Map<Lane, Observation> observations) {
+record Gossip(
+    Map<MemberId, Member> members, Set<MemberId> removed, Map<MemberId, Observation> observations) {
   static final Gossip EMPTY = new Gossip(Map.of(), Set.of(), Map.of());
 
   /** The statuses in order of precedence in a merge. WeaklyUp counts as joining. */
@@ -28,7 +29,7 @@ record Gossip(Map<Lane, Member> members, Set<Lane> removed, Map<Lane, Observatio
 
   record Member(Status status, int upNumber) {}
 
-  record Observation(int version, Set<Lane> unreachable) {}
+  record Observation(int version, Set<MemberId> unreachable) {}
 
   Gossip {
     members = new TreeMap<>(members);
@@ -37,40 +38,40 @@ record Gossip(Map<Lane, Member> members, Set<Lane> removed, Map<Lane, Observatio
     observations.keySet().removeAll(removed);
   }
 
-  boolean has(Lane lane) {
-    return members.containsKey(lane);
+  boolean has(MemberId memberId) {
+    return members.containsKey(memberId);
   }
 
-  Status status(Lane lane) {
-    return members.get(lane).status();
+  Status status(MemberId memberId) {
+    return members.get(memberId).status();
   }
 
-  List<Lane> byAge() {
+  List<MemberId> byAge() {
     return members.keySet().stream()
-        .sorted(Comparator.comparingInt(lane -> members.get(lane).upNumber()))
+        .sorted(Comparator.comparingInt(memberId -> members.get(memberId).upNumber()))
         .toList();
   }
 
-  Set<Lane> accusedBy(Lane observer) {
+  Set<MemberId> accusedBy(MemberId observer) {
     Observation observation = observations.get(observer);
     return observation == null ? Set.of() : observation.unreachable();
   }
 
-  boolean isAccused(Lane lane) {
+  boolean isAccused(MemberId memberId) {
     return observations.values().stream()
-        .anyMatch(observation -> observation.unreachable().contains(lane));
+        .anyMatch(observation -> observation.unreachable().contains(memberId));
   }
 
-  Gossip with(Lane lane, Status status) {
-    int upNumber = has(lane) ? members.get(lane).upNumber() : Integer.MAX_VALUE;
+  Gossip with(MemberId memberId, Status status) {
+    int upNumber = has(memberId) ? members.get(memberId).upNumber() : Integer.MAX_VALUE;
     if (status == Status.UP) {
       var numbers = members.values().stream().mapToInt(Member::upNumber);
       upNumber = 1 + numbers.filter(number -> number < Integer.MAX_VALUE).max().orElse(0);
     }
-    return merge(new Gossip(Map.of(lane, new Member(status, upNumber)), Set.of(), Map.of()));
+    return merge(new Gossip(Map.of(memberId, new Member(status, upNumber)), Set.of(), Map.of()));
   }
 
-  Gossip observe(Lane observer, Set<Lane> unreachable) {
+  Gossip observe(MemberId observer, Set<MemberId> unreachable) {
     if (unreachable.equals(accusedBy(observer))) {
       return this;
     }
@@ -81,13 +82,13 @@ record Gossip(Map<Lane, Member> members, Set<Lane> removed, Map<Lane, Observatio
 
   Gossip merge(Gossip other) {
     var all = new TreeMap<>(members);
-    other.members.forEach((lane, member) -> all.merge(lane, member, Gossip::later));
+    other.members.forEach((memberId, member) -> all.merge(memberId, member, Gossip::later));
     var gone = new HashSet<>(removed);
     gone.addAll(other.removed);
     var newest = new TreeMap<>(observations);
     other.observations.forEach(
-        (lane, observation) ->
-            newest.merge(lane, observation, (a, b) -> a.version() >= b.version() ? a : b));
+        (memberId, observation) ->
+            newest.merge(memberId, observation, (a, b) -> a.version() >= b.version() ? a : b));
     return new Gossip(all, gone, newest);
   }
 
@@ -101,49 +102,51 @@ record Gossip(Map<Lane, Member> members, Set<Lane> removed, Map<Lane, Observatio
    * Applies the changes that {@code self} makes if it is the leader and {@code seen} amounts to
    * convergence.
    */
-  Gossip lead(Lane self, Set<Lane> seen) {
+  Gossip lead(MemberId self, Set<MemberId> seen) {
     if (!isLeader(self) || !converges(self, seen)) {
       return this;
     }
     Gossip next = this;
-    for (Lane lane : members.keySet()) {
-      Status status = status(lane);
+    for (MemberId memberId : members.keySet()) {
+      Status status = status(memberId);
       if (status == Status.JOINING) {
-        next = next.with(lane, Status.UP);
+        next = next.with(memberId, Status.UP);
       } else if (status == Status.LEAVING) {
-        next = next.with(lane, Status.EXITING);
-      } else if (status != Status.UP && isAccused(lane) && !lane.equals(self)) {
-        next = next.merge(new Gossip(Map.of(), Set.of(lane), Map.of()));
+        next = next.with(memberId, Status.EXITING);
+      } else if (status != Status.UP && isAccused(memberId) && !memberId.equals(self)) {
+        next = next.merge(new Gossip(Map.of(), Set.of(memberId), Map.of()));
       }
     }
     return next;
   }
 
-  private boolean isLeader(Lane self) {
+  private boolean isLeader(MemberId self) {
     return members.keySet().stream()
-        .filter(lane -> status(lane) != Status.DOWN && (lane.equals(self) || !isAccused(lane)))
-        .min(Comparator.comparing(lane -> !votes(lane)))
+        .filter(
+            memberId ->
+                status(memberId) != Status.DOWN && (memberId.equals(self) || !isAccused(memberId)))
+        .min(Comparator.comparing(memberId -> !votes(memberId)))
         .filter(self::equals)
         .isPresent();
   }
 
-  private boolean converges(Lane self, Set<Lane> seen) {
+  private boolean converges(MemberId self, Set<MemberId> seen) {
     boolean nobodyVotes = members.keySet().stream().noneMatch(this::votes);
-    for (Lane lane : members.keySet()) {
-      if (status(lane).compareTo(Status.EXITING) >= 0 || lane.equals(self)) {
+    for (MemberId memberId : members.keySet()) {
+      if (status(memberId).compareTo(Status.EXITING) >= 0 || memberId.equals(self)) {
         continue;
       }
       boolean accused =
           members.keySet().stream()
-              .anyMatch(by -> status(by) != Status.DOWN && accusedBy(by).contains(lane));
-      if (accused || ((nobodyVotes || votes(lane)) && !seen.contains(lane))) {
+              .anyMatch(by -> status(by) != Status.DOWN && accusedBy(by).contains(memberId));
+      if (accused || ((nobodyVotes || votes(memberId)) && !seen.contains(memberId))) {
         return false;
       }
     }
     return true;
   }
 
-  private boolean votes(Lane lane) {
-    return status(lane) == Status.UP || status(lane) == Status.LEAVING;
+  private boolean votes(MemberId memberId) {
+    return status(memberId) == Status.UP || status(memberId) == Status.LEAVING;
   }
 }

@@ -3,7 +3,7 @@ package io.herald.bootstrap.merge;
 import static io.herald.bootstrap.merge.MergeRuleTest.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +16,7 @@ class MergeProbesTest {
 
   /** A probed speaker probes back, so two members would otherwise probe each other forever. */
   @Test
-  void nextRound_memberHasProbed_isForgottenWithoutAProbe() {
+  void nextRound_memberHasProbed_isNotProbedBack() {
     view.recordRequester("b");
 
     assertThat(probes.nextRound(membership("a1", "a1 b1"))).isEmpty();
@@ -25,11 +25,11 @@ class MergeProbesTest {
 
   @Test
   void nextRound_memberHasProbedFromAnIpv6Address_isRecognized() {
-    var self = new Membership.Entry(new Lane("[fd00::1]:7946#1"), true, true, true);
-    var other = new Membership.Entry(new Lane("[fd00::2]:7946#1"), true, true, true);
+    var self = new Membership.Entry(new MemberId("[fd00::1]:7946#1"), true, true, true);
+    var other = new Membership.Entry(new MemberId("[fd00::2]:7946#1"), true, true, true);
     view.recordRequester("fd00:0:0:0:0:0:0:2");
 
-    assertThat(probes.nextRound(new Membership(self.lane(), List.of(self, other)))).isEmpty();
+    assertThat(probes.nextRound(new Membership(self.memberId(), List.of(self, other)))).isEmpty();
   }
 
   @Test
@@ -67,7 +67,7 @@ class MergeProbesTest {
   @Test
   void answered_speakerWithoutACluster_isNotProbedAgain() {
     var own = membership("a1", "a1");
-    view.foreign("b");
+    view.addForeignHost("b");
 
     probes.answered(own, "b", ClusterSummary.NONE);
 
@@ -76,7 +76,7 @@ class MergeProbesTest {
 
   @ParameterizedTest
   @CsvSource({"b1 d1 e1, 2", "b1 a0 c0, 4"})
-  void answered_strongerCluster_rejoinsAfterEnoughConsecutiveAnswers(String members, int answers) {
+  void answered_largerCluster_rejoinsAfterEnoughConsecutiveAnswers(String members, int answers) {
     var own = membership("a1", "a1 c1");
     var foreign = membership("b1", members).summary();
     probes.answered(own, "b", foreign);

@@ -3,7 +3,7 @@ package io.herald.bootstrap.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.bootstrap.merge.MergeRule.Verdict;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -131,7 +131,7 @@ class MergeRuleTest {
     assertThat(MergeRule.decide(membership, "b", summary)).as(description).isEqualTo(verdict);
     if (verdict == Verdict.REMOVE) {
       assertThat(MergeRule.departed(membership, summary))
-          .isEqualTo(Stream.of(removed.split(" ")).map(MergeRuleTest::lane).toList());
+          .isEqualTo(Stream.of(removed.split(" ")).map(MergeRuleTest::memberId).toList());
     }
   }
 
@@ -157,17 +157,17 @@ class MergeRuleTest {
   /** "~" marks a member that lacks our gossip. */
   static Membership membership(String self, @Nullable String members) {
     return new Membership(
-        lane(self),
+        memberId(self),
         Stream.ofNullable(members)
             .flatMap(all -> Stream.of(all.split(" ")))
             .map(
                 one ->
                     new Membership.Entry(
-                        lane(one), !one.contains("+"), !one.contains("?"), !one.contains("~")))
+                        memberId(one), !one.contains("+"), !one.contains("?"), !one.contains("~")))
             .toList());
   }
 
-  private static Lane lane(String member) {
-    return new Lane(member.charAt(0) + ":7946#" + member.charAt(1));
+  private static MemberId memberId(String member) {
+    return new MemberId(member.charAt(0) + ":7946#" + member.charAt(1));
   }
 }

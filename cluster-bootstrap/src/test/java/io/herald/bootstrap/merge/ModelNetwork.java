@@ -1,7 +1,7 @@
 package io.herald.bootstrap.merge;
 
 import io.herald.bootstrap.merge.Gossip.Status;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +100,8 @@ final class ModelNetwork {
   }
 
   private void start(String host, ClusterView view, List<String> seeds) {
-    speakers.put(host, new ModelSpeaker(this, new Lane(host + ":7946#" + ++started), view, seeds));
+    speakers.put(
+        host, new ModelSpeaker(this, new MemberId(host + ":7946#" + ++started), view, seeds));
   }
 
   void tick() {
@@ -128,20 +129,20 @@ final class ModelNetwork {
         && !slow.contains(speaker.host);
   }
 
-  Optional<Lane> leaseHolder() {
-    return Optional.ofNullable(leaseHolder).map(speaker -> speaker.lane);
+  Optional<MemberId> leaseHolder() {
+    return Optional.ofNullable(leaseHolder).map(speaker -> speaker.memberId);
   }
 
   /** Whether every running speaker has all running speakers as full members. */
   boolean isOneCluster() {
     for (ModelSpeaker one : speakers.values()) {
       for (ModelSpeaker other : speakers.values()) {
-        if (!one.gossip.has(other.lane) || one.gossip.status(other.lane) != Status.UP) {
+        if (!one.gossip.has(other.memberId) || one.gossip.status(other.memberId) != Status.UP) {
           return false;
         }
         // A dead member's last unreachability report about a live member matters only to the
         // allocator.
-        if (api && one.gossip.isAccused(other.lane)) {
+        if (api && one.gossip.isAccused(other.memberId)) {
           return false;
         }
       }

@@ -7,7 +7,7 @@ import io.herald.bootstrap.forming.FormingRule;
 import io.herald.bootstrap.forming.QueueRule;
 import io.herald.bootstrap.merge.Gossip.Status;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +30,7 @@ final class ModelSpeaker {
   private static final int LEAVE_TIMEOUT = 10;
 
   final String host;
-  final Lane lane;
+  final MemberId memberId;
   final ClusterView view;
   Gossip gossip = Gossip.EMPTY;
 
@@ -41,25 +41,25 @@ final class ModelSpeaker {
   private final FormingRule<String> forming = new FormingRule<>(seconds(2), seconds(8));
   private final QueueRule queue;
   private final MergeProbes probes;
-  private final DowningRule<Lane> downing;
+  private final DowningRule<MemberId> downing;
   private final Set<String> answered = new HashSet<>();
-  private final Map<Lane, Integer> missed = new HashMap<>();
+  private final Map<MemberId, Integer> missed = new HashMap<>();
 
   /**
    * Akka can refuse the heartbeats of a removed member only if the two have communicated before.
    */
-  private final Set<Lane> talkedTo = new HashSet<>();
+  private final Set<MemberId> talkedTo = new HashSet<>();
 
-  private Set<Lane> seen = new HashSet<>();
+  private Set<MemberId> seen = new HashSet<>();
   private List<String> seeds;
   private boolean queued = true;
   private int since;
   private int endsAt = Integer.MAX_VALUE;
 
-  ModelSpeaker(ModelNetwork network, Lane lane, ClusterView view, List<String> seeds) {
+  ModelSpeaker(ModelNetwork network, MemberId memberId, ClusterView view, List<String> seeds) {
     this.network = network;
-    this.host = lane.host();
-    this.lane = lane;
+    this.host = memberId.host();
+    this.memberId = memberId;
     this.view = view;
     this.seeds = seeds;
     this.queue = new QueueRule(seconds(8), seconds(network.now));
@@ -69,7 +69,7 @@ final class ModelSpeaker {
   }
 
   boolean is(Status status) {
-    return gossip.has(lane) && gossip.status(lane) == status;
+    return gossip.has(memberId) && gossip.status(memberId) == status;
   }
 
   boolean hasEnded() {
@@ -78,7 +78,7 @@ final class ModelSpeaker {
 
   Membership membership() {
     return new Membership(
-        lane,
+        memberId,
         gossip.byAge().stream()
             .filter(one -> nextSeeds.isEmpty() && gossip.status(one) != Status.DOWN)
             .map(
@@ -92,9 +92,9 @@ final class ModelSpeaker {
   }
 
   void tick() {
-    if (gossip.has(lane)) {
+    if (gossip.has(memberId)) {
       heartbeat();
-      change(gossip.lead(lane, seen));
+      change(gossip.lead(memberId, seen));
       down();
       merge();
       gossip();
@@ -112,20 +112,20 @@ final class ModelSpeaker {
   }
 
   void leave() {
-    endsAt = Math.min(endsAt, network.now + (gossip.has(lane) ? LEAVE_TIMEOUT : 0));
-    if (gossip.has(lane)) {
-      change(gossip.with(lane, Status.LEAVING));
+    endsAt = Math.min(endsAt, network.now + (gossip.has(memberId) ? LEAVE_TIMEOUT : 0));
+    if (gossip.has(memberId)) {
+      change(gossip.with(memberId, Status.LEAVING));
     }
   }
 
-  private boolean isReachable(Lane member) {
-    return member.equals(lane) || !gossip.isAccused(member);
+  private boolean isReachable(MemberId member) {
+    return member.equals(memberId) || !gossip.isAccused(member);
   }
 
   private void change(Gossip next) {
     if (!next.equals(gossip)) {
       gossip = next;
-      seen = new HashSet<>(Set.of(lane));
+      seen = new HashSet<>(Set.of(memberId));
     }
   }
 
@@ -168,7 +168,7 @@ final class ModelSpeaker {
             new FormingRule.View<>(host, present, silent, absent, members, Duration.ZERO),
             seconds(network.now));
     if (decision == FormingRule.Decision.FORM) {
-      change(gossip.with(lane, Status.UP));
+      change(gossip.with(memberId, Status.UP));
     } else if (decision == FormingRule.Decision.JOIN) {
       seeds = List.copyOf(members);
       since = network.now;
@@ -177,8 +177,9 @@ final class ModelSpeaker {
 
   private List<String> offeredSeeds() {
     return gossip.byAge().stream()
-        .filter(lane -> isReachable(lane) && gossip.status(lane).compareTo(Status.UP) <= 0)
-        .map(Lane::host)
+        .filter(
+            memberId -> isReachable(memberId) && gossip.status(memberId).compareTo(Status.UP) <= 0)
+        .map(MemberId::host)
         .toList();
   }
 
@@ -189,30 +190,30 @@ final class ModelSpeaker {
     }
     network
         .callMesh(host, network.pick(seeds))
-        .filter(seed -> seed.gossip.has(seed.lane) && !seed.hasEnded())
+        .filter(seed -> seed.gossip.has(seed.memberId) && !seed.hasEnded())
         .ifPresent(seed -> seed.admit(this));
   }
 
   private void admit(ModelSpeaker newcomer) {
-    for (Lane member : gossip.members().keySet()) {
+    for (MemberId member : gossip.members().keySet()) {
       if (member.host().equals(newcomer.host)) {
         change(gossip.with(member, Status.DOWN));
         return;
       }
     }
-    change(gossip.with(newcomer.lane, Status.JOINING));
+    change(gossip.with(newcomer.memberId, Status.JOINING));
     newcomer.change(gossip);
     exchange(newcomer);
   }
 
   private void heartbeat() {
-    var unreachable = new HashSet<Lane>();
-    for (Lane member : gossip.members().keySet()) {
+    var unreachable = new HashSet<MemberId>();
+    for (MemberId member : gossip.members().keySet()) {
       boolean answers =
-          member.equals(lane)
+          member.equals(memberId)
               || network
                   .callMesh(host, member.host())
-                  .filter(other -> other.lane.equals(member) && !other.refuses(lane))
+                  .filter(other -> other.memberId.equals(member) && !other.refuses(memberId))
                   .isPresent();
       if (answers) {
         missed.remove(member);
@@ -220,24 +221,26 @@ final class ModelSpeaker {
         unreachable.add(member);
       }
     }
-    change(gossip.observe(lane, unreachable));
+    change(gossip.observe(memberId, unreachable));
   }
 
-  private boolean refuses(Lane other) {
+  private boolean refuses(MemberId other) {
     return gossip.removed().contains(other) && talkedTo.contains(other);
   }
 
   private void gossip() {
     var peers =
         gossip.byAge().stream()
-            .filter(one -> !one.equals(lane) && !gossip.accusedBy(lane).contains(one))
+            .filter(one -> !one.equals(memberId) && !gossip.accusedBy(memberId).contains(one))
             .toList();
     for (int i = 0; i < 2 && !peers.isEmpty(); i++) {
-      Lane peer = network.pick(peers);
+      MemberId peer = network.pick(peers);
       network
           .callMesh(host, peer.host())
-          .filter(other -> other.lane.equals(peer) && gossip.has(peer) && other.gossip.has(lane))
-          .filter(other -> !other.gossip.accusedBy(peer).contains(lane))
+          .filter(
+              other ->
+                  other.memberId.equals(peer) && gossip.has(peer) && other.gossip.has(memberId))
+          .filter(other -> !other.gossip.accusedBy(peer).contains(memberId))
           .ifPresent(this::exchange);
     }
   }
@@ -248,8 +251,8 @@ final class ModelSpeaker {
     other.change(merged);
     seen.addAll(other.seen);
     other.seen.addAll(seen);
-    talkedTo.add(other.lane);
-    other.talkedTo.add(lane);
+    talkedTo.add(other.memberId);
+    other.talkedTo.add(memberId);
   }
 
   private void down() {
@@ -259,9 +262,12 @@ final class ModelSpeaker {
                 one ->
                     new DowningRule.MemberView<>(
                         one,
-                        one.equals(lane),
+                        one.equals(memberId),
                         isReachable(one),
-                        network.connect(host, one.host()).filter(s -> s.lane.equals(one)).isEmpty(),
+                        network
+                            .connect(host, one.host())
+                            .filter(s -> s.memberId.equals(one))
+                            .isEmpty(),
                         seen.contains(one),
                         switch (gossip.status(one)) {
                           case UP -> Stage.UP;
@@ -270,7 +276,7 @@ final class ModelSpeaker {
                         },
                         gossip.accusedBy(one)))
             .toList();
-    for (Lane member : downing.membersToRemove(members, allocator(), seconds(network.now))) {
+    for (MemberId member : downing.membersToRemove(members, allocator(), seconds(network.now))) {
       change(gossip.with(member, Status.DOWN));
     }
   }
@@ -279,7 +285,7 @@ final class ModelSpeaker {
     return network
         .leaseHolder()
         .filter(holder -> gossip.has(holder) && isReachable(holder))
-        .map(holder -> holder.equals(lane) ? Allocator.HERE : Allocator.ELSEWHERE)
+        .map(holder -> holder.equals(memberId) ? Allocator.HERE : Allocator.ELSEWHERE)
         .orElse(Allocator.NOWHERE);
   }
 
@@ -288,7 +294,9 @@ final class ModelSpeaker {
     Membership own = membership();
     int age = network.now - since;
     if (age % NON_MEMBER_CHECK == 0 && own.isOldestReachable()) {
-      network.hosts().stream().filter(one -> !own.hosts().contains(one)).forEach(view::foreign);
+      network.hosts().stream()
+          .filter(one -> !own.hosts().contains(one))
+          .forEach(view::addForeignHost);
     }
     if (age % MERGE_AFTER != 0) {
       return;
@@ -306,12 +314,13 @@ final class ModelSpeaker {
     if (outcome.rejoinNow() && nextSeeds.isEmpty()) {
       nextSeeds =
           foreign.members().stream()
-              .map(id -> new Lane(id).host())
+              .map(id -> new MemberId(id).host())
               .filter(seed -> !seed.equals(host))
               .toList();
       leave();
     } else if (outcome.verdict() == Verdict.REMOVE) {
-      MergeRule.departed(own, foreign).forEach(lane -> change(gossip.with(lane, Status.DOWN)));
+      MergeRule.departed(own, foreign)
+          .forEach(memberId -> change(gossip.with(memberId, Status.DOWN)));
     }
   }
 
@@ -321,6 +330,6 @@ final class ModelSpeaker {
 
   @Override
   public String toString() {
-    return lane + " " + gossip.members() + " " + gossip.observations();
+    return memberId + " " + gossip.members() + " " + gossip.observations();
   }
 }

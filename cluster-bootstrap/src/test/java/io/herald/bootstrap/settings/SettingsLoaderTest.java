@@ -242,7 +242,7 @@ class SettingsLoaderTest {
   }
 
   @Test
-  void suspectVariables_misspelled_areReportedButServiceLinksAreNot() {
+  void unknownVariables_misspelled_areReportedButServiceLinksAreNot() {
     var environment = with("HERALD_NETWORK_MESHPORT", "1");
     environment.put("HERALD_SERVICE_HOST", "10.96.0.9");
     environment.put("HERALD_PORT", "tcp://10.96.0.9:80");
@@ -250,7 +250,7 @@ class SettingsLoaderTest {
 
     assertThat(
             new SettingsLoader(environment, Map.of(), Optional.empty())
-                .suspectVariables("environment").stream().map(Problem::line))
+                .unknownVariables("environment").stream().map(Problem::line))
         .containsExactly(
             "HERALD_NETWORK_MESHPORT is not a setting; did you mean HERALD_NETWORK_MESH_PORT?");
   }

@@ -17,7 +17,7 @@ class SettingsReferenceTest {
 
   @Test
   void markdown_everyKey_isExplainedInSentences() {
-    assertThat(KnownKeys.ALL.values())
+    assertThat(SettingKeys.ALL.values())
         .isNotEmpty()
         .allSatisfy(
             value ->

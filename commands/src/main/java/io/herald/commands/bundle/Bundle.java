@@ -1,7 +1,7 @@
 package io.herald.commands.bundle;
 
 import io.herald.commands.client.HeraldClient;
-import io.herald.commands.client.Metrics;
+import io.herald.commands.client.ScrapedMetrics;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
@@ -72,7 +72,7 @@ public final class Bundle {
   }
 
   private void speakers(Speakers speakers, Map<SpeakerPod, Tree> states) throws IOException {
-    Map<String, Metrics> metrics = client.metrics(speakers);
+    Map<String, ScrapedMetrics> metrics = client.metrics(speakers);
     Map<String, Tree> members = client.members(speakers);
     for (SpeakerView view : speakers.all()) {
       String folder = folder(view.pod());
@@ -96,7 +96,7 @@ public final class Bundle {
   }
 
   private void add(String name, String text) {
-    redaction.learn(text);
+    redaction.allowAddressesIn(text);
     files.put(name, text);
   }
 
@@ -120,9 +120,9 @@ public final class Bundle {
             "servicel2statuses",
             "servicebgpstatuses",
             "configurationstates")) {
-      list("objects/" + kind, RESOURCES + "v1beta1" + own + kind, one -> true);
+      list("objects/" + kind, RESOURCES + "v1beta1" + own + kind, resource -> true);
     }
-    list("objects/bgppeers", RESOURCES + "v1beta2" + own + "bgppeers", one -> true);
+    list("objects/bgppeers", RESOURCES + "v1beta2" + own + "bgppeers", resource -> true);
   }
 
   private static boolean isLoadBalancer(Tree service) {

@@ -54,7 +54,7 @@ public final class Redaction {
    * Records every IP address in this text as one that {@link #log} leaves in logs. Callers pass the
    * speakers' state and the Kubernetes objects, which contain the addresses of nodes and Services.
    */
-  public void learn(String text) {
+  public void allowAddressesIn(String text) {
     ADDRESS
         .matcher(text)
         .results()
@@ -63,11 +63,12 @@ public final class Redaction {
   }
 
   public Map<String, Object> state(Tree state) {
-    return new Copy(Integer.MAX_VALUE).fields(state.fields(), false);
+    return new RedactedCopy(Integer.MAX_VALUE).fields(state.fields(), false);
   }
 
   public Map<String, Object> object(Tree object) {
-    Map<String, Object> copy = new Copy(MAX_OBJECT_CHARACTERS).fields(object.fields(), false);
+    Map<String, Object> copy =
+        new RedactedCopy(MAX_OBJECT_CHARACTERS).fields(object.fields(), false);
     if (object.at("metadata").text("name").equals(EXTRAS)) {
       object.at("data").fields().values().stream()
           .map(text -> "%s, %d characters".formatted(LEFT_OUT, text.toString().length()))
@@ -89,7 +90,7 @@ public final class Redaction {
 
   /**
    * Returns a log with passwords, e-mail addresses and IP addresses redacted. Wildcard and loopback
-   * addresses stay, and so do those that {@link #learn} has recorded.
+   * addresses stay, and so do those that {@link #allowAddressesIn} has recorded.
    */
   public String log(String text) {
     return ADDRESS.matcher(text(text)).replaceAll(this::host);
@@ -110,11 +111,11 @@ public final class Redaction {
   /**
    * Makes a redacted copy of one JSON object, and truncates it after a given number of characters.
    */
-  private final class Copy {
+  private final class RedactedCopy {
 
     private int remainingCharacters;
 
-    Copy(int maxCharacters) {
+    RedactedCopy(int maxCharacters) {
       remainingCharacters = maxCharacters;
     }
 

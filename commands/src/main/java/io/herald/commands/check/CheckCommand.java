@@ -52,14 +52,14 @@ public final class CheckCommand extends Subcommand {
 
   @Override
   protected int run() throws IOException {
-    Documents documents = FileOptions.given(files, cluster.configMap(), this::printNote);
+    Documents documents = InputFiles.readNonEmpty(files, cluster.configMap(), this::printNote);
     String namespace = files.isEmpty() ? cluster.liveNamespace() : cluster.namespace(documents);
     cluster.assumption(documents).ifPresent(this::printNote);
     if (files.isEmpty()) {
       LiveCluster.Listing listing =
           LiveCluster.read(cluster.kubeconfig(), namespace, cluster.configMap());
       listing.notes().forEach(this::printNote);
-      documents = ExtrasDocument.addTo(listing.documents(), cluster, namespace, this::printNote);
+      documents = BgpExtrasDocument.addTo(listing.documents(), cluster, namespace, this::printNote);
     }
     Documents checked = documents.placedIn(namespace);
     List<ConfigurationProblem> problems =

@@ -1,7 +1,7 @@
 package io.herald.commands.check;
 
 import io.herald.allocator.allocation.Annotations;
-import io.herald.allocator.noderules.ServedTable;
+import io.herald.allocator.noderules.NodeRulesAddressTable;
 import io.herald.allocator.noderules.VirtualMacRequests;
 import io.herald.allocator.placement.AddressHolders;
 import io.herald.commands.doctor.DoctorChecks;
@@ -52,7 +52,7 @@ final class ClusterLimits {
    */
   private final List<Service> services;
 
-  private final Map<IpAddress, List<Service>> users = new LinkedHashMap<>();
+  private final Map<IpAddress, List<Service>> servicesByAddress = new LinkedHashMap<>();
   private final List<ConfigurationProblem> problems = new ArrayList<>();
 
   private ClusterLimits(AllocatorDecisions decisions) {
@@ -60,14 +60,18 @@ final class ClusterLimits {
     snapshot = decisions.facts().snapshot();
     services =
         snapshot.services().values().stream()
-            .filter(one -> decisions.isOurs(one) || decisions.announcesForeign(one.key()))
+            .filter(
+                service -> decisions.isOurs(service) || decisions.announcesForeign(service.key()))
             .sorted(Comparator.comparing(Service::created).thenComparing(Service::key))
             .toList();
     for (Service service : services) {
       decisions
           .announced(service.key())
           .forEach(
-              address -> users.computeIfAbsent(address, unused -> new ArrayList<>()).add(service));
+              address ->
+                  servicesByAddress
+                      .computeIfAbsent(address, unused -> new ArrayList<>())
+                      .add(service));
     }
   }
 
@@ -84,7 +88,7 @@ final class ClusterLimits {
     limits.virtualMacs();
     limits.spreadAddresses();
     limits.spreadProbes();
-    limits.servedTable();
+    limits.nodeRulesTable();
     return limits.problems.stream().distinct().toList();
   }
 
@@ -193,7 +197,7 @@ final class ClusterLimits {
 
   private void spreadAddresses() {
     List<List<Service>> spread =
-        users.values().stream()
+        servicesByAddress.values().stream()
             .filter(all -> all.stream().allMatch(Annotations::wantsSpreading))
             .toList();
     for (List<Service> sharing : spread) {
@@ -245,24 +249,28 @@ final class ClusterLimits {
   }
 
   /**
-   * Warns about addresses whose pods and source ranges do not fit into the {@link ServedTable},
-   * from which the node rules are built. That table is replicated in parts of a limited size. Like
-   * the allocator, this method fills each part with the smallest entries first.
+   * Warns about addresses whose pods and source ranges do not fit into the {@link
+   * NodeRulesAddressTable}, from which the node rules are built. That table is replicated in parts
+   * of a limited size. Like the allocator, this method fills each part with the smallest entries
+   * first.
    */
-  private void servedTable() {
+  private void nodeRulesTable() {
     Map<IpAddress, Integer> sizes = new HashMap<>();
-    users.forEach(
+    servicesByAddress.forEach(
         (address, all) ->
             sizes.put(
                 address, all.stream().mapToInt(service -> entrySize(service, address)).sum()));
     int[] used = new int[Table.PARTS];
     for (IpAddress address :
-        users.keySet().stream().sorted().sorted(Comparator.comparing(sizes::get)).toList()) {
+        servicesByAddress.keySet().stream()
+            .sorted()
+            .sorted(Comparator.comparing(sizes::get))
+            .toList()) {
       int part = Table.partOf(address);
       used[part] += sizes.getOrDefault(address, 0);
-      if (used[part] > ServedTable.MAX_PER_PART) {
+      if (used[part] > NodeRulesAddressTable.MAX_PER_PART) {
         warn(
-            users.getOrDefault(address, List.of()).get(0).ref(),
+            servicesByAddress.getOrDefault(address, List.of()).get(0).ref(),
             "",
             "the node rules have no room left for %s, so they neither skip its pods on dead nodes nor answer ping"
                 .formatted(address),
@@ -274,7 +282,7 @@ final class ClusterLimits {
   private int entrySize(Service service, IpAddress address) {
     int pods = ServiceLimits.podPorts(service, address.family(), snapshot);
     return service.exposure().sourceRanges().size()
-        + (service.localTrafficOnly() || pods > ServedTable.MAX_PER_SERVICE ? 0 : pods);
+        + (service.localTrafficOnly() || pods > NodeRulesAddressTable.MAX_PER_SERVICE ? 0 : pods);
   }
 
   private void warn(ObjectRef object, String field, String message, String fix) {

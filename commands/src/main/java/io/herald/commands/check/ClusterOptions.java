@@ -1,6 +1,6 @@
 package io.herald.commands.check;
 
-import io.herald.bootstrap.settings.InCluster;
+import io.herald.bootstrap.settings.PodNamespace;
 import io.herald.commands.cli.KubeconfigOptions;
 import io.herald.commands.preview.PreviewSettings;
 import io.herald.kubernetes.client.Kubeconfig;
@@ -66,7 +66,7 @@ final class ClusterOptions {
     if (namespace != null) {
       return namespace;
     }
-    return InCluster.namespace().or(() -> files.namespace(configMap)).orElse(DEFAULT_NAMESPACE);
+    return PodNamespace.read().or(() -> files.namespace(configMap)).orElse(DEFAULT_NAMESPACE);
   }
 
   /**
@@ -74,14 +74,14 @@ final class ClusterOptions {
    * pod, it searches the cluster for the speakers.
    */
   String liveNamespace() throws IOException {
-    Optional<String> known = givenNamespace().or(InCluster::namespace);
+    Optional<String> known = givenNamespace().or(PodNamespace::read);
     return known.isPresent()
         ? known.get()
         : LiveCluster.speakerNamespace(kubeconfig()).orElse(DEFAULT_NAMESPACE);
   }
 
   /**
-   * Returns a note that tells the user which namespace {@link #namespace} has assumed for Herald.
+   * Returns a note that tells the user which namespace {@link #read} has assumed for Herald.
    * Returns empty if {@code --namespace} was given, if the files have no configuration, or if they
    * name the default namespace.
    */
@@ -95,7 +95,7 @@ final class ClusterOptions {
           "assumed that Herald runs in namespace %s, and that configuration without a namespace is applied there; otherwise give --namespace"
               .formatted(assumed));
     }
-    return assumed.equals(InCluster.namespace().orElse(DEFAULT_NAMESPACE))
+    return assumed.equals(PodNamespace.read().orElse(DEFAULT_NAMESPACE))
         ? Optional.empty()
         : Optional.of(
             ("assumed that Herald runs in namespace %s, as the files say. Herald reads only its own"

@@ -11,11 +11,11 @@ import io.herald.configuration.ConfigurationReader;
 import io.herald.configuration.CustomResourceReader;
 import io.herald.configuration.MistypedRanges;
 import io.herald.configuration.ResourceSource;
-import io.herald.kubernetes.documents.ClusterReading;
 import io.herald.kubernetes.documents.Document;
 import io.herald.kubernetes.documents.DocumentException;
 import io.herald.kubernetes.documents.DocumentProblems;
 import io.herald.kubernetes.documents.Documents;
+import io.herald.kubernetes.documents.SnapshotReader;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.BgpConfiguration;
 import io.herald.model.config.BgpPeer;
@@ -54,7 +54,7 @@ final class ConfigurationChecks {
   static List<ConfigurationProblem> of(
       Documents documents, String namespace, String configMap, PreviewSettings settings)
       throws DocumentException {
-    ClusterReading.State state = new ClusterReading(namespace, configMap).read(documents);
+    SnapshotReader.State state = new SnapshotReader(namespace, configMap).read(documents);
     ClusterSnapshot snapshot = state.snapshot();
     List<ConfigurationProblem> problems =
         ofConfiguration(documents, documents, snapshot, namespace, configMap);
@@ -65,8 +65,8 @@ final class ConfigurationChecks {
     problems.addAll(likelyMistakes(documents.seenBy(namespace, configMap)));
     problems.addAll(LabelChecks.of(snapshot));
     problems.addAll(SubnetChecks.of(snapshot, documents, namespace, configMap));
-    problems.addAll(SpreadChecks.ofValues(snapshot));
-    AllocatorDecisions decisions = new Preview(settings, state.announcers()).decisions(snapshot);
+    problems.addAll(AnnotationChecks.ofValues(snapshot));
+    AllocatorDecisions decisions = new Preview(settings, state.owners()).decisions(snapshot);
     Map<BgpPeer, ObjectRef> peers = peers(documents.seenBy(namespace, configMap), snapshot);
     problems.addAll(PeerLimits.of(peers, snapshot.nodes().values()));
     MessageLimits.ofBgp(documents, namespace, peers.keySet()).ifPresent(problems::add);
@@ -78,7 +78,7 @@ final class ConfigurationChecks {
       for (ServiceKey service : new TreeSet<>(snapshot.services().keySet())) {
         problems.addAll(ofService(service, decisions, documents));
       }
-      problems.addAll(SpreadChecks.ofSharing(decisions));
+      problems.addAll(AnnotationChecks.ofSharing(decisions));
     }
     problems.sort(Comparator.comparing(problem -> !problem.isError()));
     return problems;
@@ -229,7 +229,7 @@ final class ConfigurationChecks {
     List<ConfigurationProblem> problems = new ArrayList<>();
     for (String other : new TreeSet<>(documents.configurationNamespaces(configMap))) {
       if (!other.equals(namespace)) {
-        new ClusterReading(other, configMap)
+        new SnapshotReader(other, configMap)
             .read(documents).snapshot().problems().stream()
                 .filter(ConfigurationProblem::isError)
                 .filter(problem -> isFromFile(problem.object(), documents))
@@ -280,7 +280,7 @@ final class ConfigurationChecks {
                       service, "spec.ports", problem.message(), problem.fix()))
           .forEach(problems::add);
       if (decisions.unannounced(key).isEmpty() && !isFromFile(service, documents)) {
-        ofSpeakers(service, read).ifPresent(problems::add);
+        reportedBySpeakers(service, read).ifPresent(problems::add);
       }
     }
     problems.addAll(decisions.unmet(key));
@@ -292,7 +292,8 @@ final class ConfigurationChecks {
    * nodes lack the configured interface or a BGP router. Only the speakers can detect these two
    * causes, so the rest of the check assumes that interfaces and routers exist.
    */
-  private static Optional<ConfigurationProblem> ofSpeakers(ObjectRef object, Service service) {
+  private static Optional<ConfigurationProblem> reportedBySpeakers(
+      ObjectRef object, Service service) {
     Set<String> causes =
         Set.of(
             Unannounced.Cause.NO_SUCH_INTERFACE.toString(), Unannounced.Cause.NO_ROUTER.toString());

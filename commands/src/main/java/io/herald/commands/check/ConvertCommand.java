@@ -69,7 +69,7 @@ public final class ConvertCommand extends Subcommand {
             ? Documents.of(
                 LiveCluster.readConfigMap(
                     cluster.kubeconfig(), cluster.namespace(Documents.of(List.of())), name))
-            : FileOptions.given(files, name, unused -> {});
+            : InputFiles.readNonEmpty(files, name, unused -> {});
     Optional<Document> configMap = configMap(documents, name);
     if (configMap.isEmpty()) {
       return explain(documents, name);

@@ -2,14 +2,14 @@ package io.herald.commands.check;
 
 import com.typesafe.config.ConfigFactory;
 import io.herald.actors.replication.MessageSizes;
-import io.herald.actors.serialization.ReplicatedBytes;
+import io.herald.actors.serialization.ReplicatedCodecs;
 import io.herald.configuration.BgpExtras;
 import io.herald.kubernetes.documents.Documents;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.BgpPeer;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.meta.ObjectRef;
-import io.herald.model.plan.PartedPlan;
+import io.herald.model.plan.MultipartPlan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.routing.Neighbors;
 import io.herald.model.table.Table;
@@ -40,7 +40,7 @@ final class MessageLimits {
   static Optional<ConfigurationProblem> ofBgp(
       Documents documents, String namespace, Collection<BgpPeer> peers) {
     ObjectRef object = new ObjectRef("v1", "ConfigMap", namespace, BgpExtras.NAME, "");
-    String extras = ExtrasDocument.text(documents, namespace).orElse("");
+    String extras = BgpExtrasDocument.text(documents, namespace).orElse("");
     List<Neighbors.PeerOfNodes> sent =
         peers.stream()
             .map(peer -> peer.with(Optional.empty()).withNodeSelectors(List.of()))
@@ -49,7 +49,7 @@ final class MessageLimits {
     var head = new Table.Head<>(VERSION, VERSION, new Neighbors(sent, List.of(), extras));
     return excess(
             "the extra FRR configuration and the BGPPeers",
-            ReplicatedBytes.ROUTING_HEAD.write(head))
+            ReplicatedCodecs.ROUTING_HEAD.write(head))
         .map(
             reason ->
                 ConfigurationProblem.warning(
@@ -61,8 +61,9 @@ final class MessageLimits {
 
   static Optional<ConfigurationProblem> ofPools(List<AddressPool> pools, String namespace) {
     var ranges = pools.stream().flatMap(pool -> pool.ranges().stream()).toList();
-    var head = new PartedPlan.Head(VERSION, List.of(VERSION), ranges, List.of(), Optional.empty());
-    return excess("the ranges of all pools", ReplicatedBytes.PLAN_HEAD.write(head))
+    var head =
+        new MultipartPlan.Head(VERSION, List.of(VERSION), ranges, List.of(), Optional.empty());
+    return excess("the ranges of all pools", ReplicatedCodecs.PLAN_HEAD.write(head))
         .map(
             reason ->
                 ConfigurationProblem.warning(

@@ -5,9 +5,9 @@ import io.herald.commands.cli.Subcommand;
 import io.herald.commands.preview.Preview;
 import io.herald.commands.preview.ServiceChange;
 import io.herald.commands.preview.SessionChange;
-import io.herald.kubernetes.documents.ClusterReading;
 import io.herald.kubernetes.documents.Documents;
 import io.herald.kubernetes.documents.LiveCluster;
+import io.herald.kubernetes.documents.SnapshotReader;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.json.Records;
 import java.io.IOException;
@@ -73,8 +73,8 @@ public final class PlanCommand extends Subcommand {
   protected int run() throws IOException {
     Documents given =
         prune
-            ? FileOptions.documents(files, cluster.configMap(), this::printNote)
-            : FileOptions.given(files, cluster.configMap(), this::printNote);
+            ? InputFiles.read(files, cluster.configMap(), this::printNote)
+            : InputFiles.readNonEmpty(files, cluster.configMap(), this::printNote);
     if (given.all().isEmpty()) {
       printNote(
           "there are no objects in %s, so --prune deletes the whole configuration"
@@ -86,51 +86,56 @@ public final class PlanCommand extends Subcommand {
               .formatted(String.join(", ", given.otherKinds())));
     }
     Documents saved =
-        FileOptions.documents(clusterFiles, cluster.configMap(), this::printNote).held();
+        InputFiles.read(clusterFiles, cluster.configMap(), this::printNote).asStored();
     String namespace = cluster.namespace(given.all().isEmpty() ? saved : given);
     cluster.assumption(given).ifPresent(this::printNote);
-    Documents now =
+    Documents current =
         clusterFiles.isEmpty()
-            ? ExtrasDocument.addTo(
+            ? BgpExtrasDocument.addTo(
                 LiveCluster.read(cluster.kubeconfig(), namespace, cluster.configMap()).documents(),
                 cluster,
                 namespace,
                 this::printNote)
             : saved;
-    int status = compare(namespace, now.placedIn(namespace), given.placedIn(namespace));
+    int status = compare(namespace, current.placedIn(namespace), given.placedIn(namespace));
     // Fail if the files are empty, even with --prune. In a CI pipeline, empty input usually means
     // that an earlier step, such as "helm template", has failed.
     return given.all().isEmpty() ? INVALID_INPUT : status;
   }
 
-  private int compare(String namespace, Documents now, Documents given) throws IOException {
-    Documents then = (prune ? now.withoutConfiguration() : now).with(given.configuration());
-    ClusterReading reading = new ClusterReading(namespace, cluster.configMap());
-    ClusterReading.State before = reading.read(now);
-    ClusterReading.State after = reading.read(then);
+  private int compare(String namespace, Documents current, Documents given) throws IOException {
+    Documents proposed =
+        (prune ? current.withoutConfiguration() : current).with(given.configuration());
+    SnapshotReader reading = new SnapshotReader(namespace, cluster.configMap());
+    SnapshotReader.State before = reading.read(current);
+    SnapshotReader.State after = reading.read(proposed);
     List<ConfigurationProblem> problems =
         ConfigurationChecks.ofConfiguration(
-                given.without("Service"), then, after.snapshot(), namespace, cluster.configMap())
+                given.without("Service"),
+                proposed,
+                after.snapshot(),
+                namespace,
+                cluster.configMap())
             .stream()
             .filter(ConfigurationProblem::isError)
             .toList();
     boolean isInvalid = problems.stream().anyMatch(ConfigurationProblem::isInvalidating);
-    Documents all = then.with(given);
+    Documents all = proposed.with(given);
     List<Map<String, Object>> found =
         problems.stream().map(problem -> ConfigurationChecks.row(problem, all)).toList();
     List<ServiceChange> changes =
-        new Preview(cluster.preview(), before.announcers())
+        new Preview(cluster.preview(), before.owners())
             .changes(before.snapshot(), after.snapshot());
     List<SessionChange> sessions =
         SessionChange.between(
             before.snapshot(),
-            ExtrasDocument.text(now, namespace).orElse(""),
+            BgpExtrasDocument.text(current, namespace).orElse(""),
             after.snapshot(),
-            ExtrasDocument.text(all, namespace).orElse(""));
+            BgpExtrasDocument.text(all, namespace).orElse(""));
     List<ConfigurationProblem> known =
-        SubnetChecks.of(before.snapshot(), now, namespace, cluster.configMap());
+        SubnetChecks.of(before.snapshot(), current, namespace, cluster.configMap());
     List<Map<String, Object>> warnings =
-        SubnetChecks.of(after.snapshot(), then, namespace, cluster.configMap()).stream()
+        SubnetChecks.of(after.snapshot(), proposed, namespace, cluster.configMap()).stream()
             .filter(problem -> !known.contains(problem))
             .map(problem -> ConfigurationChecks.row(problem, all))
             .toList();

@@ -1,7 +1,7 @@
 package io.herald.commands.check;
 
 import io.herald.allocator.allocation.Annotations;
-import io.herald.allocator.noderules.ServedTable;
+import io.herald.allocator.noderules.NodeRulesAddressTable;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.net.IpFamily;
@@ -51,7 +51,7 @@ final class ServiceLimits {
     // Check the handling of pods on dead nodes only for externalTrafficPolicy Cluster. With Local,
     // no node forwards connections to the pods of another node.
     if (!service.localTrafficOnly()) {
-      limits.skipping();
+      limits.deadPodSkipping();
       limits.withdrawal();
     }
     return limits.problems;
@@ -104,13 +104,15 @@ final class ServiceLimits {
     }
   }
 
-  private void skipping() {
+  private void deadPodSkipping() {
     if (Stream.of(IpFamily.values())
-        .anyMatch(family -> podPorts(service, family, snapshot) > ServedTable.MAX_PER_SERVICE)) {
+        .anyMatch(
+            family ->
+                podPorts(service, family, snapshot) > NodeRulesAddressTable.MAX_PER_SERVICE)) {
       warn(
           PORTS,
           "the number of ready pods times the number of ports exceeds %d, so the node rules do not skip pods on dead nodes"
-              .formatted(ServedTable.MAX_PER_SERVICE),
+              .formatted(NodeRulesAddressTable.MAX_PER_SERVICE),
           SPLIT + ", or run fewer pods");
     } else if (portCount() > Exposure.MAX_PORTS) {
       warn(

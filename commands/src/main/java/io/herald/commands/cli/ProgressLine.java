@@ -59,8 +59,8 @@ public final class ProgressLine implements AutoCloseable {
   }
 
   /** Sets the text of the progress line, for example "reading the log of speaker-x". */
-  public synchronized void update(String now) {
-    text = now;
+  public synchronized void update(String newText) {
+    text = newText;
     if (visible) {
       print(text + " …");
     }

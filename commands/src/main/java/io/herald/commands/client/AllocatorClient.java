@@ -10,8 +10,8 @@ import io.herald.configuration.ConfigurationReader;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
-import io.herald.kubernetes.documents.ClusterReading;
 import io.herald.kubernetes.documents.LiveCluster;
+import io.herald.kubernetes.documents.SnapshotReader;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ServiceKey;
@@ -144,7 +144,7 @@ public final class AllocatorClient {
     String configMap = own.configMap().isEmpty() ? ConfigurationReader.CONFIG_MAP : own.configMap();
     return new AllocatorDecisions(
             new AllocatorDecisions.Facts(
-                new ClusterReading(namespace, configMap)
+                new SnapshotReader(namespace, configMap)
                     .read(LiveCluster.read(kubeconfig, namespace, configMap).documents())
                     .snapshot(),
                 speakers.reports(),

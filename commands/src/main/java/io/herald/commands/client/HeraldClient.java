@@ -103,7 +103,7 @@ public final class HeraldClient implements AutoCloseable {
     try {
       return pods("/api/v1/pods");
     } catch (AccessException e) {
-      if (!e.isForbidden()) {
+      if (!e.isUnauthorizedOrForbidden()) {
         throw e;
       }
       return podsInDefaultNamespaces();
@@ -123,7 +123,7 @@ public final class HeraldClient implements AutoCloseable {
       try {
         pods.addAll(pods("/api/v1/namespaces/" + candidate + "/pods"));
       } catch (AccessException e) {
-        if (!e.isForbidden()) {
+        if (!e.isUnauthorizedOrForbidden()) {
           throw e;
         }
         refusals.add(e);
@@ -196,7 +196,7 @@ public final class HeraldClient implements AutoCloseable {
     try {
       Optional<Tree> daemonSet =
           daemonSets(namespace).stream()
-              .filter(found -> RefusedPods.mayLackPods(found, speakers))
+              .filter(found -> PodCreationFailures.mayLackPods(found, speakers))
               .findFirst();
       if (daemonSet.isEmpty()) {
         return Optional.empty();
@@ -206,7 +206,7 @@ public final class HeraldClient implements AutoCloseable {
           cluster.list(
               "/api/v1/namespaces/" + namespace + "/events",
               Map.of("fieldSelector", "involvedObject.kind=DaemonSet"));
-      return RefusedPods.finding(daemonSet.get(), events, speakers, Instant.now());
+      return PodCreationFailures.finding(daemonSet.get(), events, speakers, Instant.now());
     } catch (AccessException e) {
       if (missing) {
         note.accept(
@@ -223,7 +223,7 @@ public final class HeraldClient implements AutoCloseable {
 
   private List<SpeakerPod> pods(String path) throws AccessException {
     List<Tree> pods = cluster.list(path, Map.of("labelSelector", SpeakerPod.LABELS));
-    pods.forEach(client::remember);
+    pods.forEach(client::cachePod);
     return pods.stream().map(SpeakerPod::of).toList();
   }
 
@@ -244,7 +244,7 @@ public final class HeraldClient implements AutoCloseable {
     } catch (AccessException e) {
       // Continue if the user may not list pods. Their spec only supplies the name of the Secret
       // with the speakers' key, and that name has a default.
-      if (!e.isForbidden()) {
+      if (!e.isUnauthorizedOrForbidden()) {
         throw e;
       }
     }
@@ -288,7 +288,7 @@ public final class HeraldClient implements AutoCloseable {
     try {
       return speakers.withNodes(cluster.list("/api/v1/nodes"));
     } catch (AccessException e) {
-      if (!e.isForbidden()) {
+      if (!e.isUnauthorizedOrForbidden()) {
         throw e;
       }
       return speakers;
@@ -332,7 +332,7 @@ public final class HeraldClient implements AutoCloseable {
     Speakers known = asSpeakers(pods, views);
     SpeakerStatuses statuses = known.statuses();
     return known.answering().isEmpty()
-        || pods.stream().anyMatch(pod -> !views.containsKey(pod) && statuses.isHeard(pod.node()));
+        || pods.stream().anyMatch(pod -> !views.containsKey(pod) && statuses.isRunning(pod.node()));
   }
 
   private static Speakers asSpeakers(List<SpeakerPod> pods, Map<SpeakerPod, SpeakerView> views) {
@@ -387,8 +387,8 @@ public final class HeraldClient implements AutoCloseable {
   }
 
   /** Returns the metrics of each responding speaker, by node. */
-  public Map<String, Metrics> metrics(Speakers speakers) throws IOException {
-    return queryAll(speakers, pod -> new Metrics(client.metrics(pod)));
+  public Map<String, ScrapedMetrics> metrics(Speakers speakers) throws IOException {
+    return queryAll(speakers, pod -> new ScrapedMetrics(client.metrics(pod)));
   }
 
   /** Returns the Akka cluster as each speaker sees it, by node. */
@@ -411,7 +411,7 @@ public final class HeraldClient implements AutoCloseable {
             // Always wait for the full timeout, because all of these speakers have just responded
             // to another request.
             unused -> true)
-        .forEach((pod, answer) -> answer.ifPresent(one -> byNode.put(pod.node(), one)));
+        .forEach((pod, answer) -> answer.ifPresent(value -> byNode.put(pod.node(), value)));
     return byNode;
   }
 

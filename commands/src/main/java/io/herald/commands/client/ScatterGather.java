@@ -42,7 +42,7 @@ record ScatterGather(ExecutorService threads, Duration timeout, Duration linger)
     var running = new ExecutorCompletionService<Map.Entry<A, B>>(threads);
     List<Future<Map.Entry<A, B>>> all =
         targets.stream()
-            .map(one -> running.submit(() -> Map.entry(one, request.apply(one))))
+            .map(target -> running.submit(() -> Map.entry(target, request.apply(target))))
             .toList();
     Map<A, B> results = new HashMap<>();
     long deadline = System.nanoTime() + timeout.toNanos();

@@ -52,7 +52,7 @@ final class SpeakerClient {
    * Caches one speaker pod for each namespace. Its spec supplies the names of the allocator's Lease
    * and of the Secret with the speakers' key.
    */
-  void remember(Tree pod) {
+  void cachePod(Tree pod) {
     podOfNamespace.putIfAbsent(pod.at("metadata").text("namespace"), pod);
   }
 
@@ -192,7 +192,7 @@ final class SpeakerClient {
       return Optional.of(new String(token, StandardCharsets.US_ASCII))
           .filter(text -> text.matches("\\p{XDigit}+"));
     } catch (AccessException e) {
-      if (e.isForbidden() || e.isNotFound()) {
+      if (e.isUnauthorizedOrForbidden() || e.isNotFound()) {
         return Optional.empty();
       }
       throw e;

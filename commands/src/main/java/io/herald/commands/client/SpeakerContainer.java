@@ -44,6 +44,6 @@ record SpeakerContainer(ClusterAccess cluster, Tree pod) {
   }
 
   static Optional<Tree> named(List<Tree> objects, String name) {
-    return objects.stream().filter(one -> one.text("name").equals(name)).findFirst();
+    return objects.stream().filter(object -> object.text("name").equals(name)).findFirst();
   }
 }

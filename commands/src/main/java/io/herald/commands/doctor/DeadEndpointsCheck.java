@@ -80,7 +80,7 @@ public final class DeadEndpointsCheck {
    * the speakers still have the permission to patch {@code pods/status}, and the admission policy
    * that restricts it is missing.
    */
-  public static Optional<Problem> leftover(Permissions permissions) {
+  public static Optional<Problem> findingWhenDisabled(Permissions permissions) {
     if (!permissions.mayPatch() || permissions.hasPolicy()) {
       return Optional.empty();
     }
@@ -95,7 +95,7 @@ public final class DeadEndpointsCheck {
    * the speakers have the permission to patch {@code pods/status}, and the admission policy that
    * restricts it is installed.
    */
-  public static Optional<Problem> finding(Permissions permissions) {
+  public static Optional<Problem> findingWhenEnabled(Permissions permissions) {
     if (permissions.policyBindings().isEmpty()) {
       return warning(
           "withdrawing dead endpoints needs Kubernetes 1.30 or newer" + CONSEQUENCE,

@@ -1,6 +1,6 @@
 package io.herald.commands.doctor;
 
-import io.herald.commands.client.Metrics;
+import io.herald.commands.client.ScrapedMetrics;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
@@ -47,7 +47,7 @@ public final class DoctorChecks {
    */
   private static final Duration UPDATE_STEP = Duration.ofMinutes(3);
 
-  private final Evidence evidence;
+  private final Input input;
   private final Speakers speakers;
   private final SpeakerStatuses statuses;
   private final SpeakerUpdate rollout;
@@ -60,43 +60,46 @@ public final class DoctorChecks {
    * @param metrics each speaker's metrics, by node
    * @param workloads the DaemonSets, Deployments and pods to search for other load balancers
    */
-  public record Evidence(
-      Speakers speakers, Set<String> nodes, Map<String, Metrics> metrics, List<Tree> workloads) {}
+  public record Input(
+      Speakers speakers,
+      Set<String> nodes,
+      Map<String, ScrapedMetrics> metrics,
+      List<Tree> workloads) {}
 
-  private DoctorChecks(Evidence evidence) {
-    this.evidence = evidence;
-    speakers = evidence.speakers();
+  private DoctorChecks(Input input) {
+    this.input = input;
+    speakers = input.speakers();
     statuses = speakers.statuses();
     rollout = new SpeakerUpdate(speakers);
   }
 
   /** Runs all checks, and returns the problems without duplicates. */
-  public static List<Problem> findings(Evidence evidence) {
-    DoctorChecks checkup = new DoctorChecks(evidence);
-    checkup.findings.addAll(ClusterProblems.of(evidence.speakers()));
-    checkup.findings.addAll(PodNetworkCheck.findings(evidence.speakers()));
-    checkup.nodesWithoutSpeaker();
-    checkup.versions();
-    checkup.size();
+  public static List<Problem> findings(Input input) {
+    DoctorChecks checks = new DoctorChecks(input);
+    checks.findings.addAll(ClusterProblems.of(input.speakers()));
+    checks.findings.addAll(PodNetworkCheck.findings(input.speakers()));
+    checks.nodesWithoutSpeaker();
+    checks.versions();
+    checks.size();
 
-    checkup.interfaces();
-    checkup.conflicts();
-    checkup.findings.addAll(OtherLoadBalancers.in(evidence.workloads()));
-    return checkup.findings.stream().distinct().toList();
+    checks.interfaces();
+    checks.conflicts();
+    checks.findings.addAll(OtherLoadBalancersCheck.in(input.workloads()));
+    return checks.findings.stream().distinct().toList();
   }
 
   private void nodesWithoutSpeaker() {
-    Set<String> without = new TreeSet<>(evidence.nodes());
+    Set<String> without = new TreeSet<>(input.nodes());
     speakers.all().forEach(view -> without.remove(view.node()));
     without.removeAll(statuses.down().keySet());
     without.removeAll(rollout.nodes());
     if (!speakers.all().isEmpty() && !without.isEmpty()) {
-      boolean one = without.size() == 1;
+      boolean single = without.size() == 1;
       findings.add(
           Problem.warning(
               "NodeWithoutSpeaker",
-              one ? without.iterator().next() : Problem.CLUSTER,
-              (one ? "it has no speaker" : without.size() + " nodes have no speaker")
+              single ? without.iterator().next() : Problem.CLUSTER,
+              (single ? "it has no speaker" : without.size() + " nodes have no speaker")
                   + ": such a node announces nothing, so its pods get no traffic from Services with"
                   + " externalTrafficPolicy Local",
               "if that is not intended, check the DaemonSet's nodeSelector and tolerations. Otherwise"
@@ -139,13 +142,12 @@ public final class DoctorChecks {
                   .formatted(speakers.all().size(), MAX_SPEAKERS),
               "run the speakers on fewer nodes, with a nodeSelector in their DaemonSet"));
     }
-    if (evidence.nodes().size() > MAX_NODES) {
+    if (input.nodes().size() > MAX_NODES) {
       findings.add(
           Problem.warning(
               "ClusterTooLarge",
               Problem.CLUSTER,
-              "it has %d nodes, and Herald supports %d"
-                  .formatted(evidence.nodes().size(), MAX_NODES),
+              "it has %d nodes, and Herald supports %d".formatted(input.nodes().size(), MAX_NODES),
               "watch the speakers' memory and CPU use, and raise their limits if necessary"));
     }
   }
@@ -195,15 +197,15 @@ public final class DoctorChecks {
   }
 
   private Optional<Double> received(String node, Link link) {
-    return Optional.ofNullable(evidence.metrics().get(node)).stream()
+    return Optional.ofNullable(input.metrics().get(node)).stream()
         .flatMap(metrics -> metrics.of("herald_link_received_frames_total").stream())
         .filter(sample -> sample.label("interface").equals(link.name()))
-        .map(Metrics.Sample::value)
+        .map(ScrapedMetrics.Sample::value)
         .findFirst();
   }
 
   private void conflicts() {
-    evidence
+    input
         .metrics()
         .forEach(
             (node, metrics) ->

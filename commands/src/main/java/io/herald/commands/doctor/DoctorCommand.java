@@ -6,11 +6,11 @@ import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
+import io.herald.commands.report.ApiRecordsOutput;
+import io.herald.commands.report.NodeRulesNotes;
 import io.herald.commands.report.ProblemOutput;
-import io.herald.commands.report.Recorded;
-import io.herald.commands.report.ReplyPaths;
-import io.herald.commands.report.RulesStatus;
-import io.herald.commands.report.Strictness;
+import io.herald.commands.report.ReturnPaths;
+import io.herald.commands.report.StrictOption;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.watch.StoredCluster;
@@ -53,7 +53,7 @@ public final class DoctorCommand extends ClusterSubcommand {
       List.of(DAEMON_SETS, "/apis/apps/v1/deployments", "/api/v1/namespaces/kube-system/pods");
 
   @Mixin private Output output = new Output();
-  @Mixin private Strictness strictness = new Strictness();
+  @Mixin private StrictOption strictOption = new StrictOption();
 
   @Override
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {
@@ -69,7 +69,7 @@ public final class DoctorCommand extends ClusterSubcommand {
     findings.addAll(settings(client, progress, workloads));
     findings.addAll(
         DoctorChecks.findings(
-            new DoctorChecks.Evidence(speakers, nodes, client.metrics(speakers), workloads)));
+            new DoctorChecks.Input(speakers, nodes, client.metrics(speakers), workloads)));
     // If the API server refuses to create the speakers' pods, drop the warning about nodes without
     // a speaker, which is only a consequence.
     findings.removeIf(
@@ -79,10 +79,10 @@ public final class DoctorCommand extends ClusterSubcommand {
     deadEndpointPermissions(client, progress, workloads)
         .flatMap(
             DeadEndpointsCheck.isEnabled(speakers)
-                ? DeadEndpointsCheck::finding
-                : DeadEndpointsCheck::leftover)
+                ? DeadEndpointsCheck::findingWhenEnabled
+                : DeadEndpointsCheck::findingWhenDisabled)
         .ifPresent(findings::add);
-    findings.addAll(CiliumPools.findings(client.cluster(), progress));
+    findings.addAll(CiliumPoolsCheck.findings(client.cluster(), progress));
     if (speakers.allocator().flatMap(view -> view.document().problems()).isEmpty()) {
       // Without the allocator's list of problems, derive those of the Services from their objects.
       findings.addAll(
@@ -92,32 +92,33 @@ public final class DoctorCommand extends ClusterSubcommand {
                   .flatMap(service -> AllocatorProblems.ofObject(service).stream())
                   .toList()));
     }
-    List<String> notes = new ArrayList<>(replies(client, progress, speakers));
-    RulesStatus.note(speakers).ifPresent(notes::add);
-    ApiServerAddress.finding(kubeProxyConfig(client), speakers.plan()).ifPresent(findings::add);
+    List<String> notes = new ArrayList<>(returnPathNotes(client, progress, speakers));
+    NodeRulesNotes.note(speakers).ifPresent(notes::add);
+    ApiServerAddressCheck.finding(kubeProxyConfig(client), speakers.plan())
+        .ifPresent(findings::add);
     findings.sort(Comparator.comparing(Problem::severity));
     ReportedChecks checks = new ReportedChecks(speakers);
-    Recorded recorded = Recorded.read(client, progress, statuses);
+    ApiRecordsOutput apiRecords = ApiRecordsOutput.read(client, progress, statuses);
     if (findings.isEmpty() && output.isTable()) {
       printLine("No problems found with " + count(speakers.all().size(), "speaker") + ".");
     }
     if (output.isTable()) {
       ProblemOutput.print(out(), findings);
-      recorded.print(out());
+      apiRecords.print(out());
       checks.note().ifPresent(this::printLine);
       notes.forEach(this::printLine);
       update.ifPresent(this::printLine);
     } else {
       output.print(
           out(),
-          recorded.addTo(
+          apiRecords.addTo(
               Output.row(
                   "problems", findings.stream().map(ProblemOutput::row).toList(),
                   "replies", notes,
                   "forwardingUnknown", checks.unknown(),
                   "notes", update.stream().toList())));
     }
-    return strictness.exitStatus(findings, Problem.Severity.ERROR);
+    return strictOption.exitStatus(findings, Problem.Severity.ERROR);
   }
 
   /**
@@ -125,13 +126,13 @@ public final class DoctorCommand extends ClusterSubcommand {
    * which the requests arrive. If the necessary data cannot be read, it tells the user and returns
    * none, so that the other checks still run.
    */
-  private static List<String> replies(
+  private static List<String> returnPathNotes(
       HeraldClient client, ProgressLine progress, Speakers speakers) {
     if (speakers.answering().isEmpty()) {
       return List.of();
     }
     try {
-      return ReplyPaths.notes(client.allocator(speakers, progress::note).placement(""), speakers);
+      return ReturnPaths.notes(client.allocator(speakers, progress::note).placement(""), speakers);
     } catch (IOException e) {
       progress.note("skipped the check of return paths: " + e.getMessage());
       return List.of();
@@ -144,9 +145,9 @@ public final class DoctorCommand extends ClusterSubcommand {
    */
   private static Tree kubeProxyConfig(HeraldClient client) throws AccessException {
     try {
-      return client.cluster().get(ApiServerAddress.KUBE_PROXY_CONFIG);
+      return client.cluster().get(ApiServerAddressCheck.KUBE_PROXY_CONFIG);
     } catch (AccessException e) {
-      if (e.isForbidden() || e.isNotFound()) {
+      if (e.isUnauthorizedOrForbidden() || e.isNotFound()) {
         return Tree.EMPTY;
       }
       throw e;
@@ -166,7 +167,7 @@ public final class DoctorCommand extends ClusterSubcommand {
       try {
         workloads.addAll(client.cluster().list(path));
       } catch (AccessException e) {
-        if (!e.isForbidden()) {
+        if (!e.isUnauthorizedOrForbidden()) {
           throw e;
         }
         forbidden.add(path);
@@ -231,7 +232,7 @@ public final class DoctorCommand extends ClusterSubcommand {
               client.cluster().list(roles + "s"),
               client.cluster().list(roles + "bindings")));
     } catch (AccessException e) {
-      if (!e.isForbidden()) {
+      if (!e.isUnauthorizedOrForbidden()) {
         throw e;
       }
       progress.note("skipped a check: " + e.getMessage());
@@ -270,7 +271,7 @@ public final class DoctorCommand extends ClusterSubcommand {
     try {
       return client.cluster().list(path, query);
     } catch (AccessException e) {
-      if (!e.isForbidden()) {
+      if (!e.isUnauthorizedOrForbidden()) {
         throw e;
       }
       progress.note("skipped a check: " + e.getMessage());

@@ -95,7 +95,7 @@ public final class SettingsCheck {
   }
 
   private void names() {
-    findings.addAll(loader(settings).suspectVariables(about));
+    findings.addAll(loader(settings).unknownVariables(about));
     MetalLbVariables.WITHOUT_EFFECT.stream()
         .filter(settings::containsKey)
         .forEach(

@@ -42,14 +42,15 @@ public record AddressHistory(String since, String from, String reason) {
     try {
       String path = "/apis/metallb.io/v1beta1/namespaces/" + namespace + "/servicel2statuses";
       return cluster.list(path).stream()
-          .filter(one -> one.at("status").text("serviceName").equals(service.name()))
-          .filter(one -> one.at("status").text("serviceNamespace").equals(service.namespace()))
-          .map(one -> one.at("metadata").text("creationTimestamp"))
+          .filter(object -> object.at("status").text("serviceName").equals(service.name()))
+          .filter(
+              object -> object.at("status").text("serviceNamespace").equals(service.namespace()))
+          .map(object -> object.at("metadata").text("creationTimestamp"))
           .max(Comparator.naturalOrder())
           .map(time -> new AddressHistory(time, "", ""))
           .orElse(UNKNOWN);
     } catch (AccessException e) {
-      if (e.isNotFound() || e.isForbidden()) {
+      if (e.isNotFound() || e.isUnauthorizedOrForbidden()) {
         return UNKNOWN;
       }
       throw e;

@@ -54,7 +54,7 @@ public final class ConnectionHints {
   static List<String> of(Tree service, List<Tree> pods) {
     List<String> hints = new ArrayList<>();
     List<Tree> ports = pods.isEmpty() ? List.of() : service.at("spec").objects("ports");
-    Set<Declared> declared =
+    Set<DeclaredPort> declared =
         pods.stream().flatMap(ConnectionHints::declared).collect(Collectors.toSet());
     for (int i = 0; i < ports.size(); i++) {
       ofPort(ports.get(i), "spec.ports[" + i + "].targetPort", declared).ifPresent(hints::add);
@@ -72,11 +72,11 @@ public final class ConnectionHints {
    * A port that a container declares, or that one of its readiness, liveness or startup probes
    * uses. The name may be empty.
    */
-  private record Declared(String protocol, String number, String name) {}
+  private record DeclaredPort(String protocol, String number, String name) {}
 
-  private static Optional<String> ofPort(Tree port, String field, Set<Declared> all) {
+  private static Optional<String> ofPort(Tree port, String field, Set<DeclaredPort> all) {
     String target = port.has("targetPort") ? port.text("targetPort") : port.text("port");
-    List<Declared> declared =
+    List<DeclaredPort> declared =
         all.stream().filter(other -> other.protocol().equals(protocol(port))).toList();
     // Give no hint if the pods declare the target port. Pods need not declare any ports, so if they
     // have none of this protocol, give a hint only if targetPort differs from port.
@@ -86,7 +86,7 @@ public final class ConnectionHints {
             .anyMatch(other -> target.equals(other.number()) || target.equals(other.name()))) {
       return Optional.empty();
     }
-    List<String> numbers = declared.stream().map(Declared::number).sorted().distinct().toList();
+    List<String> numbers = declared.stream().map(DeclaredPort::number).sorted().distinct().toList();
     return Optional.of(
         "Port %s leads to the pods' port %s, %s. If connections are refused, correct %s."
             .formatted(
@@ -98,7 +98,7 @@ public final class ConnectionHints {
                 field));
   }
 
-  private static Stream<Declared> declared(Tree pod) {
+  private static Stream<DeclaredPort> declared(Tree pod) {
     return Stream.of("containers", "initContainers")
         .flatMap(list -> pod.at("spec").objects(list).stream())
         .flatMap(
@@ -107,19 +107,19 @@ public final class ConnectionHints {
                     container.objects("ports").stream()
                         .map(
                             port ->
-                                new Declared(
+                                new DeclaredPort(
                                     protocol(port), port.text("containerPort"), port.text("name"))),
                     probed(container)));
   }
 
-  private static Stream<Declared> probed(Tree container) {
+  private static Stream<DeclaredPort> probed(Tree container) {
     return Stream.of("readinessProbe", "livenessProbe", "startupProbe")
         .flatMap(
             probe ->
                 Stream.of("httpGet", "tcpSocket", "grpc")
                     .map(action -> container.at(probe, action).number("port")))
         .filter(number -> number > 0)
-        .map(number -> new Declared(TCP, number.toString(), ""));
+        .map(number -> new DeclaredPort(TCP, number.toString(), ""));
   }
 
   private static String protocol(Tree port) {

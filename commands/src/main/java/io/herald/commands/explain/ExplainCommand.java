@@ -7,12 +7,12 @@ import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
-import io.herald.commands.report.NetworkRows;
+import io.herald.commands.report.ApiRecordsOutput;
+import io.herald.commands.report.DynamicPoolRows;
+import io.herald.commands.report.NodeRulesNotes;
 import io.herald.commands.report.ProblemOutput;
-import io.herald.commands.report.Recorded;
-import io.herald.commands.report.ReplyPaths;
-import io.herald.commands.report.RulesStatus;
-import io.herald.commands.report.SpreadStatus;
+import io.herald.commands.report.ReturnPaths;
+import io.herald.commands.report.SpreadShares;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.ApiConnection;
@@ -94,16 +94,16 @@ public final class ExplainCommand extends ClusterSubcommand {
             : List.of();
     List<Map<String, Object>> pools = decision.pools().stream().map(ExplainCommand::pool).toList();
     List<Map<String, Object>> shares =
-        SpreadStatus.shares(found, speakers).stream().map(ExplainCommand::share).toList();
-    List<Map<String, Object>> leases = new NetworkRows(speakers.allocation()).leases(found);
-    List<String> replies = ReplyPaths.explain(found, decision, speakers);
+        SpreadShares.shares(found, speakers).stream().map(ExplainCommand::share).toList();
+    List<Map<String, Object>> leases = new DynamicPoolRows(speakers.allocation()).leases(found);
+    List<String> replies = ReturnPaths.explain(found, decision, speakers);
     List<String> hints =
         decision.ours() ? ConnectionHints.read(client.cluster(), object) : List.of();
-    Recorded recorded =
+    ApiRecordsOutput apiRecords =
         diagnosis.isUnknown()
-            ? Recorded.read(
+            ? ApiRecordsOutput.read(
                 client, progress, announcement -> announcement.service().equals(key.toString()))
-            : Recorded.NONE;
+            : ApiRecordsOutput.NONE;
     if (output.isTable()) {
       printLine(diagnosis.line());
       ProblemOutput.print(out(), decision.problems());
@@ -112,18 +112,18 @@ public final class ExplainCommand extends ClusterSubcommand {
           .failure(ServiceCondition.SPREAD)
           .ifPresent(cause -> printLine("It is not spread: " + cause));
       decision.leftOut().forEach(cause -> printLine("A node is left out: " + cause));
-      RulesStatus.explain(found, speakers).forEach(this::printLine);
+      NodeRulesNotes.explain(found, speakers).forEach(this::printLine);
       replies.forEach(this::printLine);
       if (!speakers.statuses().isAllUnknown()) {
         List.of(pools, addresses, leases, shares, nodes)
             .forEach(rows -> Output.section(out(), rows));
       }
-      recorded.print(out());
+      apiRecords.print(out());
       externalIps.ifPresent(this::printLine);
     } else {
       output.print(
           out(),
-          recorded.addTo(
+          apiRecords.addTo(
               Output.row(
                   "service", key.toString(),
                   "cause", diagnosis.cause(),
@@ -136,7 +136,7 @@ public final class ExplainCommand extends ClusterSubcommand {
                   "pools", pools,
                   "leases", leases,
                   "shares", shares,
-                  "rules", RulesStatus.explain(found, speakers),
+                  "rules", NodeRulesNotes.explain(found, speakers),
                   "replies", replies,
                   "leftOut", decision.leftOut(),
                   "notSpread", found.failure(ServiceCondition.SPREAD).orElse(""))));
@@ -206,7 +206,7 @@ public final class ExplainCommand extends ClusterSubcommand {
     return row;
   }
 
-  private static Map<String, Object> share(SpreadStatus.Share share) {
+  private static Map<String, Object> share(SpreadShares.Share share) {
     return Output.row(
         "address", share.address(),
         "spreadTo", share.node(),

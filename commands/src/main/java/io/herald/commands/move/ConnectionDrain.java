@@ -1,6 +1,6 @@
 package io.herald.commands.move;
 
-import io.herald.commands.report.SpreadStatus;
+import io.herald.commands.report.SpreadShares;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -34,7 +34,7 @@ final class ConnectionDrain {
    * @param shares the node's shares of spread addresses
    * @param announcesNothing whether the node announces no address that could move to another node
    */
-  boolean isComplete(OptionalLong open, List<SpreadStatus.Share> shares, boolean announcesNothing) {
+  boolean isComplete(OptionalLong open, List<SpreadShares.Share> shares, boolean announcesNothing) {
     boolean ended = isComplete(open);
     if (shares.isEmpty()) {
       return ended || announcesNothing;

@@ -9,7 +9,7 @@ import io.herald.commands.cli.Subcommand;
 import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.move.Rebalancer.Move;
-import io.herald.commands.report.SpreadStatus;
+import io.herald.commands.report.SpreadShares;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.Node;
@@ -80,7 +80,7 @@ public final class DrainCommand extends ClusterSubcommand {
       description =
           "How long to wait for connections to end, as in --wait=1h30m"
               + " (without a value: ${FALLBACK-VALUE}).")
-  private @Nullable Duration retireTimeout;
+  private @Nullable Duration connectionTimeout;
 
   @Option(
       names = "--timeout",
@@ -91,12 +91,12 @@ public final class DrainCommand extends ClusterSubcommand {
 
   @Override
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {
-    if (undo && retireTimeout != null) {
+    if (undo && connectionTimeout != null) {
       throw new IOException("--undo cannot be used with --wait");
     }
     Map<String, DrainLabels> nodes = new HashMap<>();
-    for (Tree one : client.cluster().list("/api/v1/nodes")) {
-      nodes.put(one.at("metadata").text("name"), new DrainLabels(one));
+    for (Tree object : client.cluster().list("/api/v1/nodes")) {
+      nodes.put(object.at("metadata").text("name"), new DrainLabels(object));
     }
     DrainLabels labels = nodes.get(node);
     if (labels == null) {
@@ -124,10 +124,10 @@ public final class DrainCommand extends ClusterSubcommand {
     List<Move> moves = Rebalancer.movesOffNode(node, before.plan(), targets(without, nodes));
     moves.forEach(move -> move.addresses().forEach(at -> unmovable.remove(at.toString())));
     boolean survive = forecast(before, without, moves, progress);
-    boolean retires = retireTimeout != null && !survive;
+    boolean retires = connectionTimeout != null && !survive;
     if (retires) {
       patch(client, labels.retire());
-      retire(client, before, unmovable.keySet(), retireTimeout, progress);
+      awaitConnectionsBeforeMove(client, before, unmovable.keySet(), connectionTimeout, progress);
     }
     // Read the speakers again after waiting for connections, because the node's speaker pod may
     // have been replaced in the meantime.
@@ -135,7 +135,7 @@ public final class DrainCommand extends ClusterSubcommand {
     patch(client, labels.drain());
     for (Move move : moves) {
       // The result is ignored, because every address that stays on the node is reported below.
-      new Mover(client, progress, seconds).move(move, speakers);
+      new AddressMover(client, progress, seconds).move(move, speakers);
     }
     boolean done =
         progress.await(
@@ -146,8 +146,8 @@ public final class DrainCommand extends ClusterSubcommand {
               remaining.ifPresent(all -> progress.update(node + " still announces " + all.size()));
               return remaining.filter(unmovable.keySet()::containsAll).isPresent();
             });
-    if (retireTimeout != null && survive && done) {
-      awaitConnections(client, speakers, unmovable.keySet(), retireTimeout, progress);
+    if (connectionTimeout != null && survive && done) {
+      awaitConnectionsAfterMove(client, speakers, unmovable.keySet(), connectionTimeout, progress);
     }
     Optional<List<String>> last = remaining(client, speakers);
     if (last.isEmpty()) {
@@ -203,14 +203,18 @@ public final class DrainCommand extends ClusterSubcommand {
                     .ifPresent(to -> targets.put(address, to)));
     moves.forEach(move -> move.addresses().forEach(address -> targets.put(address, move.to())));
     MoveForecast forecast = new MoveForecast(speakers);
-    Optional<String> obstacle =
+    Optional<String> whyBroken =
         targets.entrySet().stream()
-            .flatMap(entry -> forecast.obstacle(List.of(entry.getKey()), entry.getValue()).stream())
+            .flatMap(
+                entry ->
+                    forecast
+                        .whyConnectionsBreak(List.of(entry.getKey()), entry.getValue())
+                        .stream())
             .findFirst();
     if (!targets.isEmpty()) {
-      progress.note(MoveForecast.describe(obstacle));
+      progress.note(MoveForecast.describe(whyBroken));
     }
-    return obstacle.isEmpty()
+    return whyBroken.isEmpty()
         && speakers
             .on(node)
             .filter(
@@ -223,7 +227,7 @@ public final class DrainCommand extends ClusterSubcommand {
    * still forward to the drained node. Connections to the {@code unmovable} addresses are not
    * counted, because new ones keep arriving.
    */
-  private void awaitConnections(
+  private void awaitConnectionsAfterMove(
       HeraldClient client,
       Speakers speakers,
       Set<String> unmovable,
@@ -262,7 +266,7 @@ public final class DrainCommand extends ClusterSubcommand {
    * {@code herald.io/retiring} by then, so it keeps its current clients while new ones go to
    * another node. The wait ends early if no address is left that could move.
    */
-  private void retire(
+  private void awaitConnectionsBeforeMove(
       HeraldClient client,
       Speakers speakers,
       Set<String> unmovable,
@@ -288,9 +292,9 @@ public final class DrainCommand extends ClusterSubcommand {
                       DurationConverter.text(
                           Duration.ofNanos(Math.max(0, end - System.nanoTime()))),
                       open.isPresent() ? ", connections: " + open.getAsLong() : ""));
-          List<SpreadStatus.Share> shares =
+          List<SpreadShares.Share> shares =
               pod.map(client::view).stream()
-                  .flatMap(view -> SpreadStatus.shares(view).stream())
+                  .flatMap(view -> SpreadShares.shares(view).stream())
                   .filter(share -> !unmovable.contains(share.address()))
                   .toList();
           return connectionDrain.isComplete(
@@ -318,9 +322,9 @@ public final class DrainCommand extends ClusterSubcommand {
                   .map(assignment -> assignment.address().toString())
                   .toList());
     }
-    SpeakerView now = client.view(found.get().pod());
-    return now.answers()
-        ? Optional.of(Stream.concat(now.announced().stream(), now.routes().stream()).toList())
+    SpeakerView latest = client.view(found.get().pod());
+    return latest.answers()
+        ? Optional.of(Stream.concat(latest.announced().stream(), latest.routes().stream()).toList())
         : Optional.empty();
   }
 

@@ -89,10 +89,11 @@ public final class MoveCommand extends ClusterSubcommand {
                   planned -> !Collections.disjoint(planned.services(), assignment.get().services()))
               .map(Assignment::address)
               .toList();
-      printLine(MoveForecast.describe(new MoveForecast(speakers).obstacle(together, node)));
+      printLine(
+          MoveForecast.describe(new MoveForecast(speakers).whyConnectionsBreak(together, node)));
     }
     boolean moved =
-        new Mover(client, progress, seconds)
+        new AddressMover(client, progress, seconds)
             .move(assignment.get().services(), List.of(moving), target.get().pod(), keep);
     if (moved) {
       printLine(node + " announces " + moving + ".");

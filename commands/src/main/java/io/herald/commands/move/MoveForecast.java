@@ -1,6 +1,6 @@
 package io.herald.commands.move;
 
-import io.herald.commands.report.SpreadStatus;
+import io.herald.commands.report.SpreadShares;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.plan.Assignment;
@@ -30,10 +30,10 @@ public final class MoveForecast {
 
   /**
    * Returns the sentence that tells the user whether connections survive a move, given the result
-   * of {@link #obstacle}.
+   * of {@link #whyConnectionsBreak}.
    */
-  public static String describe(Optional<String> obstacle) {
-    return obstacle
+  public static String describe(Optional<String> reason) {
+    return reason
         .map(why -> "Moving cuts the open connections: " + why + ".")
         .orElse("Open TCP connections survive the move.");
   }
@@ -42,18 +42,21 @@ public final class MoveForecast {
    * Returns why moving these addresses to the node {@code to} would break their open connections,
    * or empty if the connections survive.
    */
-  public Optional<String> obstacle(List<IpAddress> addresses, String to) {
+  public Optional<String> whyConnectionsBreak(List<IpAddress> addresses, String to) {
     return addresses.stream()
         .flatMap(address -> plan.assignment(address).stream())
         .flatMap(
             planned ->
-                planned.owner().flatMap(owner -> obstacle(planned, owner.node(), to)).stream())
+                planned
+                    .owner()
+                    .flatMap(owner -> whyConnectionsBreak(planned, owner.node(), to))
+                    .stream())
         .findFirst();
   }
 
-  private Optional<String> obstacle(Assignment planned, String from, String to) {
+  private Optional<String> whyConnectionsBreak(Assignment planned, String from, String to) {
     if (from.equals(to)
-        || isPassed(planned, from, to)
+        || canForward(planned, from, to)
         || (isSpread(planned, from) && isSpread(planned, to))) {
       return Optional.empty();
     }
@@ -65,7 +68,7 @@ public final class MoveForecast {
                     .formatted(to, from)));
   }
 
-  private boolean isPassed(Assignment planned, String from, String to) {
+  private boolean canForward(Assignment planned, String from, String to) {
     LinkSelection links = planned.candidate(to).map(Candidate::links).orElse(LinkSelection.ALL);
     IpFamily family = planned.address().family();
     List<RingReport> rings =
@@ -79,7 +82,7 @@ public final class MoveForecast {
 
   private boolean isSpread(Assignment planned, String node) {
     return speakers.on(node).stream()
-        .flatMap(view -> SpreadStatus.shares(view).stream())
+        .flatMap(view -> SpreadShares.shares(view).stream())
         .anyMatch(
             share -> share.percent() > 0 && share.address().equals(planned.address().toString()));
   }

@@ -57,23 +57,23 @@ public final class RebalanceCommand extends ClusterSubcommand {
     List<Move> moves = Rebalancer.moves(speakers.plan(), bestRanked);
     List<Map<String, Object>> rows = new ArrayList<>();
     boolean complete = !dryRun;
-    Mover mover = new Mover(client, progress, seconds);
+    AddressMover mover = new AddressMover(client, progress, seconds);
     MoveForecast forecast = new MoveForecast(speakers);
-    List<String> obstacles = new ArrayList<>();
+    List<String> reasons = new ArrayList<>();
     for (Move move : moves) {
-      Optional<String> obstacle = forecast.obstacle(move.addresses(), move.to());
-      obstacle.ifPresent(obstacles::add);
+      Optional<String> reason = forecast.whyConnectionsBreak(move.addresses(), move.to());
+      reason.ifPresent(reasons::add);
       boolean moved = !dryRun && mover.move(move, speakers);
       complete &= moved;
       String result = dryRun ? "would move" : moved ? "moved" : "did not move in time";
-      rows.add(row(move, result, obstacle.isEmpty()));
+      rows.add(row(move, result, reason.isEmpty()));
     }
     if (moves.isEmpty() && output.isTable()) {
       printLine("Nothing has to move.");
     }
     output.print(out(), "moves", rows);
-    if (!obstacles.isEmpty() && output.isTable()) {
-      printLine(MoveForecast.describe(obstacles.stream().findFirst()));
+    if (!reasons.isEmpty() && output.isTable()) {
+      printLine(MoveForecast.describe(reasons.stream().findFirst()));
     }
     return moves.isEmpty() || complete ? SUCCESS : PROBLEMS;
   }

@@ -188,10 +188,10 @@ public final class Rebalancer {
       Set<String> nodes = new TreeSet<>();
       linked.forEach(
           assignment -> nodes.addAll(bestRanked.getOrDefault(assignment.address(), Set.of())));
-      for (Assignment one : linked) {
-        addresses.add(one.address());
-        owners.add(one.owner().map(Candidate::node).orElse(""));
-        nodes.retainAll(bestRanked.getOrDefault(one.address(), Set.of()));
+      for (Assignment assignment : linked) {
+        addresses.add(assignment.address());
+        owners.add(assignment.owner().map(Candidate::node).orElse(""));
+        nodes.retainAll(bestRanked.getOrDefault(assignment.address(), Set.of()));
       }
       if (owners.size() == 1 && !owners.contains("")) {
         groups.add(new Group(addresses, services, owners.iterator().next(), nodes));

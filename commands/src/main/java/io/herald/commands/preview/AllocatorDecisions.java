@@ -1,10 +1,10 @@
 package io.herald.commands.preview;
 
-import io.herald.allocator.Reasons;
+import io.herald.allocator.UnannouncedReasons;
 import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
-import io.herald.allocator.allocation.Ledger;
+import io.herald.allocator.allocation.AllocationState;
 import io.herald.allocator.allocation.Occupant;
 import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.explain.DecisionPass;
@@ -124,15 +124,16 @@ public final class AllocatorDecisions {
             settings.honourExcludeLabelStrictly(),
             PlacementSettings.DEFAULT_MAX_CANDIDATES,
             NODE);
-    allocation = Allocation.reconcile(facts.snapshot(), Ledger.EMPTY, allocationSettings);
+    allocation = Allocation.reconcile(facts.snapshot(), AllocationState.EMPTY, allocationSettings);
     announced = allocation.announced();
     ClusterSnapshot observed = observed(facts);
     input = new PlacementInput(observed, announced, facts.speakers(), facts.plan(), Set.of());
     placement = Placement.place(input, placementSettings, new PlanVersion(1, 1));
     routing = RoutingDecision.decide(observed, announced, facts.routers(), placementSettings);
     unannounced =
-        Reasons.withErrors(
-            Reasons.ofServices(placement.unannouncedServices(), routing), observed.problems());
+        UnannouncedReasons.withInvalidObject(
+            UnannouncedReasons.ofServices(placement.unannouncedServices(), routing),
+            observed.problems());
     routed = routing.addresses().stream().map(RoutedAddress::address).collect(Collectors.toSet());
     events =
         allocation.events().stream()
@@ -168,7 +169,7 @@ public final class AllocatorDecisions {
   }
 
   /** Returns the addresses that Herald allocates to a Service. */
-  public List<IpAddress> held(ServiceKey service) {
+  public List<IpAddress> allocated(ServiceKey service) {
     return allocation.addressesByService().getOrDefault(service, List.of());
   }
 
@@ -194,7 +195,7 @@ public final class AllocatorDecisions {
                 switch (event.reason()) {
                   case "IPAllocated" -> "";
                   case "ClearAssignment" ->
-                      allocation.remarks().lost().getOrDefault(service, event.message());
+                      allocation.warnings().lossReasons().getOrDefault(service, event.message());
                   case "AllocationFailed" ->
                       unassigned(service).map(Object::toString).orElse(event.message());
                   default -> event.message();
@@ -206,7 +207,7 @@ public final class AllocatorDecisions {
 
   /** Returns a warning for each request of the Service that the allocator can meet only in part. */
   public List<ConfigurationProblem> unmet(ServiceKey service) {
-    return allocation.remarks().unmet().getOrDefault(service, List.of());
+    return allocation.warnings().unmetRequests().getOrDefault(service, List.of());
   }
 
   private Stream<Event> events(ServiceKey service) {

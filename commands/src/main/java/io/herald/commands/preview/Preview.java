@@ -7,8 +7,8 @@ import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
@@ -66,7 +66,7 @@ public final class Preview {
     List<SpeakerReport> speakers =
         snapshot.nodes().keySet().stream()
             .sorted()
-            .map(node -> new SpeakerReport(node, new Lane(node + ":0#0"), links, false))
+            .map(node -> new SpeakerReport(node, new MemberId(node + ":0#0"), links, false))
             .toList();
     return new AllocatorDecisions(
         new AllocatorDecisions.Facts(
@@ -122,10 +122,10 @@ public final class Preview {
    * Returns the Services whose addresses or node would change if the cluster changed from the first
    * snapshot to the second, sorted by name.
    */
-  public List<ServiceChange> changes(ClusterSnapshot snapshot, ClusterSnapshot then) {
+  public List<ServiceChange> changes(ClusterSnapshot snapshot, ClusterSnapshot proposed) {
     AllocatorDecisions present = decisions(snapshot);
-    AllocatorDecisions future = decisions(then);
-    return then.services().values().stream()
+    AllocatorDecisions future = decisions(proposed);
+    return proposed.services().values().stream()
         .filter(future::isOurs)
         .map(service -> change(service, present, future))
         .filter(ServiceChange::isChange)
@@ -137,7 +137,7 @@ public final class Preview {
       Service service, AllocatorDecisions present, AllocatorDecisions future) {
     ServiceKey key = service.key();
     List<IpAddress> before = service.ingress();
-    List<IpAddress> after = future.held(key);
+    List<IpAddress> after = future.allocated(key);
     String nodeBefore = ServiceChange.NO_NODE;
     String nodeAfter = ServiceChange.NO_NODE;
     if (!future.facts().snapshot().nodes().isEmpty()) {

@@ -17,13 +17,17 @@ public final class ProblemOutput {
    * whole sentences would be wider than any terminal.
    */
   public static void print(PrintWriter out, List<Problem> problems) {
-    for (Problem one : problems) {
+    for (Problem problem : problems) {
       out.println(
           Terminal.line(
               "%-8s %s: %s [%s]"
-                  .formatted(one.severity().name(), one.subject(), one.message(), one.code())));
-      if (!one.fix().isEmpty()) {
-        out.println(Terminal.line("         Fix: " + one.fix()));
+                  .formatted(
+                      problem.severity().name(),
+                      problem.subject(),
+                      problem.message(),
+                      problem.code())));
+      if (!problem.fix().isEmpty()) {
+        out.println(Terminal.line("         Fix: " + problem.fix()));
       }
     }
     out.flush();
@@ -34,14 +38,14 @@ public final class ProblemOutput {
    * "degraded" or "warning". The field {@code severity} shows "degraded" as "warning", because
    * existing scripts expect only two values there.
    */
-  public static Map<String, Object> row(Problem one) {
+  public static Map<String, Object> row(Problem problem) {
     return Output.row(
-        "code", one.code(),
-        "severity", one.isError() ? "error" : "warning",
-        "level", one.severity().toString(),
-        "about", one.subject(),
-        "reason", one.message(),
-        "fix", one.fix(),
-        "problem", one.line());
+        "code", problem.code(),
+        "severity", problem.isError() ? "error" : "warning",
+        "level", problem.severity().toString(),
+        "about", problem.subject(),
+        "reason", problem.message(),
+        "fix", problem.fix(),
+        "problem", problem.line());
   }
 }

@@ -7,10 +7,10 @@ import io.herald.commands.cli.Terminal;
 import io.herald.commands.client.ClusterSubcommand;
 import io.herald.commands.client.HeraldClient;
 import io.herald.commands.move.Rebalancer;
-import io.herald.commands.report.NetworkRows;
+import io.herald.commands.report.ApiRecordsOutput;
+import io.herald.commands.report.DynamicPoolRows;
 import io.herald.commands.report.ProblemOutput;
-import io.herald.commands.report.Recorded;
-import io.herald.commands.report.Strictness;
+import io.herald.commands.report.StrictOption;
 import io.herald.model.plan.Plan;
 import io.herald.model.problem.Problem;
 import io.herald.model.state.AllocatorSection;
@@ -49,7 +49,7 @@ import picocli.CommandLine.Mixin;
 public final class StatusCommand extends ClusterSubcommand {
 
   @Mixin private Output output = new Output();
-  @Mixin private Strictness strictness = new Strictness();
+  @Mixin private StrictOption strictOption = new StrictOption();
 
   @Override
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {
@@ -69,10 +69,10 @@ public final class StatusCommand extends ClusterSubcommand {
     List<Map<String, Object>> pools =
         speakers.allocation().pools().stream().map(StatusCommand::pool).toList();
     List<Map<String, Object>> retiring =
-        DepartingNodes.retiring(speakers).stream().map(StatusCommand::retiring).toList();
+        DepartingNodes.draining(speakers).stream().map(StatusCommand::retiring).toList();
     ReportedChecks checks = new ReportedChecks(speakers);
-    NetworkRows network = new NetworkRows(speakers.allocation());
-    Recorded recorded = Recorded.read(client, progress, statuses);
+    DynamicPoolRows network = new DynamicPoolRows(speakers.allocation());
+    ApiRecordsOutput apiRecords = ApiRecordsOutput.read(client, progress, statuses);
     if (output.isTable()) {
       printLine(summary(client.namespace(), speakers, statuses));
       List.of(nodes, pools, network.leases(), network.prefixes(), retiring)
@@ -81,7 +81,7 @@ public final class StatusCommand extends ClusterSubcommand {
         out().println();
         ProblemOutput.print(out(), problems);
       }
-      recorded.print(out());
+      apiRecords.print(out());
       Stream.concat(checks.note().stream(), notes.stream())
           .forEach(note -> out().printf("%n%s%n", Terminal.line(note)));
     } else {
@@ -103,9 +103,9 @@ public final class StatusCommand extends ClusterSubcommand {
       if (statuses.isAllUnknown()) {
         document.remove("addresses");
       }
-      output.print(out(), recorded.addTo(document));
+      output.print(out(), apiRecords.addTo(document));
     }
-    return strictness.exitStatus(problems, Problem.Severity.DEGRADED);
+    return strictOption.exitStatus(problems, Problem.Severity.DEGRADED);
   }
 
   /**
@@ -171,7 +171,7 @@ public final class StatusCommand extends ClusterSubcommand {
         "fix", failed.fix());
   }
 
-  private static Map<String, Object> retiring(DepartingNodes.Retiring draining) {
+  private static Map<String, Object> retiring(DepartingNodes.DrainingNode draining) {
     return Output.row(
         "retiringNode", draining.node(),
         "addresses", draining.addresses(),

@@ -100,7 +100,7 @@ class RedactionTest {
         "version 0.1.0 in 2 s                | version 0.1.0 in 2 s",
       })
   void log_keepsTheAddressesOfNodesAndServicesOnly(String line, String expected) {
-    redaction.learn("ingress: [{ip: 192.168.1.210}, {ip: \"fd01::1\"}]");
+    redaction.allowAddressesIn("ingress: [{ip: 192.168.1.210}, {ip: \"fd01::1\"}]");
     assertThat(redaction.log(line)).isEqualTo(expected);
   }
 

@@ -223,22 +223,22 @@ class PlanCommandTest {
   void emptyFile_isInvalid_butWithPruneTheDeletionIsShown(String text) throws Exception {
     String empty = commands.file("empty.yaml", text);
     String pool = POOL.formatted("a", "192.168.1.0/24");
-    String now = commands.file("now.yaml", CLUSTER, pool, ADVERTISEMENT.formatted("{}"));
+    String current = commands.file("now.yaml", CLUSTER, pool, ADVERTISEMENT.formatted("{}"));
 
-    assertThat(commands.herald("plan", "-f", empty, "--cluster", now)).isEqualTo(2);
+    assertThat(commands.herald("plan", "-f", empty, "--cluster", current)).isEqualTo(2);
     assertThat(commands.err()).contains(empty + ": there are no objects in it");
     assertThat(commands.out()).isEmpty();
 
-    assertThat(commands.herald("plan", "-f", empty, "--cluster", now, "--prune")).isEqualTo(2);
+    assertThat(commands.herald("plan", "-f", empty, "--cluster", current, "--prune")).isEqualTo(2);
     assertThat(commands.out()).contains("192.168.1.210 -> none");
   }
 
   @Test
   void plan_withLongReasonsAndProblems_fitsEightyColumns() throws Exception {
     String pool = POOL.formatted("a", "10.0.0.1/32\n  - 127.0.0.1/32");
-    String now = commands.file("now.yaml", CLUSTER, CONFIG_MAP.formatted("layer2"));
+    String current = commands.file("now.yaml", CLUSTER, CONFIG_MAP.formatted("layer2"));
 
-    assertThat(commands.herald("plan", "-f", commands.file("new.yaml", pool), "--cluster", now))
+    assertThat(commands.herald("plan", "-f", commands.file("new.yaml", pool), "--cluster", current))
         .isEqualTo(1);
     assertThat(commands.out())
         .containsIgnoringWhitespaces("127.0.0.1/32", "no available IPs; add addresses to a pool");

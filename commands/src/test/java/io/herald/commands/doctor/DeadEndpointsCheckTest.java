@@ -23,7 +23,7 @@ class DeadEndpointsCheckTest {
 
   private static Optional<Problem> finding(
       String namespace, boolean policy, String boundTo, String role) {
-    return DeadEndpointsCheck.finding(permissions(namespace, policy, boundTo, role));
+    return DeadEndpointsCheck.findingWhenEnabled(permissions(namespace, policy, boundTo, role));
   }
 
   private static DeadEndpointsCheck.Permissions permissions(
@@ -48,7 +48,7 @@ class DeadEndpointsCheckTest {
   void featureOff_onlyAnUnrestrictedPermissionIsReported(
       boolean policy, String boundTo, boolean reported) {
     var permissions = permissions("herald-system", policy, boundTo, "herald-dead-endpoints");
-    assertThat(DeadEndpointsCheck.leftover(permissions).isPresent()).isEqualTo(reported);
+    assertThat(DeadEndpointsCheck.findingWhenDisabled(permissions).isPresent()).isEqualTo(reported);
   }
 
   @Test
@@ -81,7 +81,7 @@ class DeadEndpointsCheckTest {
   @Test
   void kubernetesWithoutPolicies_reportsWhichVersionHasThem() {
     assertThat(
-            DeadEndpointsCheck.finding(
+            DeadEndpointsCheck.findingWhenEnabled(
                 new DeadEndpointsCheck.Permissions(
                     "herald-system", "speaker", Optional.empty(), List.of(), List.of())))
         .hasValueSatisfying(

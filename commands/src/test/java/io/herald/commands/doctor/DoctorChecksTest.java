@@ -3,7 +3,7 @@ package io.herald.commands.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.commands.Scene;
-import io.herald.commands.client.Metrics;
+import io.herald.commands.client.ScrapedMetrics;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.problem.Problem;
 import io.herald.speaker.status.SpeakerPod;
@@ -28,20 +28,20 @@ public class DoctorChecksTest {
   private static final SpeakerView N1 = Scene.view("n1", ALLOCATES);
   private static final SpeakerView N2 = Scene.view("n2", "\"wire\": []");
 
-  public static DoctorChecks.Evidence evidence(SpeakerView... views) {
-    return new DoctorChecks.Evidence(new Speakers(List.of(views)), Set.of(), Map.of(), List.of());
+  public static DoctorChecks.Input evidence(SpeakerView... views) {
+    return new DoctorChecks.Input(new Speakers(List.of(views)), Set.of(), Map.of(), List.of());
   }
 
-  private static DoctorChecks.Evidence heard(double one, double other) {
+  private static DoctorChecks.Input heard(double one, double other) {
     String text = "herald_link_received_frames_total{interface=\"eth0\"} ";
-    return new DoctorChecks.Evidence(
+    return new DoctorChecks.Input(
         new Speakers(List.of(N1, N2)),
         Set.of("n1", "n2"),
-        Map.of("n1", new Metrics(text + one), "n2", new Metrics(text + other)),
+        Map.of("n1", new ScrapedMetrics(text + one), "n2", new ScrapedMetrics(text + other)),
         List.of());
   }
 
-  private static DoctorChecks.Evidence beside(String image, String rest) {
+  private static DoctorChecks.Input beside(String image, String rest) {
     Tree workload =
         Tree.parse(
             """
@@ -49,7 +49,7 @@ public class DoctorChecksTest {
              "spec": {"template": {"spec": {"containers": [{"image": "%s"%s}]}}}}
             """
                 .formatted(image, rest));
-    return new DoctorChecks.Evidence(
+    return new DoctorChecks.Input(
         new Speakers(List.of(N1, N2)), Set.of(), Map.of(), List.of(workload));
   }
 
@@ -73,12 +73,12 @@ public class DoctorChecksTest {
         Arguments.of(evidence(N1, silent), "502 refused", "TCP 8558"),
         Arguments.of(evidence(N2), "no speaker allocates", "Lease|API server"),
         Arguments.of(
-            new DoctorChecks.Evidence(
+            new DoctorChecks.Input(
                 new Speakers(List.of(N1)), Set.of("n1", "n7"), Map.of(), List.of()),
             "it has no speaker",
             "toleration"),
         Arguments.of(
-            new DoctorChecks.Evidence(
+            new DoctorChecks.Input(
                 new Speakers(List.of(N1)), Set.of("n1", "n7", "n8"), Map.of(), List.of()),
             "^2 nodes have no speaker.*Local",
             "TCP 7946"),
@@ -127,7 +127,7 @@ public class DoctorChecksTest {
   @ParameterizedTest(name = "{1}")
   @MethodSource("findings")
   void finding_describesTheProblemAndItsFix(
-      DoctorChecks.Evidence evidence, String reason, String fix) {
+      DoctorChecks.Input evidence, String reason, String fix) {
     assertThat(DoctorChecks.findings(evidence))
         .singleElement()
         .satisfies(
@@ -150,8 +150,8 @@ public class DoctorChecksTest {
             .limit(speakers)
             .map(name -> Scene.answered(Scene.pod(name, ""), "{}"))
             .toList();
-    DoctorChecks.Evidence evidence =
-        new DoctorChecks.Evidence(new Speakers(views), Set.copyOf(names), Map.of(), List.of());
+    DoctorChecks.Input evidence =
+        new DoctorChecks.Input(new Speakers(views), Set.copyOf(names), Map.of(), List.of());
 
     assertThat(DoctorChecks.findings(evidence))
         .filteredOn(finding -> !finding.isError() && finding.message().contains("Herald supports"))
@@ -171,14 +171,14 @@ public class DoctorChecksTest {
     var lan = Scene.answered(N2.pod(), report.formatted(2, "eth0", "192.168.1.2/24"));
     String frames = "herald_link_received_frames_total{interface=\"%s\"} %d";
     var evidence =
-        new DoctorChecks.Evidence(
+        new DoctorChecks.Input(
             new Speakers(List.of(bridge, lan)),
             Set.of("n1", "n2"),
             Map.of(
                 "n1",
-                new Metrics(frames.formatted("br0", 0)),
+                new ScrapedMetrics(frames.formatted("br0", 0)),
                 "n2",
-                new Metrics(frames.formatted("eth0", 500))),
+                new ScrapedMetrics(frames.formatted("eth0", 500))),
             List.of());
 
     assertThat(DoctorChecks.findings(evidence))
@@ -203,7 +203,7 @@ public class DoctorChecksTest {
 
     assertThat(
             DoctorChecks.findings(
-                new DoctorChecks.Evidence(
+                new DoctorChecks.Input(
                     new Speakers(views), Set.of("n1", "n2", "n3"), Map.of(), List.of())))
         .hasSize(6)
         .allSatisfy(
@@ -244,8 +244,8 @@ public class DoctorChecksTest {
 
     assertThat(
             DoctorChecks.findings(
-                new DoctorChecks.Evidence(
-                    speakers, Set.of(), Map.of("n1", new Metrics(text)), List.of())))
+                new DoctorChecks.Input(
+                    speakers, Set.of(), Map.of("n1", new ScrapedMetrics(text)), List.of())))
         .extracting(Problem::message)
         .isEqualTo(reported ? List.of("n2 answers for 192.168.1.210 as well") : List.of());
   }
@@ -258,9 +258,9 @@ public class DoctorChecksTest {
         herald_address_conflict{ip="192.168.1.210",mac="02:00:00:00:00:77"} 1.0
         herald_address_conflict{ip="192.168.1.211",mac="02:00:00:00:00:78"} 0.0
         """;
-    DoctorChecks.Evidence evidence =
-        new DoctorChecks.Evidence(
-            new Speakers(List.of(N1)), Set.of(), Map.of("n1", new Metrics(text)), List.of());
+    DoctorChecks.Input evidence =
+        new DoctorChecks.Input(
+            new Speakers(List.of(N1)), Set.of(), Map.of("n1", new ScrapedMetrics(text)), List.of());
     assertThat(DoctorChecks.findings(evidence))
         .extracting(Problem::message)
         .containsExactly(

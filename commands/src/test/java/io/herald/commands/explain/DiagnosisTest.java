@@ -133,7 +133,7 @@ class DiagnosisTest {
     Scene scene =
         new Scene()
             .speaker("n1", "\"allocator\": {\"holding\": true}")
-            .outsider("n2")
+            .nonMember("n2")
             .with(POOL, ADVERTISEMENT, local, ENDPOINTS.formatted("n2"));
     AllocatorDecisions cluster = scene.cluster();
     Service web = cluster.facts().snapshot().services().values().iterator().next();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.herald.commands.HeraldCommand;
 import io.herald.commands.cli.DurationConverter;
-import io.herald.commands.report.SpreadStatus;
+import io.herald.commands.report.SpreadShares;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -63,7 +63,7 @@ class DrainCommandTest {
   @CsvSource({"0, 3, false", "0, 0, true", "33, 0, false"})
   void wait_nodeThatAnnouncesNothing_stillWaitsForItsSpreadConnections(
       long percent, long open, boolean over) {
-    var shares = List.of(new SpreadStatus.Share("10.0.0.1", "n1", percent, 0, 0));
+    var shares = List.of(new SpreadShares.Share("10.0.0.1", "n1", percent, 0, 0));
 
     assertThat(new ConnectionDrain().isComplete(OptionalLong.of(open), shares, true))
         .isEqualTo(over);

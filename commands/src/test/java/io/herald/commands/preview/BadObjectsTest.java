@@ -3,9 +3,9 @@ package io.herald.commands.preview;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
-import io.herald.kubernetes.documents.ClusterReading;
 import io.herald.kubernetes.documents.DocumentReader;
 import io.herald.kubernetes.documents.Documents;
+import io.herald.kubernetes.documents.SnapshotReader;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
@@ -150,7 +150,7 @@ class BadObjectsTest {
 
   /** A new Service is created together with the invalid configuration. */
   private static void goesOn(Bad bad, String good, String broken) throws Exception {
-    ClusterReading reading = new ClusterReading(NAMESPACE, "config");
+    SnapshotReader reading = new SnapshotReader(NAMESPACE, "config");
     Documents before = list(SERVICES + good);
     assertThat(reading.read(before).snapshot().problems()).isEmpty();
 
@@ -167,8 +167,8 @@ class BadObjectsTest {
             .decisions(snapshot);
     IpAddress held = IpAddress.parse("10.0.0.5");
     IpAddress given = IpAddress.parse("10.0.0.0");
-    assertThat(decisions.held(new ServiceKey("default", "held"))).containsExactly(held);
-    assertThat(decisions.held(new ServiceKey("default", "newcomer"))).containsExactly(given);
+    assertThat(decisions.allocated(new ServiceKey("default", "held"))).containsExactly(held);
+    assertThat(decisions.allocated(new ServiceKey("default", "newcomer"))).containsExactly(given);
     assertThat(decisions.owner(held)).contains("n1");
     assertThat(decisions.owner(given)).contains("n1");
 

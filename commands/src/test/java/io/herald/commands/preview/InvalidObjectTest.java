@@ -115,12 +115,14 @@ class InvalidObjectTest {
       assertThat(announcements(after)).as("%s", mistake).isEqualTo(announcements(before));
       assertThat(bgp(after).peers()).isEqualTo(bgp(before).peers());
       assertThat(bgp(after).advertisements()).isEqualTo(bgp(before).advertisements());
-      assertThat(after.held(key("new"))).hasSize(1);
+      assertThat(after.allocated(key("new"))).hasSize(1);
     }
 
     AllocatorDecisions cold = decide(allocator(ConfigurationMemory.NONE));
     Map<ServiceKey, String> expected = announcements(before);
-    expected.keySet().forEach(key -> assertThat(cold.held(key)).isEqualTo(before.held(key)));
+    expected
+        .keySet()
+        .forEach(key -> assertThat(cold.allocated(key)).isEqualTo(before.allocated(key)));
     if (mistake.needsMemory() && cold.unannounced(key("g" + group)).isPresent()) {
       expected.remove(key("g" + group));
       assertThat(cold.unannounced(key("g" + group)).orElseThrow().message()).contains("is invalid");
@@ -129,7 +131,7 @@ class InvalidObjectTest {
     assertThat(bgp(before).advertisements())
         .as("no route loses its community")
         .containsAll(bgp(cold).advertisements());
-    assertThat(cold.held(key("new"))).hasSize(1);
+    assertThat(cold.allocated(key("new"))).hasSize(1);
   }
 
   @Test
@@ -173,11 +175,11 @@ class InvalidObjectTest {
     Map.of("auto", "10.0.0.26", "upper", "10.0.0.46", "fixed", "10.0.0.22", "both", "10.0.0.23")
         .forEach(
             (name, address) ->
-                assertThat(cold.held(key(name)))
+                assertThat(cold.allocated(key(name)))
                     .as(name)
                     .containsExactly(IpAddress.parse(address)));
     assertThat(cold.unassigned(key("named")).orElseThrow().toString()).contains("overlaps");
-    assertThat(cold.held(key("forbidden"))).as("one of its pools forbids it").isEmpty();
+    assertThat(cold.allocated(key("forbidden"))).as("one of its pools forbids it").isEmpty();
   }
 
   private void addGroup(int group, boolean routed, Random random) {
@@ -240,13 +242,15 @@ class InvalidObjectTest {
   private static Map<ServiceKey, String> announcements(AllocatorDecisions decisions) {
     Map<ServiceKey, String> all = new TreeMap<>();
     decisions.facts().snapshot().services().keySet().stream()
-        .filter(key -> !decisions.held(key).isEmpty() && decisions.unannounced(key).isEmpty())
+        .filter(key -> !decisions.allocated(key).isEmpty() && decisions.unannounced(key).isEmpty())
         .forEach(
             key ->
                 all.put(
                     key,
-                    decisions.held(key)
-                        + (decisions.isRouted(decisions.held(key).get(0)) ? " over BGP" : "")));
+                    decisions.allocated(key)
+                        + (decisions.isRouted(decisions.allocated(key).get(0))
+                            ? " over BGP"
+                            : "")));
     return all;
   }
 

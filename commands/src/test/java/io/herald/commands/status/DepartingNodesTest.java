@@ -20,9 +20,9 @@ class DepartingNodesTest {
 
   @Test
   void nodeIsDrainedGracefully_isListedWithTheNodesThatGetItsNewClients() {
-    assertThat(DepartingNodes.retiring(new Scene().speaker("n2", PLAN.formatted(true)).asked()))
-        .containsExactly(new DepartingNodes.Retiring("n1", 1, new TreeSet<>(Set.of("n2"))));
-    assertThat(DepartingNodes.retiring(new Scene().speaker("n2", PLAN.formatted(false)).asked()))
+    assertThat(DepartingNodes.draining(new Scene().speaker("n2", PLAN.formatted(true)).asked()))
+        .containsExactly(new DepartingNodes.DrainingNode("n1", 1, new TreeSet<>(Set.of("n2"))));
+    assertThat(DepartingNodes.draining(new Scene().speaker("n2", PLAN.formatted(false)).asked()))
         .isEmpty();
   }
 

@@ -14,8 +14,8 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.noderules.GatewayStatus;
-import io.herald.model.noderules.MacWire;
-import io.herald.model.noderules.ServedAddress;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.VirtualMacIo;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.report.CheckReport.KubeProxy;
@@ -50,8 +50,8 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>All four are computed from the allocator's table of announced addresses, in which each address
- * is a {@link ServedAddress}. They have their own thread, so that a failover never waits while the
- * rules of many spread addresses are being loaded. Thread-safe.
+ * is a {@link NodeRulesAddress}. They have their own thread, so that a failover never waits while
+ * the rules of many spread addresses are being loaded. Thread-safe.
  */
 public final class AddressRules implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AddressRules.class);
@@ -80,13 +80,13 @@ public final class AddressRules implements AutoCloseable {
    *
    * @param skippedPods for each Service address, the IP addresses of the dead pods that get no new
    *     connections
-   * @param pinged the number of addresses that answer ping
+   * @param pingableAddresses the number of addresses that answer ping
    * @param problems the error message of each feature that does not work, keyed by a phrase such as
    *     "answer ping"
    */
   public record Status(
       Map<IpAddress, Set<IpAddress>> skippedPods,
-      long pinged,
+      long pingableAddresses,
       VirtualMacStatus virtualMacs,
       List<GatewayStatus> gateways,
       Map<String, String> problems) {}
@@ -95,7 +95,7 @@ public final class AddressRules implements AutoCloseable {
    * The cached nftables script for ping, with the inputs from which it was generated. It is cached
    * because generating it takes time in proportion to the number of addresses.
    */
-  private record PingScript(List<ServedAddress> table, List<Link> links, String text) {}
+  private record PingScript(List<NodeRulesAddress> table, List<Link> links, String text) {}
 
   private interface Step {
     void run() throws IOException, InterruptedException;
@@ -105,8 +105,8 @@ public final class AddressRules implements AutoCloseable {
   private final Options options;
   private final Loop loop = new Loop("herald-served", this::round);
   private final AtomicBoolean changed = new AtomicBoolean();
-  private final AtomicBoolean contested = new AtomicBoolean();
-  private volatile Optional<List<ServedAddress>> table = Optional.empty();
+  private final AtomicBoolean beaconsRequested = new AtomicBoolean();
+  private volatile Optional<List<NodeRulesAddress>> table = Optional.empty();
   private volatile Map<String, SpeakerReport> reports = Map.of();
   private volatile NodeView nodes = NodeView.EMPTY;
   private final AtomicReference<Map<String, Long>> deadSince = new AtomicReference<>(Map.of());
@@ -126,7 +126,7 @@ public final class AddressRules implements AutoCloseable {
   private HostState host = HostState.PLAIN;
 
   private AddressRules(
-      String node, Options options, Nft nft, MacWire wire, Gateways.Network gateways) {
+      String node, Options options, Nft nft, VirtualMacIo wire, Gateways.Network gateways) {
     this.node = node;
     this.options = options;
     resets = new DeadPodResets(options.silentNodeTimeout());
@@ -141,13 +141,13 @@ public final class AddressRules implements AutoCloseable {
    * unchanged until {@link #updateTable} supplies the announced addresses.
    */
   public static AddressRules start(
-      String node, Options options, Nft nft, MacWire wire, Gateways.Network gateways) {
+      String node, Options options, Nft nft, VirtualMacIo wire, Gateways.Network gateways) {
     AddressRules rules = new AddressRules(node, options, nft, wire, gateways);
     rules.loop.start();
     return rules;
   }
 
-  public void updateTable(List<ServedAddress> next) {
+  public void updateTable(List<NodeRulesAddress> next) {
     table = Optional.of(next);
     wake();
   }
@@ -178,8 +178,8 @@ public final class AddressRules implements AutoCloseable {
    * Sends a broadcast frame from each of this node's virtual MAC addresses as soon as possible, so
    * that switches deliver the traffic for those addresses to this node again.
    */
-  public void reclaim() {
-    contested.set(true);
+  public void reclaimVirtualMacs() {
+    beaconsRequested.set(true);
     wake();
   }
 
@@ -206,7 +206,7 @@ public final class AddressRules implements AutoCloseable {
     long pause = INTERVAL.toNanos();
     if (table.isPresent() && own != null) {
       boolean replaced = KubeProxy.isReplaced(node, reports);
-      List<ServedAddress> current = isTableMaintained() && !replaced ? table.get() : List.of();
+      List<NodeRulesAddress> current = isTableMaintained() && !replaced ? table.get() : List.of();
       VirtualMacStatus before = status.virtualMacs();
       VirtualMacStatus virtual = syncMacs(current, own);
       Status next =
@@ -272,21 +272,21 @@ public final class AddressRules implements AutoCloseable {
     return reports.values().stream()
         .allMatch(
             report ->
-                report.followsServedAddresses()
+                report.readsNodeRulesAddresses()
                     || nodes.status(report.node()) == NodeStatus.NODE_DOWN);
   }
 
-  private VirtualMacStatus syncMacs(List<ServedAddress> current, SpeakerReport own)
+  private VirtualMacStatus syncMacs(List<NodeRulesAddress> current, SpeakerReport own)
       throws InterruptedException {
     if (!options.virtualMacs()) {
       return new VirtualMacStatus("herald.spread.virtual-macs is off", Map.of(), Map.of());
     }
     Set<IpAddress> wanted =
         current.stream()
-            .filter(ServedAddress::virtualMac)
-            .map(ServedAddress::address)
+            .filter(NodeRulesAddress::virtualMac)
+            .map(NodeRulesAddress::address)
             .collect(Collectors.toSet());
-    if (contested.getAndSet(false)) {
+    if (beaconsRequested.getAndSet(false)) {
       macs.repeatBeacons();
     }
     String purpose = "use virtual MAC addresses";
@@ -302,7 +302,7 @@ public final class AddressRules implements AutoCloseable {
       return next;
     } catch (IOException e) {
       macs.suspend();
-      report(purpose, e);
+      reportFailure(purpose, e);
       return new VirtualMacStatus(String.valueOf(e.getMessage()), Map.of(), Map.of());
     }
   }
@@ -318,17 +318,17 @@ public final class AddressRules implements AutoCloseable {
 
   private Map<IpAddress, Set<MacAddress>> holders() {
     return reports.values().stream()
-        .flatMap(report -> report.dataPath().stream())
+        .flatMap(report -> report.nodeRules().stream())
         .flatMap(path -> path.virtualMacs().inUse().entrySet().stream())
         .collect(
             Collectors.groupingBy(
                 Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toSet())));
   }
 
-  private Map<IpAddress, Set<IpAddress>> syncDetours(List<ServedAddress> current)
+  private Map<IpAddress, Set<IpAddress>> syncDetours(List<NodeRulesAddress> current)
       throws InterruptedException {
-    Map<String, Long> verdicts = options.skipDeadPods() ? deadSince.get() : Map.of();
-    Set<String> dead = verdicts.keySet();
+    Map<String, Long> declaredDeadAt = options.skipDeadPods() ? deadSince.get() : Map.of();
+    Set<String> dead = declaredDeadAt.keySet();
     long now = System.nanoTime();
     List<Detour> needed = detours.update(dead.isEmpty() ? List.of() : current, dead, now);
     Map<IpAddress, Set<IpAddress>> skipped = new HashMap<>();
@@ -347,7 +347,7 @@ public final class AddressRules implements AutoCloseable {
                     .log("skipping the pods of dead nodes");
                 redirectFlows(skipped);
               }
-              resetConnections(resets.due(current, verdicts, nodes, now));
+              resetConnections(resets.due(current, declaredDeadAt, nodes, now));
             });
     return loaded ? skipped : Map.of();
   }
@@ -384,9 +384,9 @@ public final class AddressRules implements AutoCloseable {
     }
   }
 
-  private long syncPing(List<ServedAddress> current, SpeakerReport own)
+  private long syncPing(List<NodeRulesAddress> current, SpeakerReport own)
       throws InterruptedException {
-    List<ServedAddress> pinged = options.answerPing() ? current : List.of();
+    List<NodeRulesAddress> pinged = options.answerPing() ? current : List.of();
     if (!ping.table().equals(pinged) || !ping.links().equals(own.links())) {
       ping =
           new PingScript(
@@ -403,12 +403,12 @@ public final class AddressRules implements AutoCloseable {
       problems.remove(purpose);
       return true;
     } catch (IOException e) {
-      report(purpose, e);
+      reportFailure(purpose, e);
       return false;
     }
   }
 
-  private void report(String purpose, IOException failure) {
+  private void reportFailure(String purpose, IOException failure) {
     if (problems.put(purpose, String.valueOf(failure.getMessage())) == null) {
       log.atWarn().addKeyValue("reason", failure.getMessage()).log("this node cannot " + purpose);
     }
@@ -418,7 +418,7 @@ public final class AddressRules implements AutoCloseable {
    * Stops the thread and deletes the nftables rules, and blocks until that is done. Call this
    * method only if no replacement speaker will maintain the rules on this node.
    */
-  public void leave() {
+  public void stopAndDelete() {
     close();
     try {
       if (loop.join(INTERVAL)) {

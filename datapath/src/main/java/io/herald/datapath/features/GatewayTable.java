@@ -3,13 +3,13 @@ package io.herald.datapath.features;
 import io.herald.datapath.Kernel;
 import io.herald.datapath.Nft;
 import io.herald.datapath.rules.GatewayRules;
-import io.herald.datapath.rules.GatewayRules.Port;
+import io.herald.datapath.rules.GatewayRules.EgressDevice;
 import io.herald.datapath.rules.HostState;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.noderules.GatewayStatus;
-import io.herald.model.noderules.MacWire;
-import io.herald.model.noderules.ServedAddress;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.VirtualMacIo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -38,11 +38,11 @@ final class GatewayTable {
 
   private final LeasedTable table;
   private final Gateways gateways;
-  private final MacWire wire;
+  private final VirtualMacIo wire;
   private boolean written;
   private List<GatewayStatus> statuses = List.of();
 
-  GatewayTable(Nft nft, MacWire wire, Gateways gateways) {
+  GatewayTable(Nft nft, VirtualMacIo wire, Gateways gateways) {
     this.gateways = gateways;
     this.wire = wire;
     table = new LeasedTable(nft, GatewayRules.TABLE, LEASE);
@@ -53,11 +53,11 @@ final class GatewayTable {
    * the status of each gateway.
    */
   List<GatewayStatus> sync(
-      List<ServedAddress> all, List<Link> links, Supplier<HostState> host, long now)
+      List<NodeRulesAddress> all, List<Link> links, Supplier<HostState> host, long now)
       throws InterruptedException {
-    List<ServedAddress> entries =
+    List<NodeRulesAddress> entries =
         all.stream().filter(entry -> entry.gateway().isPresent()).toList();
-    Map<String, Port> ports = new TreeMap<>();
+    Map<String, EgressDevice> ports = new TreeMap<>();
     if (!entries.isEmpty()) {
       host.get()
           .devices(links)
@@ -65,10 +65,12 @@ final class GatewayTable {
               (name, device) ->
                   Kernel.mtu(name)
                       .ifPresent(
-                          mtu -> ports.put(name, new Port(device, mtu, Kernel.isTunnel(name)))));
+                          mtu ->
+                              ports.put(
+                                  name, new EgressDevice(device, mtu, Kernel.isTunnel(name)))));
     }
     Set<IpAddress> announced =
-        wire.announcing(entries.stream().map(ServedAddress::address).collect(Collectors.toSet()))
+        wire.announcing(entries.stream().map(NodeRulesAddress::address).collect(Collectors.toSet()))
             .keySet();
     Gateways.Outcome outcome = gateways.update(entries, links, ports, announced, now);
     List<GatewayStatus> before = statuses;

@@ -1,13 +1,13 @@
 package io.herald.datapath.features;
 
 import io.herald.datapath.rules.GatewayRules;
-import io.herald.datapath.rules.GatewayRules.Port;
-import io.herald.datapath.rules.GatewayRules.Way;
+import io.herald.datapath.rules.GatewayRules.EgressDevice;
+import io.herald.datapath.rules.GatewayRules.Redirection;
 import io.herald.model.config.AddressPool;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.noderules.GatewayStatus;
-import io.herald.model.noderules.ServedAddress;
+import io.herald.model.noderules.NodeRulesAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,7 +65,7 @@ public final class Gateways {
    */
   private record Key(IpAddress gateway, String link) {}
 
-  private static final class Contact {
+  private static final class ProbeState {
     CompletableFuture<Boolean> probe = CompletableFuture.completedFuture(false);
     int attempts;
     long sentAt;
@@ -82,7 +82,7 @@ public final class Gateways {
   private final Network network;
   private final DefaultRouters defaultRouters;
   private final Runnable onAnswer;
-  private final Map<Key, Contact> contacts = new HashMap<>();
+  private final Map<Key, ProbeState> contacts = new HashMap<>();
 
   /**
    * Creates an instance that calls {@code onAnswer}, on any thread, when a gateway has answered an
@@ -104,14 +104,14 @@ public final class Gateways {
    * @param announced the addresses that this node announces
    */
   Outcome update(
-      List<ServedAddress> table,
+      List<NodeRulesAddress> table,
       List<Link> links,
-      Map<String, Port> ports,
+      Map<String, EgressDevice> ports,
       Set<IpAddress> announced,
       long now) {
     List<Link> usable = links.stream().filter(link -> ports.containsKey(link.name())).toList();
     Map<Key, List<IpAddress>> groups = new LinkedHashMap<>();
-    for (ServedAddress entry : table) {
+    for (NodeRulesAddress entry : table) {
       IpAddress address = entry.address();
       IpAddress gateway = entry.gateway().orElseThrow();
       List<Link> near = usable.stream().filter(link -> link.isOnLink(address)).toList();
@@ -120,7 +120,7 @@ public final class Gateways {
       if (!near.isEmpty() || announced.contains(address)) {
         String link =
             near.stream()
-                .filter(one -> one.isOnLink(gateway))
+                .filter(candidate -> candidate.isOnLink(gateway))
                 .map(Link::name)
                 .findFirst()
                 .orElse("");
@@ -128,13 +128,13 @@ public final class Gateways {
       }
     }
     contacts.keySet().retainAll(groups.keySet());
-    List<Port> exits = groups.isEmpty() ? List.of() : exits(ports);
-    List<Way> ways = new ArrayList<>();
+    List<EgressDevice> exits = groups.isEmpty() ? List.of() : exits(ports);
+    List<Redirection> redirections = new ArrayList<>();
     List<GatewayStatus> statuses = new ArrayList<>();
     groups.forEach(
         (key, addresses) -> {
           Optional<Link> link =
-              usable.stream().filter(one -> one.name().equals(key.link())).findFirst();
+              usable.stream().filter(candidate -> candidate.name().equals(key.link())).findFirst();
           if (link.isEmpty()) {
             statuses.add(
                 status(
@@ -145,7 +145,7 @@ public final class Gateways {
                         + AddressPool.GATEWAY
                         + ", or give the node an address on the pool's network"));
           } else if (contact(key, link.get(), now).hasAnswered()) {
-            ways.add(new Way(key.gateway(), ports.get(key.link()), addresses));
+            redirections.add(new Redirection(key.gateway(), ports.get(key.link()), addresses));
             statuses.add(
                 defaultRouters
                     .problem(key.gateway(), key.link(), usable, now)
@@ -157,7 +157,7 @@ public final class Gateways {
     boolean pending =
         contacts.values().stream()
             .anyMatch(contact -> !contact.hasAnswered() && !contact.isSilent());
-    return new Outcome(GatewayRules.script(ways, exits), statuses, pending);
+    return new Outcome(GatewayRules.script(redirections, exits), statuses, pending);
   }
 
   /**
@@ -165,8 +165,8 @@ public final class Gateways {
    * gateway that has answered once is not probed again, because the kernel keeps track of its MAC
    * address.
    */
-  private Contact contact(Key key, Link link, long now) {
-    Contact contact = contacts.computeIfAbsent(key, unused -> new Contact());
+  private ProbeState contact(Key key, Link link, long now) {
+    ProbeState contact = contacts.computeIfAbsent(key, unused -> new ProbeState());
     boolean due = contact.attempts < ATTEMPTS || now - contact.sentAt >= RETRY_INTERVAL.toNanos();
     if (contact.probe.isDone() && !contact.hasAnswered() && due) {
       contact.attempts++;
@@ -200,7 +200,7 @@ public final class Gateways {
    * are left out unless they have a default route, so that local containers and VPN clients still
    * get their replies.
    */
-  private List<Port> exits(Map<String, Port> ports) {
+  private List<EgressDevice> exits(Map<String, EgressDevice> ports) {
     Set<String> defaults = network.defaultLinks();
     return ports.values().stream()
         .filter(
@@ -210,7 +210,7 @@ public final class Gateways {
         .toList();
   }
 
-  private static GatewayStatus active(Key key, Port port, List<Port> exits) {
+  private static GatewayStatus active(Key key, EgressDevice port, List<EgressDevice> exits) {
     int mtu = port.mtu();
     return exits.stream()
         .filter(other -> other.mtu() > mtu)

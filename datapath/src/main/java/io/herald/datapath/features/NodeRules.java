@@ -2,7 +2,7 @@ package io.herald.datapath.features;
 
 import io.herald.datapath.ConnectionRules;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import java.util.Map;
 
@@ -30,22 +30,22 @@ import java.util.Map;
  * <p>The rules outlive the process, so a restart of the speaker disturbs no connection. They stop
  * working within ten minutes if no speaker renews them. Thread-safe.
  */
-public record NodeRules(ConnectionRules spreading, AddressRules served) {
+public record NodeRules(ConnectionRules connectionRules, AddressRules addressRules) {
   /** Replaces the status reports of all speakers, which are keyed by node name. */
   public void updateReports(Map<String, SpeakerReport> reports) {
-    spreading.reports(reports);
-    served.updateReports(reports);
+    connectionRules.updateReports(reports);
+    addressRules.updateReports(reports);
   }
 
   /** Replaces this speaker's view of which other nodes are up, down or failing a health check. */
   public void updateNodes(NodeView nodes) {
-    spreading.nodes(nodes);
-    served.updateNodes(nodes);
+    connectionRules.updateNodes(nodes);
+    addressRules.updateNodes(nodes);
   }
 
   /** Returns the status of the node rules, which this speaker publishes to the other speakers. */
-  public DataPathStatus status() {
-    return spreading.status().with(served.status().virtualMacs());
+  public NodeRulesStatus status() {
+    return connectionRules.status().with(addressRules.status().virtualMacs());
   }
 
   /**
@@ -53,16 +53,16 @@ public record NodeRules(ConnectionRules spreading, AddressRules served) {
    * not block.
    */
   public void listen(Runnable listener) {
-    spreading.listen(listener);
-    served.listen(listener);
+    connectionRules.listen(listener);
+    addressRules.listen(listener);
   }
 
   /**
    * Stops maintaining the node rules and deletes them, and blocks until that is done. Call this
    * method only if no replacement speaker will maintain the rules on this node.
    */
-  public void leave() {
-    spreading.leave();
-    served.leave();
+  public void stopAndDelete() {
+    connectionRules.stopAndDelete();
+    addressRules.stopAndDelete();
   }
 }

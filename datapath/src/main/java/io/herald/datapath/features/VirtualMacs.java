@@ -9,7 +9,7 @@ import io.herald.datapath.rules.Ruleset;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.noderules.MacWire;
+import io.herald.model.noderules.VirtualMacIo;
 import io.herald.model.noderules.VirtualMacUse;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.report.VirtualMacStatus;
@@ -49,9 +49,9 @@ final class VirtualMacs {
   private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
   private final Nft nft;
-  private final MacWire wire;
+  private final VirtualMacIo wire;
   private final Map<UnicastFilter, Long> filters = new HashMap<>();
-  private MacVerifier proof = new MacVerifier();
+  private MacVerifier verifier = new MacVerifier();
   private Map<Device, List<MacAddress>> beacons = Map.of();
   private Map<Device, List<MacAddress>> accepted = Map.of();
   private long pause = MIN_PAUSE.toNanos();
@@ -65,7 +65,7 @@ final class VirtualMacs {
    */
   private OptionalLong neededAt;
 
-  VirtualMacs(Nft nft, MacWire wire, long now) {
+  VirtualMacs(Nft nft, VirtualMacIo wire, long now) {
     this.nft = nft;
     this.wire = wire;
     neededAt = OptionalLong.of(now);
@@ -113,10 +113,10 @@ final class VirtualMacs {
     }
     neededAt = OptionalLong.of(now);
     boolean due = nextBeaconsIn(now) <= 0;
-    if (due && pause > 0 && (proof.results().isEmpty() || now - readAt >= MAX_PAUSE.toNanos())) {
+    if (due && pause > 0 && (verifier.results().isEmpty() || now - readAt >= MAX_PAUSE.toNanos())) {
       readEchoes(now);
     }
-    VirtualMacUse use = new VirtualMacUse(wanted, proof.results(), holders, interfaces);
+    VirtualMacUse use = new VirtualMacUse(wanted, verifier.results(), holders, interfaces);
     Map<Device, List<MacAddress>> owned = new HashMap<>();
     devices
         .values()
@@ -134,10 +134,12 @@ final class VirtualMacs {
                 // the test never finishes while no other node is running.
                 LinkSelection primary = links.primary(interfaces, address);
                 devices.values().stream()
-                    .filter(each -> primary.includes(each.name()))
+                    .filter(candidate -> primary.includes(candidate.name()))
                     .forEach(
-                        each ->
-                            unverified.computeIfAbsent(each, unused -> new ArrayList<>()).add(mac));
+                        candidate ->
+                            unverified
+                                .computeIfAbsent(candidate, unused -> new ArrayList<>())
+                                .add(mac));
               } else {
                 owned.get(device).add(mac);
                 if (use.isUsed(address, device.name(), links)) {
@@ -160,7 +162,7 @@ final class VirtualMacs {
   private void readEchoes(long now) throws InterruptedException {
     readAt = now;
     try {
-      proof.evaluate(beacons, MacRules.parseEchoes(nft.list(MacRules.NAME, "echoes")));
+      verifier.evaluate(beacons, MacRules.parseEchoes(nft.list(MacRules.NAME, "echoes")));
     } catch (IOException e) {
       log.debug("the rules for virtual MAC addresses are gone, and are loaded again", e);
     }
@@ -235,7 +237,7 @@ final class VirtualMacs {
     wire.use(VirtualMacUse.NONE);
     beacons = Map.of();
     accepted = Map.of();
-    proof = new MacVerifier();
+    verifier = new MacVerifier();
   }
 
   void remove() throws IOException, InterruptedException {

@@ -109,7 +109,7 @@ record BucketRoute(
     return new BucketRoute(
         entry.address().family(),
         entry.active(),
-        self.proof() == Backend.Proof.FAILED,
+        self.verification() == Backend.Verification.FAILED,
         self.link(),
         listed.get(true),
         listed.get(false).stream().limit(MAX_RING).toList());
@@ -122,7 +122,8 @@ record BucketRoute(
     List<Backend> succession = Stream.concat(owners.stream(), otherBackends.stream()).toList();
     // Forward new connections and UDP flows only if probes have verified that this node can pass
     // packets. Otherwise it passes on only unknown TCP packets, which would be reset anyway.
-    boolean verified = !failed && view.verifiedPaths().contains(new LocalView.Path(link, family));
+    boolean verified =
+        !failed && view.verifiedPaths().contains(new LocalView.LinkFamily(link, family));
     List<Backend> all = succession.stream().filter(reachable).toList();
     Optional<Backend> owner = all.stream().filter(Backend::isActive).findFirst();
     boolean balancing = active && view.balancing();
@@ -133,7 +134,7 @@ record BucketRoute(
     Stream<Backend> udp =
         owners.stream()
             .filter(reachable)
-            .filter(backend -> backend.proof() != Backend.Proof.ONE_WAY);
+            .filter(backend -> backend.verification() != Backend.Verification.ONE_WAY);
     boolean incomplete =
         view.balancing()
             && (active || failed)

@@ -1,7 +1,7 @@
 package io.herald.datapath.rules;
 
 import io.herald.model.net.IpAddress;
-import io.herald.model.noderules.ServedAddress;
+import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.spread.Ports;
 import java.time.Duration;
@@ -45,7 +45,7 @@ public final class DeadPodResets {
   private record Removed(String node, long at) {}
 
   private final Duration wait;
-  private Map<IpAddress, ServedAddress> listed = Map.of();
+  private Map<IpAddress, NodeRulesAddress> listed = Map.of();
 
   /**
    * The pods that have recently left their Service, each with its node and the time. The pods of a
@@ -71,20 +71,20 @@ public final class DeadPodResets {
    * until they are passed to {@link #confirm}.
    *
    * @param table the announced addresses with their ready pods
-   * @param verdicts for each dead node, the time since which it has been declared dead without
-   *     interruption
+   * @param declaredDeadAt for each dead node, the time since which it has been declared dead
+   *     without interruption
    */
   public Set<Destination> due(
-      List<ServedAddress> table, Map<String, Long> verdicts, NodeView nodes, long now) {
-    deadSince = verdicts;
-    follow(table, now);
+      List<NodeRulesAddress> table, Map<String, Long> declaredDeadAt, NodeView nodes, long now) {
+    deadSince = declaredDeadAt;
+    trackRemovedPods(table, now);
     // Restart the waiting time while this node may itself be cut off from the network, because it
     // would then not notice that a dead node has returned.
-    if (!Collections.disjoint(nodes.awaited(), verdicts.keySet())
+    if (!Collections.disjoint(nodes.awaited(), declaredDeadAt.keySet())
         || nodes.isolatedSince().isPresent()) {
       cutOffAt = OptionalLong.of(now);
     }
-    Set<Destination> due = verdicts.isEmpty() ? new HashSet<>() : overdue(now);
+    Set<Destination> due = declaredDeadAt.isEmpty() ? new HashSet<>() : overdue(now);
     done.retainAll(due);
     due.removeAll(done);
     return due;
@@ -119,11 +119,11 @@ public final class DeadPodResets {
    * the record when another pod of the Service gets its IP address, or after ten minutes unless its
    * node is dead.
    */
-  private void follow(List<ServedAddress> table, long now) {
-    Map<IpAddress, ServedAddress> next = new HashMap<>();
-    for (ServedAddress entry : table) {
+  private void trackRemovedPods(List<NodeRulesAddress> table, long now) {
+    Map<IpAddress, NodeRulesAddress> next = new HashMap<>();
+    for (NodeRulesAddress entry : table) {
       next.put(entry.address(), entry);
-      ServedAddress before = listed.get(entry.address());
+      NodeRulesAddress before = listed.get(entry.address());
       if (before != null && !before.equals(entry)) {
         nodesOfPods(before).forEach((pod, node) -> removed.put(pod, new Removed(node, now)));
         nodesOfPods(entry).keySet().forEach(removed::remove);
@@ -146,7 +146,7 @@ public final class DeadPodResets {
     Map<Destination, String> candidates = new HashMap<>();
     removed.forEach((destination, pod) -> candidates.put(destination, pod.node()));
     Map<IpAddress, Set<Integer>> servedPorts = new HashMap<>();
-    for (ServedAddress entry : listed.values()) {
+    for (NodeRulesAddress entry : listed.values()) {
       nodesOfPods(entry)
           .forEach(
               (destination, node) -> {
@@ -171,11 +171,11 @@ public final class DeadPodResets {
    * Returns the node of each pod behind the TCP ports of an address. If two pods have the same IP
    * address, the one on a live node is chosen, because it has inherited the address from the other.
    */
-  private Map<Destination, String> nodesOfPods(ServedAddress entry) {
+  private Map<Destination, String> nodesOfPods(NodeRulesAddress entry) {
     Map<Destination, String> nodes = new HashMap<>();
-    for (ServedAddress.Port port : entry.ports()) {
+    for (NodeRulesAddress.Port port : entry.ports()) {
       if (port.port().protocol().equals(Ports.TCP)) {
-        for (ServedAddress.Pod pod : port.pods()) {
+        for (NodeRulesAddress.Pod pod : port.pods()) {
           nodes.merge(
               new Destination(entry.address(), port.port().port(), pod.address()),
               pod.node(),

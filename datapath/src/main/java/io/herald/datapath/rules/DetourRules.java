@@ -5,7 +5,7 @@ import static io.herald.datapath.rules.Template.elements;
 import static io.herald.datapath.rules.Template.key;
 
 import io.herald.datapath.rules.Detours.Detour;
-import io.herald.model.noderules.ServedAddress;
+import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.spread.Ports;
 import java.util.List;
 import java.util.Map;
@@ -94,9 +94,10 @@ public final class DetourRules {
             Collectors.groupingBy(
                 detour -> detour.address().family(), TreeMap::new, Collectors.toList()))
         .forEach(
-            (family, those) ->
+            (family, ofFamily) ->
                 script.append(
-                    Template.of(TABLE, family).expand(SETS + chains(those) + contents(those))));
+                    Template.of(TABLE, family)
+                        .expand(SETS + chains(ofFamily) + contents(ofFamily))));
     return script.toString();
   }
 
@@ -150,7 +151,7 @@ public final class DetourRules {
   }
 
   private static Stream<String> livePods(Detour detour) {
-    List<ServedAddress.Pod> pods = detour.live();
+    List<NodeRulesAddress.Pod> pods = detour.live();
     return IntStream.range(0, pods.size())
         .mapToObj(
             i ->

@@ -1,8 +1,8 @@
 package io.herald.datapath.rules;
 
 import io.herald.model.net.IpAddress;
-import io.herald.model.noderules.ServedAddress;
-import io.herald.model.noderules.ServedAddress.Pod;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.NodeRulesAddress.Pod;
 import io.herald.model.snapshot.ServicePort;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,11 +49,11 @@ public final class Detours {
    * Returns the Service ports whose dead pods must be skipped now. A port without any live pod is
    * left out, because its connections have nowhere else to go.
    */
-  public List<Detour> update(List<ServedAddress> table, Set<String> deadNodes, long now) {
+  public List<Detour> update(List<NodeRulesAddress> table, Set<String> deadNodes, long now) {
     List<Detour> detours = new ArrayList<>();
     Map<Key, Map<Pod, Long>> next = new HashMap<>();
-    for (ServedAddress entry : table) {
-      for (ServedAddress.Port port : entry.ports()) {
+    for (NodeRulesAddress entry : table) {
+      for (NodeRulesAddress.Port port : entry.ports()) {
         Key key = new Key(entry.address(), port.port());
         Map<Pod, Long> listed = new LinkedHashMap<>(lastListed.getOrDefault(key, Map.of()));
         port.pods().forEach(pod -> listed.put(pod, now));

@@ -29,7 +29,7 @@ final class Elements {
    * Records that an element must be added to a set or deleted from it. Nothing is recorded if
    * {@code before} and {@code after}, which tell whether the element is present, are equal.
    */
-  void member(String family, String set, Object key, boolean before, boolean after) {
+  void changeMember(String family, String set, Object key, boolean before, boolean after) {
     if (before != after) {
       list(after ? added : deleted, family, set).add(key.toString());
     }
@@ -39,17 +39,18 @@ final class Elements {
    * Records the deletion of the set elements that are only in {@code before}, and the addition of
    * those that are only in {@code after}.
    */
-  void members(Set<Member> before, Set<Member> after) {
-    before.forEach(old -> member(old.family(), old.set(), old.key(), true, after.contains(old)));
+  void changeMembers(Set<Member> before, Set<Member> after) {
+    before.forEach(
+        old -> changeMember(old.family(), old.set(), old.key(), true, after.contains(old)));
     after.forEach(
-        next -> member(next.family(), next.set(), next.key(), before.contains(next), true));
+        next -> changeMember(next.family(), next.set(), next.key(), before.contains(next), true));
   }
 
   /**
    * Records that the value of a key in an nftables map must change, unless both values are equal.
    * An empty value means that the key is absent.
    */
-  void entry(String family, String map, String key, Optional<?> before, Optional<?> after) {
+  void changeEntry(String family, String map, String key, Optional<?> before, Optional<?> after) {
     if (!before.equals(after)) {
       before.ifPresent(value -> list(deleted, family, map).add(key));
       after.ifPresent(value -> list(added, family, map).add(key + " : " + value));

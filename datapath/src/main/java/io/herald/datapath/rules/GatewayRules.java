@@ -26,13 +26,13 @@ public final class GatewayRules {
   /**
    * A network interface through which replies can leave, with its MTU and whether it is a tunnel.
    */
-  public record Port(Device device, int mtu, boolean tunnel) {}
+  public record EgressDevice(Device device, int mtu, boolean tunnel) {}
 
   /**
    * A gateway, the interface through which it is reached, and the Service addresses whose replies
    * are sent to it.
    */
-  public record Way(IpAddress gateway, Port port, List<IpAddress> addresses) {}
+  public record Redirection(IpAddress gateway, EgressDevice egress, List<IpAddress> addresses) {}
 
   /**
    * The egress rule that forwards a reply from a Service address to the gateway. It also matches
@@ -70,38 +70,38 @@ public final class GatewayRules {
    *
    * @param ports the interfaces whose outgoing replies are redirected
    */
-  public static String script(List<Way> ways, Collection<Port> ports) {
+  public static String script(List<Redirection> redirections, Collection<EgressDevice> ports) {
     StringBuilder sets = new StringBuilder();
-    Map<Port, String> egress = new LinkedHashMap<>();
+    Map<EgressDevice, String> egress = new LinkedHashMap<>();
     Map<Device, String> ingress = new LinkedHashMap<>();
-    for (int i = 0; i < ways.size(); i++) {
-      Way way = ways.get(i);
-      Device device = way.port().device();
-      boolean ipv4 = way.gateway().isIpv4();
-      Template template = Template.of(TABLE, way.gateway().family()).on(device);
+    for (int i = 0; i < redirections.size(); i++) {
+      Redirection redirection = redirections.get(i);
+      Device device = redirection.egress().device();
+      boolean ipv4 = redirection.gateway().isIpv4();
+      Template template = Template.of(TABLE, redirection.gateway().family()).withDevice(device);
       // Put the interface index into the set's name, so that the script changes and is loaded again
       // if the interface is recreated. nft resolves an interface's name only when it loads a rule.
       String set = "via" + i + "_" + device.index();
       sets.append(
           template.expand(
-              SET.formatted(set, way.addresses().size())
-                  + elements("$table " + set, way.addresses().stream())));
-      for (Port other : ports) {
-        if (!other.equals(way.port())) {
+              SET.formatted(set, redirection.addresses().size())
+                  + elements("$table " + set, redirection.addresses().stream())));
+      for (EgressDevice other : ports) {
+        if (!other.equals(redirection.egress())) {
           String rule =
               FORWARD.formatted(
                   set,
                   other.device().mac().toString().replace(":", ""),
                   ipv4 ? "0800" : "86dd",
-                  way.gateway());
+                  redirection.gateway());
           egress.merge(other, template.expand(rule), String::concat);
         }
       }
-      if (ports.stream().anyMatch(other -> other.mtu() > way.port().mtu())) {
+      if (ports.stream().anyMatch(other -> other.mtu() > redirection.egress().mtu())) {
         int headers = ipv4 ? 40 : 60;
         ingress.merge(
             device,
-            template.expand(CLAMP.formatted(set, way.port().mtu() - headers)),
+            template.expand(CLAMP.formatted(set, redirection.egress().mtu() - headers)),
             String::concat);
       }
     }

@@ -33,6 +33,7 @@ public record HostState(Map<String, Map<String, Integer>> bridges, Set<IpAddress
                     bridges.getOrDefault(link.name(), Map.of())))
         .filter(Device::canBeNamed)
         .collect(
-            Collectors.toMap(Device::name, device -> device, (one, other) -> one, TreeMap::new));
+            Collectors.toMap(
+                Device::name, device -> device, (first, other) -> first, TreeMap::new));
   }
 }

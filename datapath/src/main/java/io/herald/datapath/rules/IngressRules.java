@@ -165,7 +165,7 @@ final class IngressRules {
             .map(
                 family ->
                     Template.of(table, family)
-                        .on(device)
+                        .withDevice(device)
                         .expand(own + " meta pkttype @rules_lease goto select$d\n"))
             .collect(Collectors.joining());
     return device.chains("netdev " + table, 0, rules);

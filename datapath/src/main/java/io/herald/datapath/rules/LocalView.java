@@ -3,7 +3,7 @@ package io.herald.datapath.rules;
 import io.herald.model.net.IpFamily;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.Backend;
 import io.herald.model.spread.SpreadAddress;
@@ -42,9 +42,9 @@ public record LocalView(
     Map<String, Set<IpFamily>> skippedFamilies,
     Map<String, Long> skippedSince,
     Set<String> abandoned,
-    Set<Path> verifiedPaths) {
+    Set<LinkFamily> verifiedPaths) {
   /** The name of one of this node's interfaces, together with an IP family. */
-  public record Path(String link, IpFamily family) {}
+  public record LinkFamily(String link, IpFamily family) {}
 
   /**
    * Returns the view of a speaker that has just started, which skips no node and forwards no new
@@ -70,16 +70,16 @@ public record LocalView(
     skip.keySet().removeIf(node -> !reports.containsKey(node) || isBack(reports.get(node), nodes));
     nodes.failures().forEach((node, failure) -> skip.putIfAbsent(node, failure.families()));
     nodes.down().forEach(node -> skip.put(node, Set.of(IpFamily.values())));
-    Set<Path> paths = new HashSet<>(verifiedPaths);
+    Set<LinkFamily> paths = new HashSet<>(verifiedPaths);
     for (SpreadAddress entry : table) {
       entry
           .backend(self)
           .filter(Backend::pathVerified)
-          .ifPresent(own -> paths.add(new Path(own.link(), entry.address().family())));
+          .ifPresent(own -> paths.add(new LinkFamily(own.link(), entry.address().family())));
     }
     boolean allEnabled =
         reports.values().stream()
-            .allMatch(report -> report.dataPath().isPresent() || !isRunning(report, nodes));
+            .allMatch(report -> report.nodeRules().isPresent() || !isRunning(report, nodes));
     Map<String, Long> since =
         skip.keySet().stream()
             .filter(node -> !nodes.awaited().contains(node))
@@ -105,15 +105,15 @@ public record LocalView(
    * Returns this view with a corrected set of {@link #abandoned} nodes, which are those whose
    * connections may be reset.
    *
-   * @param heard the nodes that show signs of life. They are removed from the set, because only a
-   *     silent node loses its connections
+   * @param responsive the nodes that show signs of life. They are removed from the set, because
+   *     only a silent node loses its connections
    * @param blocked the nodes that have returned no probe for the whole timeout. Those that are not
    *     known to be dead or failing are added, so that their connections do not wait through a
    *     second timeout when the allocator marks them as failed
    */
-  public LocalView with(Set<String> heard, Set<String> blocked) {
+  public LocalView withLiveness(Set<String> responsive, Set<String> blocked) {
     Set<String> silent = new HashSet<>(abandoned);
-    silent.removeAll(heard);
+    silent.removeAll(responsive);
     blocked.stream().filter(node -> !skippedFamilies.containsKey(node)).forEach(silent::add);
     return new LocalView(
         self, timeout, balancing, skippedFamilies, skippedSince, silent, verifiedPaths);
@@ -128,6 +128,6 @@ public record LocalView(
       return true;
     }
     return (report.node().equals(self) || isRunning(report, nodes))
-        && report.dataPath().filter(DataPathStatus::settled).isPresent();
+        && report.nodeRules().filter(NodeRulesStatus::settled).isPresent();
   }
 }

@@ -94,7 +94,7 @@ public final class MacRules {
           // Renew the timeouts by adding, deleting and adding the elements again. Adding an
           // existing element does not renew its timeout, and deleting a missing element fails.
           String renew = add + add.replaceFirst("add", "delete") + add;
-          Template template = Template.of(TABLE, IpFamily.IPV4).on(device);
+          Template template = Template.of(TABLE, IpFamily.IPV4).withDevice(device);
           script
               .append(
                   template.expand(

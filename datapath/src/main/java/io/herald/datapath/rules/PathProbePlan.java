@@ -4,8 +4,8 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.report.DataPathStatus;
-import io.herald.model.report.DataPathStatus.Path;
+import io.herald.model.report.NodeRulesStatus;
+import io.herald.model.report.NodeRulesStatus.Path;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Backend;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  */
 public record PathProbePlan(
     Map<Path, List<PathProbe>> paths,
-    Map<LocalView.Path, List<PathProbe>> replies,
+    Map<LocalView.LinkFamily, List<PathProbe>> replies,
     List<PathProbe> pods) {
 
   /**
@@ -55,7 +55,7 @@ public record PathProbePlan(
   public static PathProbePlan of(
       Target target, Map<String, SpeakerReport> reports, Set<IpAddress> held) {
     Map<Path, List<PathProbe>> paths = new HashMap<>();
-    Map<LocalView.Path, List<PathProbe>> replies = new HashMap<>();
+    Map<LocalView.LinkFamily, List<PathProbe>> replies = new HashMap<>();
     Set<IpAddress> sampled = sample(target);
     List<PathProbe> pods = new ArrayList<>();
     // Prefer addresses for which the allocator has already verified this node. The other nodes have
@@ -73,7 +73,7 @@ public record PathProbePlan(
       List<MacAddress> peers = peers(entry, self, reports, target.view());
       for (ServicePort port : entry.ports().listed()) {
         Path path = new Path(self.link(), address.family(), port);
-        if (paths.size() >= DataPathStatus.MAX_PATHS
+        if (paths.size() >= NodeRulesStatus.MAX_PATHS
             && paths.keySet().stream().anyMatch(path::resembles)) {
           continue;
         }
@@ -91,12 +91,13 @@ public record PathProbePlan(
         // Also probe the pods if this node has lost its share of the traffic because it may be
         // unable to reply (ONE_WAY), so that it gets the share back when it recovers.
         if (sampled.contains(address)
-            && (self.isActive() || self.proof() == Backend.Proof.ONE_WAY)) {
+            && (self.isActive() || self.verification() == Backend.Verification.ONE_WAY)) {
           pods.add(probe);
         }
         replies
             .computeIfAbsent(
-                new LocalView.Path(self.link(), address.family()), unused -> new ArrayList<>())
+                new LocalView.LinkFamily(self.link(), address.family()),
+                unused -> new ArrayList<>())
             .add(probe);
       }
     }
@@ -140,7 +141,7 @@ public record PathProbePlan(
         .filter(
             peer ->
                 Stream.ofNullable(reports.get(peer.node()))
-                    .flatMap(report -> report.dataPath().stream())
+                    .flatMap(report -> report.nodeRules().stream())
                     .anyMatch(status -> returnsProbes(status, peer, entry.address())))
         .flatMap(peer -> Target.linkOf(peer, reports).stream())
         .filter(Link::carrier)
@@ -153,7 +154,7 @@ public record PathProbePlan(
    * Returns whether another node is known to have the nftables rules that send back probes for an
    * address. A node without them would deliver the probe to a pod.
    */
-  private static boolean returnsProbes(DataPathStatus status, Backend peer, IpAddress address) {
+  private static boolean returnsProbes(NodeRulesStatus status, Backend peer, IpAddress address) {
     return status.settled()
         && !status.legacy()
         && (peer.pathVerified() || status.installed().contains(address));

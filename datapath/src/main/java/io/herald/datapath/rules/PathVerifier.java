@@ -2,7 +2,7 @@ package io.herald.datapath.rules;
 
 import io.herald.datapath.rules.ObservedProbe.Stage;
 import io.herald.model.net.IpAddress;
-import io.herald.model.report.DataPathStatus.Path;
+import io.herald.model.report.NodeRulesStatus.Path;
 import io.herald.model.report.PathResult;
 import io.herald.model.report.PathResult.Delivery;
 import io.herald.model.report.PathResult.Exit;
@@ -47,9 +47,9 @@ public final class PathVerifier {
 
   private final Deque<Round> rounds = new ArrayDeque<>();
   private final Map<Path, PathResult> results = new HashMap<>();
-  private final Map<LocalView.Path, PathProbe> replyProbes = new HashMap<>();
+  private final Map<LocalView.LinkFamily, PathProbe> replyProbes = new HashMap<>();
   private final Map<IpAddress, ReachHistory> podHistories = new HashMap<>();
-  private Set<ObservedProbe> sightings = Set.of();
+  private Set<ObservedProbe> observedProbes = Set.of();
 
   /**
    * Returns the latest probe result for each combination of interface, IP family and port that has
@@ -75,7 +75,7 @@ public final class PathVerifier {
    * nftables tables have been replaced: the kernel's records of those probes are gone, so they
    * would count as lost.
    */
-  public void forgetProbes() {
+  public void discardSentProbes() {
     rounds.clear();
   }
 
@@ -119,7 +119,7 @@ public final class PathVerifier {
   public void evaluate(PathProbePlan plan, Set<ObservedProbe> seen, long readAt, long now) {
     rounds.removeIf(round -> now - round.at() >= ObservedProbe.LIFETIME.toNanos());
     countPodReplies(plan, seen);
-    sightings = seen;
+    observedProbes = seen;
     results.keySet().retainAll(plan.paths().keySet());
     for (Path path : plan.paths().keySet()) {
       List<List<PathProbe>> sent =
@@ -155,8 +155,9 @@ public final class PathVerifier {
       Set<Stage> stages =
           seen.stream()
               .filter(
-                  sighting ->
-                      sighting.address().equals(probe.address()) && !sightings.contains(sighting))
+                  observed ->
+                      observed.address().equals(probe.address())
+                          && !observedProbes.contains(observed))
               .map(ObservedProbe::stage)
               .collect(Collectors.toSet());
       ReachHistory history =
@@ -176,17 +177,17 @@ public final class PathVerifier {
     // Prefer the interface through which a pod's real reply left to the result of the route lookup,
     // because policy routing can treat replies differently. Fall back on the lookup if there was no
     // reply, since a Service's pods or network policies can prevent one.
-    Exit replies = exitOfReplies(new LocalView.Path(path.link(), path.family()));
+    Exit replies = exitOfReplies(new LocalView.LinkFamily(path.link(), path.family()));
     return new PathResult(
         Delivery.WORKS, reached.test(Stage.ACCEPTED), replies == Exit.NONE ? route : replies);
   }
 
-  private Exit exitOfReplies(LocalView.Path path) {
+  private Exit exitOfReplies(LocalView.LinkFamily path) {
     PathProbe probe = replyProbes.get(path);
     Predicate<Stage> reached =
         stage ->
             probe != null
-                && sightings.stream()
+                && observedProbes.stream()
                     .anyMatch(
                         seen -> seen.stage() == stage && seen.address().equals(probe.address()));
     if (reached.test(Stage.REPLIED_ELSEWHERE)) {

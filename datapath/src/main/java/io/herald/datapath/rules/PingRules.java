@@ -5,7 +5,7 @@ import static io.herald.datapath.rules.Template.elements;
 import static io.herald.datapath.rules.Template.key;
 
 import io.herald.model.net.IpFamily;
-import io.herald.model.noderules.ServedAddress;
+import io.herald.model.noderules.NodeRulesAddress;
 import java.util.Collection;
 import java.util.List;
 
@@ -57,14 +57,14 @@ public final class PingRules {
    * Returns the sets and chains of the nftables table for ping, or an empty string if no address
    * answers ping.
    */
-  public static String script(List<ServedAddress> table, Collection<Device> devices) {
+  public static String script(List<NodeRulesAddress> table, Collection<Device> devices) {
     StringBuilder sets = new StringBuilder();
     StringBuilder answer = new StringBuilder();
     // Accept translated and answered connections in the first rule, so that nearly all forwarded
     // packets skip the set lookups.
     StringBuilder closed = new StringBuilder("ct status dnat,seen-reply accept\n");
     for (IpFamily family : IpFamily.values()) {
-      List<ServedAddress> all =
+      List<NodeRulesAddress> all =
           table.stream()
               .filter(entry -> entry.address().family() == family && !entry.pingSources().isEmpty())
               .toList();
@@ -75,10 +75,10 @@ public final class PingRules {
       sets.append(
           template.expand(
               SETS
-                  + elements("$table addresses$v", all.stream().map(ServedAddress::address))
+                  + elements("$table addresses$v", all.stream().map(NodeRulesAddress::address))
                   + elements(
                       "$table open$v",
-                      all.stream().filter(PingRules::isOpen).map(ServedAddress::address))));
+                      all.stream().filter(PingRules::isOpen).map(NodeRulesAddress::address))));
       answer.append(template.expand(redirect("$ip daddr @open$v")));
       String sources =
           elements(
@@ -110,7 +110,7 @@ public final class PingRules {
     return "$icmp type echo-request " + match + OURS + "redirect\n";
   }
 
-  private static boolean isOpen(ServedAddress entry) {
+  private static boolean isOpen(NodeRulesAddress entry) {
     return entry.pingSources().get(0).prefixLength() == 0;
   }
 }

@@ -88,7 +88,7 @@ final class ProbeRules {
    * one of this node's probes, and then drops the probe.
    */
   static String forwarded() {
-    return "$ip saddr $prober ct state untracked " + note(Stage.ACCEPTED) + " drop\n";
+    return "$ip saddr $prober ct state untracked " + recordStage(Stage.ACCEPTED) + " drop\n";
   }
 
   /**
@@ -101,10 +101,10 @@ final class ProbeRules {
         template.expand(
                 String.join(
                     "\n",
-                    "$ttl 41 " + note(Stage.SEARCHED) + " drop",
-                    note(Stage.ARRIVED),
-                    "fib saddr oif exists " + note(Stage.HAS_ROUTE),
-                    "fib saddr . iif oif exists " + note(Stage.HAS_ROUTE_ON_LINK),
+                    "$ttl 41 " + recordStage(Stage.SEARCHED) + " drop",
+                    recordStage(Stage.ARRIVED),
+                    "fib saddr oif exists " + recordStage(Stage.HAS_ROUTE),
+                    "fib saddr . iif oif exists " + recordStage(Stage.HAS_ROUTE_ON_LINK),
                     "meta priority set none\n"))
             + template.expand(
                 "iifname $device dup to ether saddr map @peers$d device meta iif\n", devices);
@@ -149,7 +149,7 @@ final class ProbeRules {
         + template.expand(chain("$ip $table ring_probe", arrival + "$ttl > " + PATH_TTL + " drop"));
   }
 
-  private static String note(Stage stage) {
+  private static String recordStage(Stage stage) {
     return "meta priority set "
         + stage.code()
         + " update @probes { $ip daddr . meta l4proto . th dport . meta priority }";

@@ -45,10 +45,10 @@ public final class RingVerifier {
    */
   static final Duration LOADING_TIME = Duration.ofSeconds(15);
 
-  private static final class Tracked {
+  private static final class PeerState {
     Ring.Peer peer;
     boolean member;
-    boolean proved;
+    boolean verified;
 
     /**
      * True if this peer's speaker was down when another node timed out, and is still down. The
@@ -65,15 +65,15 @@ public final class RingVerifier {
      */
     Duration blocked = Duration.ZERO;
 
-    Tracked(Ring.Peer peer) {
+    PeerState(Ring.Peer peer) {
       this.peer = peer;
     }
   }
 
-  private final LocalView.Path path;
+  private final LocalView.LinkFamily path;
   private final Duration timeout;
-  private final SortedMap<String, Tracked> peers;
-  private OrdinaryAddresses.Segment segment;
+  private final SortedMap<String, PeerState> peers;
+  private MovableAddresses.Segment segment;
 
   /**
    * Creates a verifier that initially passes packets to every peer that is not known to be down.
@@ -84,8 +84,8 @@ public final class RingVerifier {
    */
   public RingVerifier(
       String self,
-      LocalView.Path path,
-      OrdinaryAddresses.Segment segment,
+      LocalView.LinkFamily path,
+      MovableAddresses.Segment segment,
       NodeView nodes,
       Duration timeout) {
     this.path = path;
@@ -104,10 +104,10 @@ public final class RingVerifier {
    * the speakers' status reports no longer yield this segment. Peers that are no longer listed are
    * kept for {@link #UNLISTED_TIMEOUT}.
    */
-  public void update(Optional<OrdinaryAddresses.Segment> next) {
-    segment = next.orElse(new OrdinaryAddresses.Segment(segment.probed(), List.of(), Set.of()));
+  public void update(Optional<MovableAddresses.Segment> next) {
+    segment = next.orElse(new MovableAddresses.Segment(segment.probed(), List.of(), Set.of()));
     for (Ring.Peer peer : segment.peers()) {
-      peers.computeIfAbsent(peer.node(), unused -> new Tracked(peer)).peer = peer;
+      peers.computeIfAbsent(peer.node(), unused -> new PeerState(peer)).peer = peer;
     }
   }
 
@@ -137,27 +137,28 @@ public final class RingVerifier {
   public void evaluate(
       Set<MacAddress> returned, Duration elapsed, NodeView nodes, boolean carrier) {
     boolean lostOne = false;
-    for (Tracked tracked : peers.values()) {
+    for (PeerState tracked : peers.values()) {
       String node = tracked.peer.node();
       boolean answered =
           !Collections.disjoint(returned, tracked.peer.macs())
               && !nodes.fails(node, segment.probed());
-      boolean excused = !carrier || nodes.awaited().contains(node);
-      tracked.silent = answered || excused ? Duration.ZERO : tracked.silent.plus(elapsed);
+      boolean timeoutSuspended = !carrier || nodes.awaited().contains(node);
+      tracked.silent = answered || timeoutSuspended ? Duration.ZERO : tracked.silent.plus(elapsed);
       tracked.unlisted =
-          excused || segment.peers().contains(tracked.peer)
+          timeoutSuspended || segment.peers().contains(tracked.peer)
               ? Duration.ZERO
               : tracked.unlisted.plus(elapsed);
       boolean lost = tracked.member && tracked.silent.compareTo(timeout) >= 0;
       tracked.blocked =
-          answered || excused || !shouldAnswer(tracked.peer, nodes)
+          answered || timeoutSuspended || !shouldAnswer(tracked.peer, nodes)
               ? Duration.ZERO
               : tracked.blocked.plus(elapsed);
-      tracked.proved = answered || (tracked.proved && tracked.silent.compareTo(VERIFIED_FOR) < 0);
+      tracked.verified =
+          answered || (tracked.verified && tracked.silent.compareTo(VERIFIED_FOR) < 0);
       tracked.member = answered || (tracked.member && !lost);
       lostOne |= lost;
     }
-    for (Tracked tracked : peers.values()) {
+    for (PeerState tracked : peers.values()) {
       tracked.outdated =
           (tracked.outdated || lostOne)
               && nodes.entry(tracked.peer.node()).heartbeat() == HeartbeatStatus.NO_PROCESS;
@@ -194,7 +195,7 @@ public final class RingVerifier {
    * although at least one peer has had a running speaker with the node rules for 15 s.
    */
   public boolean isBlocked() {
-    return provedNodes().isEmpty()
+    return verifiedNodes().isEmpty()
         && !select(tracked -> tracked.blocked.compareTo(LOADING_TIME) >= 0).isEmpty();
   }
 
@@ -202,13 +203,13 @@ public final class RingVerifier {
    * Returns the names of the nodes that have returned a probe within the last 2 s and take part in
    * passing packets, beginning with the node to which this node passes them.
    */
-  public List<String> provedNodes() {
-    return select(tracked -> tracked.member && tracked.proved).stream()
+  public List<String> verifiedNodes() {
+    return select(tracked -> tracked.member && tracked.verified).stream()
         .map(Ring.Peer::node)
         .toList();
   }
 
-  private List<Ring.Peer> select(Predicate<Tracked> wanted) {
+  private List<Ring.Peer> select(Predicate<PeerState> wanted) {
     return peers.values().stream().filter(wanted).map(tracked -> tracked.peer).toList();
   }
 }

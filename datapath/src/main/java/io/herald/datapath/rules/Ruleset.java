@@ -46,7 +46,7 @@ public final class Ruleset {
 
   private static final String NETDEV = "netdev";
 
-  private record Loaded(SpreadAddress entry, String link, List<BucketRoute> routes) {}
+  private record LoadedAddress(SpreadAddress entry, String link, List<BucketRoute> routes) {}
 
   /** How far the scripts returned so far have brought this ruleset's nftables tables. */
   private enum Stage {
@@ -69,12 +69,12 @@ public final class Ruleset {
     COMPLETE
   }
 
-  private static final class Numbered {
+  private static final class NumberedRoute {
     final int number;
     BucketRoute.Actions actions = BucketRoute.Actions.NONE;
     int buckets;
 
-    Numbered(int number) {
+    NumberedRoute(int number) {
       this.number = number;
     }
   }
@@ -83,12 +83,12 @@ public final class Ruleset {
   private final Schema schema;
   private final String redeclaration;
   private final Set<String> obsolete;
-  private final Map<IpAddress, Loaded> addresses = new TreeMap<>();
-  private final Map<BucketRoute, Numbered> routes = new HashMap<>();
+  private final Map<IpAddress, LoadedAddress> addresses = new TreeMap<>();
+  private final Map<BucketRoute, NumberedRoute> routes = new HashMap<>();
   private final BitSet numbers = new BitSet();
   private Set<MacAddress> nodes = Set.of();
   private Map<Target.Peer, IpAddress> peers = Map.of();
-  private final Set<IpAddress> ordinary = new HashSet<>();
+  private final Set<IpAddress> movableAddresses = new HashSet<>();
   private String ringChains = "";
   private Stage stage = Stage.UNDECLARED;
 
@@ -236,12 +236,12 @@ public final class Ruleset {
         .sorted()
         .forEach(
             mac ->
-                elements.member(
+                elements.changeMember(
                     NETDEV, "nodes", mac, nodes.contains(mac), target.nodes().contains(mac)));
     nodes = target.nodes();
     loadPeers(elements, target.peers());
     script += loadRings(target.rings());
-    loadOrdinary(elements, target.ordinary());
+    loadMovableAddresses(elements, target.movableAddresses());
     // Add a batch of spread addresses only if no other set element changes in this transaction.
     // Those other changes can be urgent, such as skipping a dead node, and a batch would slow them
     // down.
@@ -266,14 +266,14 @@ public final class Ruleset {
    * Returns the script that rewrites the chain of each {@link Ring}, which passes packets to the
    * next node. The result is an empty string if no chain has changed since the last call.
    */
-  private String loadRings(Map<LocalView.Path, Ring> rings) {
+  private String loadRings(Map<LocalView.LinkFamily, Ring> rings) {
     StringBuilder chains = new StringBuilder();
     for (Device device : schema.hasRings() ? schema.devices() : List.<Device>of()) {
       for (IpFamily family : schema.families()) {
-        Ring ring = rings.getOrDefault(new LocalView.Path(device.name(), family), Ring.EMPTY);
+        Ring ring = rings.getOrDefault(new LocalView.LinkFamily(device.name(), family), Ring.EMPTY);
         chains.append(
             Template.of(table, family)
-                .on(device)
+                .withDevice(device)
                 .expand(SearchRules.ring(ring, schema.netfilter().canReject())));
       }
     }
@@ -283,23 +283,24 @@ public final class Ruleset {
   }
 
   /**
-   * Adds the changes to the nftables set {@code ordinary}, which lists the layer 2 addresses whose
-   * connections survive a move. Such an address is one set element, while a spread address has 128,
-   * so 128 times as many fit into one transaction.
+   * Adds the changes to the nftables set {@code movableAddresses}, which lists the layer 2
+   * addresses whose connections survive a move. Such an address is one set element, while a spread
+   * address has 128, so 128 times as many fit into one transaction.
    */
-  private void loadOrdinary(Elements elements, Set<IpAddress> wanted) {
+  private void loadMovableAddresses(Elements elements, Set<IpAddress> wanted) {
     List<IpAddress> changed =
-        Stream.concat(ordinary.stream(), wanted.stream())
-            .filter(address -> ordinary.contains(address) != wanted.contains(address))
+        Stream.concat(movableAddresses.stream(), wanted.stream())
+            .filter(address -> movableAddresses.contains(address) != wanted.contains(address))
             .filter(address -> schema.families().contains(address.family()))
             .limit((long) MAX_BATCH * SpreadAddress.BUCKETS)
             .toList();
     for (IpAddress address : changed) {
-      boolean added = ordinary.add(address);
+      boolean added = movableAddresses.add(address);
       if (!added) {
-        ordinary.remove(address);
+        movableAddresses.remove(address);
       }
-      elements.member(Schema.tableFamily(address.family()), "ordinary", address, !added, added);
+      elements.changeMember(
+          Schema.tableFamily(address.family()), "ordinary", address, !added, added);
     }
   }
 
@@ -307,7 +308,7 @@ public final class Ruleset {
     for (Target.Peer peer :
         Stream.concat(peers.keySet().stream(), next.keySet().stream()).distinct().toList()) {
       for (String family : List.of(NETDEV, Schema.tableFamily(peer.family()))) {
-        elements.entry(
+        elements.changeEntry(
             family,
             Schema.set("peers", peer.family(), peer.device()),
             peer.mac().toString(),
@@ -340,11 +341,11 @@ public final class Ruleset {
     // bucket.
     releaseUnusedRoutes(elements);
     for (IpAddress address : changed) {
-      Optional<Loaded> next =
+      Optional<LoadedAddress> next =
           Optional.ofNullable(target.addresses().get(address))
               .map(
                   entry ->
-                      new Loaded(
+                      new LoadedAddress(
                           entry,
                           target.localBackend(entry).link(),
                           BucketRoute.of(entry, target.localBackend(entry))));
@@ -357,20 +358,20 @@ public final class Ruleset {
   private void load(
       Elements elements,
       IpAddress address,
-      Optional<Loaded> before,
-      Optional<Loaded> after,
+      Optional<LoadedAddress> before,
+      Optional<LoadedAddress> after,
       LocalView current) {
     IpFamily family = address.family();
     String key = address.toString();
-    elements.members(
+    elements.changeMembers(
         before.map(this::members).orElse(Set.of()), after.map(this::members).orElse(Set.of()));
-    if (before.map(Loaded::routes).equals(after.map(Loaded::routes))) {
+    if (before.map(LoadedAddress::routes).equals(after.map(LoadedAddress::routes))) {
       return;
     }
-    List<Optional<String>> oldIds = count(before, -1, elements, current);
-    List<Optional<String>> newIds = count(after, 1, elements, current);
+    List<Optional<String>> oldIds = countBuckets(before, -1, elements, current);
+    List<Optional<String>> newIds = countBuckets(after, 1, elements, current);
     for (int bucket = 0; bucket < SpreadAddress.BUCKETS; bucket++) {
-      elements.entry(
+      elements.changeEntry(
           NETDEV,
           Schema.set("routes", family),
           key + " . 0:" + Integer.toHexString(bucket),
@@ -383,7 +384,7 @@ public final class Ruleset {
    * Returns the nftables set elements that describe a spread address, its ports and its options.
    * The map entries for its 128 hash buckets are not included.
    */
-  private Set<Elements.Member> members(Loaded loaded) {
+  private Set<Elements.Member> members(LoadedAddress loaded) {
     SpreadAddress entry = loaded.entry();
     IpFamily family = entry.address().family();
     String key = entry.address().toString();
@@ -426,17 +427,17 @@ public final class Ruleset {
    *
    * @param change 1 if the address is added, or -1 if it is removed
    */
-  private List<Optional<String>> count(
-      Optional<Loaded> loaded, int change, Elements elements, LocalView current) {
+  private List<Optional<String>> countBuckets(
+      Optional<LoadedAddress> loaded, int change, Elements elements, LocalView current) {
     if (loaded.isEmpty()) {
       return Collections.nCopies(SpreadAddress.BUCKETS, Optional.empty());
     }
     // Cache the lookups by object identity. Computing a route's hash code is slow, and the equal
     // routes of one address are the same object.
-    IdentityHashMap<BucketRoute, Numbered> known = new IdentityHashMap<>();
+    IdentityHashMap<BucketRoute, NumberedRoute> known = new IdentityHashMap<>();
     List<Optional<String>> ids = new ArrayList<>();
     for (BucketRoute route : loaded.get().routes()) {
-      Numbered numbered =
+      NumberedRoute numbered =
           known.computeIfAbsent(
               route,
               unused -> routes.computeIfAbsent(route, added -> add(elements, added, current)));
@@ -446,8 +447,8 @@ public final class Ruleset {
     return ids;
   }
 
-  private Numbered add(Elements elements, BucketRoute route, LocalView current) {
-    Numbered numbered = new Numbered(numbers.nextClearBit(0));
+  private NumberedRoute add(Elements elements, BucketRoute route, LocalView current) {
+    NumberedRoute numbered = new NumberedRoute(numbers.nextClearBit(0));
     numbers.set(numbered.number);
     program(elements, route, numbered, route.actions(current));
     return numbered;
@@ -465,21 +466,23 @@ public final class Ruleset {
   }
 
   private static void program(
-      Elements elements, BucketRoute route, Numbered numbered, BucketRoute.Actions after) {
+      Elements elements, BucketRoute route, NumberedRoute numbered, BucketRoute.Actions after) {
     BucketRoute.Actions before = numbered.actions;
     numbered.actions = after;
     String id = Schema.routeId(numbered.number);
     String family = Schema.tableFamily(route.family());
-    elements.entry(NETDEV, Schema.set("owners", route.family()), id, before.owner(), after.owner());
-    elements.member(family, "incomplete", id, before.incomplete(), after.incomplete());
-    elements.member(
+    elements.changeEntry(
+        NETDEV, Schema.set("owners", route.family()), id, before.owner(), after.owner());
+    elements.changeMember(family, "incomplete", id, before.incomplete(), after.incomplete());
+    elements.changeMember(
         family, "narrow_routes", id, before.narrow().isPresent(), after.narrow().isPresent());
-    search(elements, family, "narrow", SearchRules.NARROW_END, id, before.narrow(), after.narrow());
-    search(elements, family, "tcp", SearchRules.WIDE_END, id, before.tcp(), after.tcp());
-    search(elements, family, "udp", SearchRules.WIDE_END, id, before.udp(), after.udp());
+    programSearch(
+        elements, family, "narrow", SearchRules.NARROW_END, id, before.narrow(), after.narrow());
+    programSearch(elements, family, "tcp", SearchRules.WIDE_END, id, before.tcp(), after.tcp());
+    programSearch(elements, family, "udp", SearchRules.WIDE_END, id, before.udp(), after.udp());
   }
 
-  private static void search(
+  private static void programSearch(
       Elements elements,
       String family,
       String maps,
@@ -489,12 +492,12 @@ public final class Ruleset {
       Optional<BucketRoute.Search> after) {
     Function<BucketRoute.Search, String> jump =
         search -> SearchRules.setTtl(finalTtl + search.hops());
-    elements.entry(
+    elements.changeEntry(
         family,
         maps + "_next",
         id,
         before.map(BucketRoute.Search::next),
         after.map(BucketRoute.Search::next));
-    elements.entry(family, maps + "_hops", id, before.map(jump), after.map(jump));
+    elements.changeEntry(family, maps + "_hops", id, before.map(jump), after.map(jump));
   }
 }

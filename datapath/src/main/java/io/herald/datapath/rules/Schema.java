@@ -182,7 +182,7 @@ public record Schema(
       if (hasRings) {
         script
             .append(ProbeRules.ringChains(template, devices))
-            .append(SearchRules.ordinaryChains(template, devices, netfilter.tcpLoose()));
+            .append(SearchRules.ringEntryChains(template, devices, netfilter.tcpLoose()));
       }
       script
           .append(PassRules.chains(template, devices))

@@ -166,7 +166,9 @@ final class SearchRules {
         + chain(
             "$ip $table search_narrow",
             search("narrow", NARROW_START, NARROW_END) + "\nct state invalid drop")
-        + chain("$ip $table search", unknown(tcpLoose) + "meta l4proto udp goto search_udp\n" + TCP)
+        + chain(
+            "$ip $table search",
+            skipKnownConnections(tcpLoose) + "meta l4proto udp goto search_udp\n" + TCP)
         + chain(
             "$ip $table spread",
             "$ip saddr $prober goto probe\njump search\nmeta priority set none");
@@ -177,12 +179,12 @@ final class SearchRules {
    * of its interface, if this node does not know the packet's connection. The script also renews
    * the timeout of these rules.
    */
-  static String ordinaryChains(Template template, List<Device> devices, boolean tcpLoose) {
+  static String ringEntryChains(Template template, List<Device> devices, boolean tcpLoose) {
     return template.expand("add chain $ip $table ring$d\n", devices)
         + template.expand(
             chain(
                     "$ip $table search_ordinary",
-                    unknown(tcpLoose) + template.expand(ON_DEVICE, devices))
+                    skipKnownConnections(tcpLoose) + template.expand(ON_DEVICE, devices))
                 + "flush set $ip $table ring_lease\nadd element $ip $table ring_lease { host }\n");
   }
 
@@ -226,7 +228,7 @@ final class SearchRules {
    * Returns the rules that return from the current chain for a packet that belongs on this node.
    * The rules after them see only packets of connections that this node does not know.
    */
-  private static String unknown(boolean tcpLoose) {
+  private static String skipKnownConnections(boolean tcpLoose) {
     return SELECT + (tcpLoose ? OUT_OF_WINDOW : "");
   }
 

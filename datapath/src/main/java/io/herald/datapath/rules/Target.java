@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *     owner of its hash bucket a second time
  * @param peers the IP address to which each other node's probes are sent back
  * @param addresses the spread addresses for which the allocator lists this node
- * @param ordinary the layer 2 addresses whose connections must survive a move
+ * @param movableAddresses the layer 2 addresses whose connections must survive a move
  * @param rings the nodes that may have those connections, for each interface and IP family
  * @param view this speaker's own observations, such as the nodes that it considers dead
  */
@@ -36,8 +36,8 @@ public record Target(
     Set<MacAddress> nodes,
     Map<Peer, IpAddress> peers,
     SortedMap<IpAddress, SpreadAddress> addresses,
-    Set<IpAddress> ordinary,
-    Map<LocalView.Path, Ring> rings,
+    Set<IpAddress> movableAddresses,
+    Map<LocalView.LinkFamily, Ring> rings,
     LocalView view) {
   /**
    * The source MAC address of another node's probes, with the local interface and the IP family on
@@ -49,12 +49,12 @@ public record Target(
    * Computes the desired nftables state for the node {@code view.self()}.
    *
    * @param table the allocator's table of spread addresses
-   * @param ordinary the layer 2 addresses whose connections must survive a move
+   * @param movableAddresses the layer 2 addresses whose connections must survive a move
    */
   public static Target of(
       List<SpreadAddress> table,
-      Set<IpAddress> ordinary,
-      Map<LocalView.Path, Ring> rings,
+      Set<IpAddress> movableAddresses,
+      Map<LocalView.LinkFamily, Ring> rings,
       Map<String, SpeakerReport> reports,
       LocalView view,
       HostState host,
@@ -119,7 +119,7 @@ public record Target(
             .collect(Collectors.toSet()),
         peers,
         addresses,
-        ordinary,
+        movableAddresses,
         rings,
         view);
   }

@@ -67,7 +67,7 @@ final class Template {
    * name, {@code $mac} its MAC address, and {@code $d} the suffix of its own sets and chains, such
    * as "4_2".
    */
-  Template on(Device device) {
+  Template withDevice(Device device) {
     Map<String, String> more = new HashMap<>(values);
     more.put("device", '"' + device.name() + '"');
     more.put("mac", device.mac().toString());
@@ -86,7 +86,9 @@ final class Template {
    * interface.
    */
   String expand(String text, List<Device> devices) {
-    return devices.stream().map(device -> on(device).expand(text)).collect(Collectors.joining());
+    return devices.stream()
+        .map(device -> withDevice(device).expand(text))
+        .collect(Collectors.joining());
   }
 
   /**

@@ -3,13 +3,13 @@ package io.herald.datapath.features;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.datapath.rules.Device;
-import io.herald.datapath.rules.GatewayRules.Port;
+import io.herald.datapath.rules.GatewayRules.EgressDevice;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.noderules.GatewayStatus;
-import io.herald.model.noderules.ServedAddress;
+import io.herald.model.noderules.NodeRulesAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ class GatewaysTest {
   private final AtomicInteger wakeUps = new AtomicInteger();
   private final Gateways gateways = new Gateways(network, wakeUps::incrementAndGet);
   private final List<Link> links = new ArrayList<>();
-  private final Map<String, Port> ports = new TreeMap<>();
+  private final Map<String, EgressDevice> ports = new TreeMap<>();
   private String gateway = "10.2.0.1";
   private Set<IpAddress> announced = Set.of();
   private long seconds;
@@ -43,7 +43,8 @@ class GatewaysTest {
     links.add(new Link(name, index, mac, true, true, List.of(Cidr.parse(subnet))));
     var members =
         Stream.of(bridgePorts).collect(Collectors.toMap(port -> port, port -> 10 + index));
-    ports.put(name, new Port(new Device(name, index, mac, members), mtu, name.startsWith("tap")));
+    ports.put(
+        name, new EgressDevice(new Device(name, index, mac, members), mtu, name.startsWith("tap")));
   }
 
   private void twoNetworks() {
@@ -53,7 +54,7 @@ class GatewaysTest {
 
   private Gateways.Outcome update() {
     var entry =
-        new ServedAddress(
+        new NodeRulesAddress(
             ADDRESS, false, List.of(), List.of(), Optional.of(IpAddress.parse(gateway)));
     return gateways.update(
         List.of(entry), links, ports, announced, TimeUnit.SECONDS.toNanos(seconds));

@@ -9,7 +9,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.noderules.MacWire;
+import io.herald.model.noderules.VirtualMacIo;
 import io.herald.model.noderules.VirtualMacUse;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.report.VirtualMacStatus;
@@ -43,7 +43,7 @@ class VirtualMacsTest {
   private final VirtualMacs macs =
       new VirtualMacs(FakeNft.answering(this::nft), new RecordingWire(), now);
 
-  private final class RecordingWire implements MacWire {
+  private final class RecordingWire implements VirtualMacIo {
     @Override
     public Map<IpAddress, LinkSelection> announcing(Set<IpAddress> addresses) {
       return Map.of(ADDRESS, announced);

@@ -30,7 +30,7 @@ class BucketRouteTest {
                       node,
                       "eth0",
                       IpAddress.parse("10.0.0." + (NODES.indexOf(node) + 1)),
-                      Backend.Proof.VERIFIED,
+                      Backend.Verification.VERIFIED,
                       Share.ACTIVE))
           .toList();
 
@@ -110,7 +110,7 @@ class BucketRouteTest {
             Map.of(),
             Map.of(),
             Set.of(),
-            Set.of(new LocalView.Path("eth0", IpFamily.IPV4)));
+            Set.of(new LocalView.LinkFamily("eth0", IpFamily.IPV4)));
     return BucketRoute.of(entry, entry.backend(node).orElseThrow())
         .get(bucket)
         .actions(view)

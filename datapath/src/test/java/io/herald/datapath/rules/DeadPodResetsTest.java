@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.datapath.ThreeNodes;
 import io.herald.model.net.IpAddress;
-import io.herald.model.noderules.ServedAddress;
-import io.herald.model.noderules.ServedAddress.Pod;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.NodeRulesAddress.Pod;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.snapshot.ServicePort;
 import java.time.Duration;
@@ -35,10 +35,10 @@ class DeadPodResetsTest {
   private Set<DeadPodResets.Destination> due(int second, Pod... pods) {
     var ports =
         Stream.of(ThreeNodes.WEB, new ServicePort("UDP", 53))
-            .map(port -> new ServedAddress.Port(port, false, false, List.of(pods)))
+            .map(port -> new NodeRulesAddress.Port(port, false, false, List.of(pods)))
             .toList();
     return resets.due(
-        List.of(new ServedAddress(ADDRESS, false, List.of(), ports)),
+        List.of(new NodeRulesAddress(ADDRESS, false, List.of(), ports)),
         deadSince,
         nodes,
         seconds(second));

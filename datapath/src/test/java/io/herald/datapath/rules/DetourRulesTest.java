@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.datapath.ThreeNodes;
 import io.herald.model.net.IpAddress;
-import io.herald.model.noderules.ServedAddress.Pod;
+import io.herald.model.noderules.NodeRulesAddress.Pod;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

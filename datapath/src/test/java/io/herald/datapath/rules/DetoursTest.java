@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.datapath.ThreeNodes;
 import io.herald.model.net.IpAddress;
-import io.herald.model.noderules.ServedAddress;
-import io.herald.model.noderules.ServedAddress.Pod;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.NodeRulesAddress.Pod;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -18,9 +18,9 @@ class DetoursTest {
   private final Detours detours = new Detours();
 
   private List<Detours.Detour> update(int second, Set<String> dead, Pod... pods) {
-    var port = new ServedAddress.Port(ThreeNodes.WEB, false, false, List.of(pods));
+    var port = new NodeRulesAddress.Port(ThreeNodes.WEB, false, false, List.of(pods));
     return detours.update(
-        List.of(new ServedAddress(IpAddress.parse("10.9.0.1"), false, List.of(), List.of(port))),
+        List.of(new NodeRulesAddress(IpAddress.parse("10.9.0.1"), false, List.of(), List.of(port))),
         dead,
         Duration.ofSeconds(second).toNanos());
   }

@@ -24,16 +24,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RingVerifierTest {
 
   private static final Duration ROUND = Duration.ofMillis(500);
-  private static final LocalView.Path PATH = new LocalView.Path("eth0", IpFamily.IPV4);
+  private static final LocalView.LinkFamily PATH = new LocalView.LinkFamily("eth0", IpFamily.IPV4);
 
   private NodeView nodes = NodeView.EMPTY;
   private boolean carrier = true;
-  private final RingVerifier proof =
+  private final RingVerifier verifier =
       new RingVerifier("b", PATH, segment("acd"), nodes, ThreeNodes.TIMEOUT);
 
   /** Each letter is a node. */
-  private static OrdinaryAddresses.Segment segment(String peers) {
-    return new OrdinaryAddresses.Segment(
+  private static MovableAddresses.Segment segment(String peers) {
+    return new MovableAddresses.Segment(
         IpAddress.parse("10.9.0.1"),
         peers
             .chars()
@@ -50,19 +50,19 @@ class RingVerifierTest {
   private String membersAfter(long rounds, String answering) {
     var returned = answering.chars().mapToObj(MacAddress::new).collect(Collectors.toSet());
     for (long round = 0; round < rounds; round++) {
-      proof.evaluate(returned, ROUND, nodes, carrier);
+      verifier.evaluate(returned, ROUND, nodes, carrier);
     }
-    return proof.ring().members().stream().map(Ring.Peer::node).collect(Collectors.joining());
+    return verifier.ring().members().stream().map(Ring.Peer::node).collect(Collectors.joining());
   }
 
   @Test
   void restartedSpeaker_keepsPassingPackets_butPromisesNothingBeforeItsProbesReturn() {
     assertThat(membersAfter(0, "")).isEqualTo("cda");
-    assertThat(proof.provedNodes()).isEmpty();
+    assertThat(verifier.verifiedNodes()).isEmpty();
 
     membersAfter(1, "ac");
 
-    assertThat(proof.provedNodes()).containsExactly("c", "a");
+    assertThat(verifier.verifiedNodes()).containsExactly("c", "a");
   }
 
   @ParameterizedTest
@@ -116,7 +116,7 @@ class RingVerifierTest {
 
   @Test
   void newPeer_joinsOnlyWithAnAnswer() {
-    proof.update(Optional.of(segment("acde")));
+    verifier.update(Optional.of(segment("acde")));
 
     assertThat(membersAfter(1, "acd")).isEqualTo("cda");
     assertThat(membersAfter(1, "acde")).isEqualTo("cdea");
@@ -124,12 +124,12 @@ class RingVerifierTest {
 
   @Test
   void peerWithoutAReport_staysForAWhile() {
-    proof.update(Optional.of(segment("ac")));
+    verifier.update(Optional.of(segment("ac")));
 
     assertThat(membersAfter(RingVerifier.UNLISTED_TIMEOUT.dividedBy(ROUND) - 1, "acd"))
         .isEqualTo("cda");
     assertThat(membersAfter(1, "acd")).isEqualTo("ca");
-    assertThat(proof.probes()).hasSize(2);
+    assertThat(verifier.probes()).hasSize(2);
   }
 
   @Test
@@ -137,7 +137,7 @@ class RingVerifierTest {
     membersAfter(1, "acd");
 
     assertThat(membersAfter(4, "ad")).isEqualTo("cda");
-    assertThat(proof.provedNodes()).containsExactly("d", "a");
+    assertThat(verifier.verifiedNodes()).containsExactly("d", "a");
   }
 
   @ParameterizedTest
@@ -154,9 +154,9 @@ class RingVerifierTest {
     nodes = new NodeView(Map.of("c", entry), Set.of("c"), Map.of());
 
     membersAfter(rounds, answering);
-    assertThat(proof.isBlocked()).isEqualTo(blocked);
+    assertThat(verifier.isBlocked()).isEqualTo(blocked);
 
     membersAfter(1, "c");
-    assertThat(proof.isBlocked()).isFalse();
+    assertThat(verifier.isBlocked()).isFalse();
   }
 }

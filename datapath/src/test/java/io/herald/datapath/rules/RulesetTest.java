@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.datapath.ThreeNodes;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeStatus;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
 import java.util.List;
@@ -26,8 +26,8 @@ class RulesetTest {
   private @Nullable Ruleset ruleset;
   private long now;
 
-  private void report(String node, Optional<DataPathStatus> status) {
-    reports.put(node, reports.get(node).withDataPath(status));
+  private void report(String node, Optional<NodeRulesStatus> status) {
+    reports.put(node, reports.get(node).withNodeRules(status));
   }
 
   /** The transactions that follow when node b has this status. */
@@ -90,7 +90,7 @@ class RulesetTest {
 
     scripts(NodeStatus.NODE_DOWN);
     assertThat(scripts(NodeStatus.RESTARTED)).isEmpty();
-    report("b", Optional.of(DataPathStatus.STARTING));
+    report("b", Optional.of(NodeRulesStatus.STARTING));
     assertThat(scripts(NodeStatus.UP)).isEmpty();
     report("b", Optional.of(SETTLED));
     assertThat(scripts(NodeStatus.UP)).singleElement().asString().contains("10.0.0.2");

@@ -92,11 +92,11 @@ public final class DhcpClient {
   }
 
   /** A lease with the name of its pool. */
-  public record Known(String pool, DhcpLease lease) {}
+  public record LeaseInPool(String pool, DhcpLease lease) {}
 
   private record Declined(IpAddress address, long at) {}
 
-  private final class Entry implements DhcpExchange.Port {
+  private final class Entry implements DhcpExchange.Context {
     DhcpPool pool;
     DhcpLease lease;
     long due;
@@ -169,8 +169,8 @@ public final class DhcpClient {
      * exhaust the DHCP server's range.
      */
     @Override
-    public boolean believes(MacAddress holder, IpAddress address) {
-      declined.values().removeIf(one -> lastTick - one.at() >= DECLINE_TIME);
+    public boolean isCredibleHolder(MacAddress holder, IpAddress address) {
+      declined.values().removeIf(earlier -> lastTick - earlier.at() >= DECLINE_TIME);
       return declined
           .computeIfAbsent(holder, first -> new Declined(address, lastTick))
           .address()
@@ -184,11 +184,11 @@ public final class DhcpClient {
     }
 
     @Override
-    public Optional<String> objection(IpAddress address) {
+    public Optional<String> whyUnusable(IpAddress address) {
       boolean taken =
           entries.values().stream()
               .anyMatch(other -> other.lease.address().equals(Optional.of(address)));
-      return taken ? Optional.of("belongs to another Service") : pool.objection(address);
+      return taken ? Optional.of("belongs to another Service") : pool.whyUnusable(address);
     }
   }
 
@@ -323,10 +323,10 @@ public final class DhcpClient {
   }
 
   /** Returns the latest known state of each lease that the allocator wants. */
-  public List<Known> leases() {
+  public List<LeaseInPool> leases() {
     return entries.values().stream()
         .filter(entry -> entry.wanted)
-        .map(entry -> new Known(entry.pool.name(), entry.lease))
+        .map(entry -> new LeaseInPool(entry.pool.name(), entry.lease))
         .toList();
   }
 

@@ -35,7 +35,7 @@ final class DhcpExchange {
    * What one exchange needs from the {@link DhcpClient}: packet I/O, and facts about addresses and
    * the lease's server.
    */
-  interface Port {
+  interface Context {
     void send(DhcpRequest request);
 
     /**
@@ -45,7 +45,7 @@ final class DhcpExchange {
     void probe(IpAddress address);
 
     /** Returns why the pool cannot use an offered address, or empty if it can. */
-    Optional<String> objection(IpAddress address);
+    Optional<String> whyUnusable(IpAddress address);
 
     /**
      * Returns whether a Service or this node uses the address, which an ARP probe might not show.
@@ -56,7 +56,7 @@ final class DhcpExchange {
      * Returns whether a host that has answered an ARP probe is likely to have the address, rather
      * than to answer for every address with proxy ARP.
      */
-    boolean believes(MacAddress holder, IpAddress address);
+    boolean isCredibleHolder(MacAddress holder, IpAddress address);
 
     /**
      * Returns the only DHCP server whose replies are accepted, which is the one that granted the
@@ -101,7 +101,7 @@ final class DhcpExchange {
 
   private final String node;
   private final int transaction;
-  private final Port port;
+  private final Context context;
   private final Instant began;
   private DhcpLease lease;
   private Step step = Step.DISCOVER;
@@ -115,11 +115,11 @@ final class DhcpExchange {
   private Optional<DhcpReply> unusableOffer = Optional.empty();
   private String problem = SILENCE;
 
-  DhcpExchange(DhcpLease lease, String node, int transaction, Port port, Instant began) {
+  DhcpExchange(DhcpLease lease, String node, int transaction, Context context, Instant began) {
     this.lease = lease;
     this.node = node;
     this.transaction = transaction;
-    this.port = port;
+    this.context = context;
     this.began = began.truncatedTo(ChronoUnit.SECONDS);
   }
 
@@ -167,11 +167,11 @@ final class DhcpExchange {
     if (finished || step == Step.DECLINED || !isAnsweredBy(reply)) {
       return;
     }
-    if (port.server().filter(own -> !own.equals(reply.server())).isPresent()) {
+    if (context.server().filter(own -> !own.equals(reply.server())).isPresent()) {
       if (problem.equals(SILENCE)) {
         problem =
             "DHCP server %s does not answer; Herald turns to %s if that lasts"
-                .formatted(port.server().orElseThrow(), reply.server());
+                .formatted(context.server().orElseThrow(), reply.server());
       }
       return;
     }
@@ -196,7 +196,7 @@ final class DhcpExchange {
       if (step == Step.PROBE) {
         enter(Step.REQUEST_OFFER, now);
       }
-    } else if (port.believes(holder.get(), address)) {
+    } else if (context.isCredibleHolder(holder.get(), address)) {
       decline(probed.get(), "is in use by the host " + holder.get(), now);
     } else {
       fail(
@@ -217,9 +217,9 @@ final class DhcpExchange {
     if (step != Step.DISCOVER) {
       return;
     }
-    Optional<String> objection =
-        isCurrent(reply) ? Optional.empty() : port.objection(reply.address());
-    if (objection.isEmpty()) {
+    Optional<String> whyUnusable =
+        isCurrent(reply) ? Optional.empty() : context.whyUnusable(reply.address());
+    if (whyUnusable.isEmpty()) {
       offer = Optional.of(reply);
       problem = "DHCP server " + reply.server() + " makes an offer, but confirms no address";
       // If the offer is for another address, first request the current one again, unless the server
@@ -228,14 +228,14 @@ final class DhcpExchange {
       Step otherwise =
           lease.address().isPresent() && !refused ? Step.ASK_OFFERING_SERVER : Step.PROBE;
       enter(isCurrent(reply) ? Step.REQUEST_OFFER : otherwise, now);
-    } else if (port.isInUse(reply.address())) {
-      decline(reply, objection.get(), now);
+    } else if (context.isInUse(reply.address())) {
+      decline(reply, whyUnusable.get(), now);
     } else {
       // The address is unusable for this pool, but may be free. Probe it, and decline it only if a
       // host answers, because a server withholds a declined address from all its clients.
-      problem = describe(reply, objection.get());
+      problem = describe(reply, whyUnusable.get());
       unusableOffer = Optional.of(reply);
-      port.probe(reply.address());
+      context.probe(reply.address());
     }
   }
 
@@ -244,7 +244,7 @@ final class DhcpExchange {
         step == Step.REQUEST_OFFER
             && offered().equals(Optional.of(reply.address()))
             && offeringServer().equals(Optional.of(reply.server()))
-            && port.objection(reply.address()).isEmpty();
+            && context.whyUnusable(reply.address()).isEmpty();
     if (isCurrent(reply) || isRequested) {
       var grant =
           new DhcpLease.Grant(
@@ -299,7 +299,7 @@ final class DhcpExchange {
     return LongStream.rangeClosed(1, SUGGESTION_DISTANCE)
         .map(distance -> (unusable.address().low() + direction * distance) & 0xffff_ffffL)
         .mapToObj(bits -> new IpAddress(IpFamily.IPV4, 0, bits))
-        .filter(address -> port.objection(address).isEmpty())
+        .filter(address -> context.whyUnusable(address).isEmpty())
         .skip(failures / 2 % SUGGESTIONS_PER_SIDE)
         .findFirst();
   }
@@ -326,7 +326,7 @@ final class DhcpExchange {
               unusableOffer.flatMap(this::suggestion).or(lease::address),
               Optional.empty());
       case ASK_OFFERING_SERVER -> send(DhcpRequest.Type.REQUEST, lease.address(), offeringServer());
-      case PROBE -> port.probe(offered().orElseThrow());
+      case PROBE -> context.probe(offered().orElseThrow());
       case REQUEST_OFFER -> send(DhcpRequest.Type.REQUEST, offered(), offeringServer());
       case DECLINED -> {}
     }
@@ -334,7 +334,7 @@ final class DhcpExchange {
 
   private void send(
       DhcpRequest.Type type, Optional<IpAddress> address, Optional<IpAddress> server) {
-    port.send(new DhcpRequest(type, transaction, seconds, lease, address, server));
+    context.send(new DhcpRequest(type, transaction, seconds, lease, address, server));
   }
 
   private boolean isCurrent(DhcpReply reply) {

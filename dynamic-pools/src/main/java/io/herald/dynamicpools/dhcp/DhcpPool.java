@@ -26,7 +26,7 @@ public record DhcpPool(
    * Returns why the pool cannot use an address, or empty if it can. The text continues a sentence
    * about the address, as in "is ruled out by avoidBuggyIPs".
    */
-  public Optional<String> objection(IpAddress address) {
+  public Optional<String> whyUnusable(IpAddress address) {
     IpRange all = subnet.range();
     if (!all.contains(address) || address.equals(all.first()) || address.equals(all.last())) {
       return Optional.of(

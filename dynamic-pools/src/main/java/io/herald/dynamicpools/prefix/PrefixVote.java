@@ -28,7 +28,7 @@ public final class PrefixVote {
             .map(
                 all ->
                     all.stream()
-                        .filter(sighting -> within.contains(sighting.prefix().address()))
+                        .filter(observed -> within.contains(observed.prefix().address()))
                         .toList())
             .flatMap(seen -> successor(current, withoutStrays(seen)).stream())
             .toList();
@@ -44,7 +44,7 @@ public final class PrefixVote {
    * the real router works.
    */
   private static List<ObservedPrefix> withoutStrays(List<ObservedPrefix> seen) {
-    return seen.stream().anyMatch(sighting -> sighting.routed() && sighting.steady())
+    return seen.stream().anyMatch(observed -> observed.routed() && observed.steady())
         ? seen.stream().filter(ObservedPrefix::routed).toList()
         : seen;
   }
@@ -57,21 +57,21 @@ public final class PrefixVote {
   private static Optional<Cidr> successor(Optional<Cidr> current, List<ObservedPrefix> seen) {
     Optional<ObservedPrefix> kept =
         seen.stream()
-            .filter(sighting -> current.equals(Optional.of(sighting.prefix())))
+            .filter(observed -> current.equals(Optional.of(observed.prefix())))
             .findFirst();
     List<ObservedPrefix> candidates =
         seen.stream()
             .filter(
-                sighting ->
+                observed ->
                     kept.map(
-                            old -> old.router().equals(sighting.router()) && isNewer(sighting, old))
+                            old -> old.router().equals(observed.router()) && isNewer(observed, old))
                         .orElse(true))
             .toList();
     // Among prefixes that appeared within 10 s of each other, choose the lowest, so that all nodes
     // vote for the same one.
     return candidates.stream()
-        .filter(sighting -> candidates.stream().noneMatch(other -> isNewer(other, sighting)))
-        .min(Comparator.comparing(sighting -> sighting.prefix().address()))
+        .filter(observed -> candidates.stream().noneMatch(other -> isNewer(other, observed)))
+        .min(Comparator.comparing(observed -> observed.prefix().address()))
         .filter(ObservedPrefix::steady)
         .map(ObservedPrefix::prefix);
   }

@@ -40,9 +40,9 @@ public final class PrefixWatch {
 
   private static final int MAX_PREFIXES = 16;
 
-  private record Heard(ObservedPrefix sighting, long at) {}
+  private record LastAdvertised(ObservedPrefix observed, long at) {}
 
-  private final Map<Cidr, Heard> heard = new LinkedHashMap<>();
+  private final Map<Cidr, LastAdvertised> advertised = new LinkedHashMap<>();
   private Set<Cidr> configured = Set.of();
   private long solicitingSince;
   private long solicitingUntil = Long.MIN_VALUE;
@@ -66,12 +66,12 @@ public final class PrefixWatch {
   }
 
   public void onAdvertisement(RouterAdvertisement advertisement, long now) {
-    for (ObservedPrefix known : sightings()) {
+    for (ObservedPrefix known : observedPrefixes()) {
       if (known.router().equals(advertisement.router())
           && !advertisement.preferred().contains(known.prefix())) {
         solicit(now);
         if (!known.steady()) {
-          heard.remove(known.prefix());
+          advertised.remove(known.prefix());
         }
       }
     }
@@ -81,23 +81,23 @@ public final class PrefixWatch {
   }
 
   private void onPrefix(Cidr prefix, RouterAdvertisement source, long now) {
-    Heard before = heard.get(prefix);
+    LastAdvertised before = advertised.get(prefix);
     if (before != null) {
-      long since = before.sighting().since();
-      heard.put(
+      long since = before.observed().since();
+      advertised.put(
           prefix,
-          new Heard(
+          new LastAdvertised(
               new ObservedPrefix(
                   prefix,
-                  before.sighting().router(),
+                  before.observed().router(),
                   since,
                   now - since >= HOLD_TIME,
-                  before.sighting().routed() || source.defaultRouter()),
+                  before.observed().routed() || source.defaultRouter()),
               now));
-    } else if (heard.size() < MAX_PREFIXES) {
-      heard.put(
+    } else if (advertised.size() < MAX_PREFIXES) {
+      advertised.put(
           prefix,
-          new Heard(
+          new LastAdvertised(
               new ObservedPrefix(prefix, source.router(), now, false, source.defaultRouter()),
               now));
       solicit(now);
@@ -109,7 +109,7 @@ public final class PrefixWatch {
    * router solicitation now.
    */
   public boolean onTick(long now) {
-    heard.values().removeIf(one -> isGone(one, now));
+    advertised.values().removeIf(last -> isGone(last, now));
     if (now >= solicitingUntil || now < nextSolicitation) {
       return false;
     }
@@ -122,10 +122,10 @@ public final class PrefixWatch {
    * established one is gone only after 30 s of router solicitations without it, because unsolicited
    * advertisements are minutes apart.
    */
-  private boolean isGone(Heard one, long now) {
-    return one.sighting().steady()
-        ? now < solicitingUntil && now - Math.max(one.at(), solicitingSince) >= HOLD_TIME
-        : now - one.at() >= MAX_GAP;
+  private boolean isGone(LastAdvertised last, long now) {
+    return last.observed().steady()
+        ? now < solicitingUntil && now - Math.max(last.at(), solicitingSince) >= HOLD_TIME
+        : now - last.at() >= MAX_GAP;
   }
 
   private void solicit(long now) {
@@ -135,7 +135,7 @@ public final class PrefixWatch {
     solicitingUntil = now + HOLD_TIME + MAX_GAP;
   }
 
-  public List<ObservedPrefix> sightings() {
-    return heard.values().stream().map(Heard::sighting).toList();
+  public List<ObservedPrefix> observedPrefixes() {
+    return advertised.values().stream().map(LastAdvertised::observed).toList();
   }
 }

@@ -3,7 +3,7 @@ package io.herald.dynamicpools.tracking;
 import io.herald.dynamicpools.prefix.ObservedPrefix;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Service;
 import java.time.Instant;
@@ -41,10 +41,10 @@ public record PoolFacts(
    * Returns the IPv6 prefixes that are advertised on an interface, as one list for each live
    * speaker that listens there.
    */
-  List<List<ObservedPrefix>> sightings(String link) {
-    Set<Lane> live = speakers.stream().map(SpeakerReport::lane).collect(Collectors.toSet());
+  List<List<ObservedPrefix>> observedPrefixes(String link) {
+    Set<MemberId> live = speakers.stream().map(SpeakerReport::memberId).collect(Collectors.toSet());
     return reports.stream()
-        .filter(report -> live.contains(report.lane()))
+        .filter(report -> live.contains(report.memberId()))
         .flatMap(report -> Stream.ofNullable(report.prefixes().get(link)))
         .toList();
   }

@@ -73,7 +73,7 @@ final class PoolLeases {
     mergeResults(facts);
     List<IpRange> ofOthers =
         Stream.concat(fixed.stream(), facts.occupied().stream().map(IpRange::of)).toList();
-    rules(ofOthers).ifPresent(this::dropUnusableAddresses);
+    toDhcpPool(ofOthers).ifPresent(this::dropUnusableAddresses);
     // Exclude the nodes' addresses only from new leases. As in any pool, a Service keeps an address
     // that later appears on a node's interface.
     Stream<IpAddress> ofNodes =
@@ -118,7 +118,7 @@ final class PoolLeases {
         .filter(own -> own.address().filter(service.ingress()::contains).isEmpty())
         .findFirst()
         .or(() -> create(service, time))
-        .ifPresent(lease -> leases.put(lease.mac(), lease.assuming(address)));
+        .ifPresent(lease -> leases.put(lease.mac(), lease.withUnconfirmedAddress(address)));
   }
 
   /**
@@ -156,10 +156,12 @@ final class PoolLeases {
         .toList();
   }
 
-  private void dropUnusableAddresses(DhcpPool rules) {
+  private void dropUnusableAddresses(DhcpPool dhcpPool) {
     leases.replaceAll(
         (mac, lease) ->
-            lease.address().flatMap(rules::objection).isPresent() ? lease.withoutAddress() : lease);
+            lease.address().flatMap(dhcpPool::whyUnusable).isPresent()
+                ? lease.withoutAddress()
+                : lease);
   }
 
   /**
@@ -168,8 +170,8 @@ final class PoolLeases {
    *
    * @param used the addresses that Services have
    */
-  void settle(Set<ServiceKey> waiting, Set<IpAddress> used, Instant time, long nanos) {
-    Set<MacAddress> awaited = new HashSet<>();
+  void adjustLeases(Set<ServiceKey> waiting, Set<IpAddress> used, Instant time, long nanos) {
+    Set<MacAddress> needed = new HashSet<>();
     for (ServiceKey key : waiting) {
       Service service = Objects.requireNonNull(services.get(key));
       pending(service)
@@ -177,11 +179,11 @@ final class PoolLeases {
           .ifPresent(
               lease -> {
                 leases.put(lease.mac(), lease);
-                awaited.add(lease.mac());
+                needed.add(lease.mac());
               });
     }
     for (DhcpLease lease : all()) {
-      if (awaited.contains(lease.mac()) || lease.address().filter(used::contains).isPresent()) {
+      if (needed.contains(lease.mac()) || lease.address().filter(used::contains).isPresent()) {
         unusedSince.remove(lease.mac());
       } else if (nanos - unusedSince.computeIfAbsent(lease.mac(), mac -> nanos)
           >= spec().releaseAfter().toNanos()) {
@@ -226,10 +228,10 @@ final class PoolLeases {
    * subnet is unknown.
    */
   Optional<DhcpPool> demand() {
-    return rules(excluded);
+    return toDhcpPool(excluded);
   }
 
-  private Optional<DhcpPool> rules(List<IpRange> unusable) {
+  private Optional<DhcpPool> toDhcpPool(List<IpRange> unusable) {
     return subnet.map(
         known -> new DhcpPool(pool.name(), known, pool.avoidBuggyIps(), unusable, all()));
   }

@@ -36,7 +36,7 @@ public final class PoolTracker {
    * allocator may have changed the statuses of pools and Services, and the tracker must read its
    * state from them again.
    */
-  private boolean current;
+  private boolean couldAllocateInLastPass;
 
   /**
    * Updates each pool's DHCP leases and IPv6 prefix from the speakers' reports. Call it before each
@@ -47,8 +47,8 @@ public final class PoolTracker {
    */
   public void update(ClusterSnapshot snapshot, PoolFacts facts, boolean mayAllocate) {
     List<AddressPool> all = snapshot.configuration().map(Configuration::pools).orElse(List.of());
-    boolean recover = !(current && mayAllocate);
-    current = mayAllocate;
+    boolean recover = !(couldAllocateInLastPass && mayAllocate);
+    couldAllocateInLastPass = mayAllocate;
     for (AddressPool pool : retain(leases, all, IpFamily.IPV4)) {
       boolean isNew = !leases.containsKey(pool.name());
       leases
@@ -62,7 +62,7 @@ public final class PoolTracker {
           Optional.ofNullable(recover ? null : prefixes.get(pool.name()))
               .or(() -> recoverPrefix(pool, spec, facts));
       PrefixVote.choose(
-              known, spec.within(), mayAllocate ? facts.sightings(spec.link()) : List.of())
+              known, spec.within(), mayAllocate ? facts.observedPrefixes(spec.link()) : List.of())
           .ifPresent(prefix -> prefixes.put(pool.name(), prefix));
     }
     prefixLinks =
@@ -113,7 +113,7 @@ public final class PoolTracker {
         new PendingConfiguration(
             pending.successor().map(next -> PoolRanges.resolve(next, this::state)),
             pending.activatesSoon(),
-            pending.rejectedPools()));
+            pending.invalidPools()));
   }
 
   private NetworkState state(String pool) {
@@ -132,13 +132,14 @@ public final class PoolTracker {
    * @param waiting the Services that need a lease, by the name of the pool
    * @param used supplies the addresses that Services have
    */
-  public void settle(
+  public void adjustLeases(
       Map<String, Set<ServiceKey>> waiting,
       Supplier<Set<IpAddress>> used,
       Instant time,
       long nanos) {
     leases.forEach(
-        (pool, own) -> own.settle(waiting.getOrDefault(pool, Set.of()), used.get(), time, nanos));
+        (pool, own) ->
+            own.adjustLeases(waiting.getOrDefault(pool, Set.of()), used.get(), time, nanos));
   }
 
   /**

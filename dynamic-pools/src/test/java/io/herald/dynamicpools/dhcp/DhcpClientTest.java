@@ -43,7 +43,7 @@ class DhcpClientTest implements DhcpClient.Network {
           "expired",
           HELD.expiredAt(Instant.EPOCH),
           "assumed",
-          NEW.assuming(ip("100")));
+          NEW.withUnconfirmedAddress(ip("100")));
 
   private int transaction = 7;
   private final DhcpClient client = new DhcpClient("a", this, () -> transaction);

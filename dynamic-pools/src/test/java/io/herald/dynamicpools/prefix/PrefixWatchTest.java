@@ -88,7 +88,7 @@ class PrefixWatchTest {
       asked = watch.onTick(now);
       solicitations += asked ? 1 : 0;
       Optional<Cidr> next =
-          PrefixVote.choose(current, PoolNetwork.Prefix.GLOBAL, List.of(watch.sightings()));
+          PrefixVote.choose(current, PoolNetwork.Prefix.GLOBAL, List.of(watch.observedPrefixes()));
       if (!next.equals(current)) {
         current = next;
         history.append(next.orElseThrow().toString().charAt("2001:db8:".length()));

@@ -156,13 +156,13 @@ public final class DeadNodes {
   static Behavior<DeadNodeCommand> create(
       Setup setup,
       KernelProber prober,
-      SpeakerlessProbeRound heartbeats,
+      SpeakerlessProbeRound probeRound,
       Optional<PodWithdrawal> kubernetes) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers ->
-                    new DeadNodes(context, timers, setup, prober, heartbeats, kubernetes)
+                    new DeadNodes(context, timers, setup, prober, probeRound, kubernetes)
                         .receive()));
   }
 
@@ -171,7 +171,7 @@ public final class DeadNodes {
       TimerScheduler<DeadNodeCommand> timers,
       Setup setup,
       KernelProber prober,
-      SpeakerlessProbeRound heartbeats,
+      SpeakerlessProbeRound probeRound,
       Optional<PodWithdrawal> kubernetes) {
     this.context = context;
     this.timers = timers;
@@ -183,10 +183,10 @@ public final class DeadNodes {
     voter = new Voter(setup.self(), prober);
     rounds =
         new SpeakerlessRounds(
-            heartbeats, found -> setup.health().accept(new NodeEvidence.Speakerless(found)));
+            probeRound, found -> setup.health().accept(new NodeEvidence.Speakerless(found)));
     marker =
         kubernetes.map(
-            api -> new PodMarker(setup.self(), api, setup.withdrawnPods(), new MarkerOwner()));
+            api -> new PodMarker(setup.self(), api, setup.withdrawnPods(), new MarkerParent()));
     NodeFeed.of(context.getSystem())
         .subscribe(context.messageAdapter(NodeView.class, ViewPublished::new));
     otherSpeakers.join(
@@ -346,14 +346,14 @@ public final class DeadNodes {
         setup.self(), setup.cluster().speakers(), current ? list : NodeList.NONE, view);
   }
 
-  private final class MarkerOwner implements PodMarker.Owner {
+  private final class MarkerParent implements PodMarker.Parent {
     @Override
     public void post(PodMarker.Completion completion) {
       context.getSelf().tell(completion);
     }
 
     @Override
-    public Set<ServiceKey> announced() {
+    public Set<ServiceKey> announcedServices() {
       return setup.cluster().plan().assignments().values().stream()
           .flatMap(assignment -> assignment.services().stream())
           .collect(Collectors.toSet());

@@ -1,7 +1,7 @@
 package io.herald.health.deadnodes;
 
 import io.herald.health.deadnodes.verdict.SilentNode;
-import io.herald.health.liveness.Kubelet;
+import io.herald.health.liveness.KubeletResult;
 import io.herald.health.neighbor.LanProbes;
 import io.herald.health.neighbor.LanProbes.Result;
 import io.herald.health.neighbor.LanReference;
@@ -58,7 +58,7 @@ class KernelProber {
   private final InetSocketAddress local;
   private final Tcp tcp;
   private final LanProbes lan;
-  private final Function<String, CompletionStage<Kubelet>> kubelets;
+  private final Function<String, CompletionStage<KubeletResult>> kubelets;
   private final Supplier<Collection<SpeakerReport>> reports;
   private final Map<String, Long> cooldownUntil = new ConcurrentHashMap<>();
   private final Executor executor;
@@ -73,7 +73,7 @@ class KernelProber {
       InetSocketAddress local,
       Tcp tcp,
       LanProbes lan,
-      Function<String, CompletionStage<Kubelet>> kubelets,
+      Function<String, CompletionStage<KubeletResult>> kubelets,
       Supplier<Collection<SpeakerReport>> reports,
       Executor executor) {
     this.reports = reports;
@@ -101,7 +101,7 @@ class KernelProber {
    * Probes the node's kernel for a vote, for up to 250 ms. The probe starts with TCP, and adds ARP
    * or NDP if there is no answer after 50 ms.
    */
-  CompletionStage<Result> of(SilentNode node) {
+  CompletionStage<Result> probe(SilentNode node) {
     CompletionStage<Boolean> byTcp = connect(node, TIMEOUT);
     CompletionStage<Result> byLan =
         byTcp
@@ -119,7 +119,7 @@ class KernelProber {
 
   /** Returns whether the node's kubelet responds to a TLS handshake. */
   CompletionStage<Boolean> kubeletResponds(SilentNode node) {
-    return kubelets.apply(node.host()).thenApply(Kubelet.ANSWERS::equals);
+    return kubelets.apply(node.host()).thenApply(KubeletResult.ANSWERS::equals);
   }
 
   /**

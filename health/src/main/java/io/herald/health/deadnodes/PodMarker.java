@@ -4,10 +4,10 @@ import io.herald.actors.protocol.DeadNodeCommand;
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
 import io.herald.health.deadnodes.verdict.Reboot;
 import io.herald.health.deadnodes.verdict.VerdictAction.Abandon;
-import io.herald.health.deadnodes.verdict.VerdictAction.Acquit;
 import io.herald.health.deadnodes.verdict.VerdictAction.DeclareDead;
 import io.herald.health.deadnodes.verdict.VerdictAction.OnPods;
 import io.herald.health.deadnodes.verdict.VerdictAction.Prepare;
+import io.herald.health.deadnodes.verdict.VerdictAction.RevertMarks;
 import io.herald.health.deadnodes.verdict.VerdictEvent;
 import io.herald.health.deadnodes.verdict.VerdictEvent.Handled;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteAgain;
@@ -45,7 +45,7 @@ final class PodMarker {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   /** The services that a {@link PodMarker} needs from the actor that runs it. */
-  interface Owner {
+  interface Parent {
     /**
      * Passes the result of a call to the API server to {@link PodMarker#complete}, on the actor's
      * thread. Any thread may call this method.
@@ -56,7 +56,7 @@ final class PodMarker {
      * Returns the Services that have an address in the plan. Their pods are marked not ready before
      * the other pods of a dead node.
      */
-    Set<ServiceKey> announced();
+    Set<ServiceKey> announcedServices();
 
     CompletionStage<Boolean> kubeletResponds(String node);
 
@@ -98,39 +98,39 @@ final class PodMarker {
     final Set<String> loggedProblems = new HashSet<>();
     State state = State.UNMARKED;
     Reboot reboot = Reboot.POSSIBLE;
-    Optional<PodWithdrawal.Case> connection = Optional.empty();
+    Optional<PodWithdrawal.Session> withdrawal = Optional.empty();
 
     boolean isIdle() {
       return state == State.UNMARKED || state == State.MARKED;
     }
 
-    void disconnect(Optional<Event> event) {
-      connection.ifPresent(open -> open.end(event));
-      connection = Optional.empty();
+    void endWithdrawal(Optional<Event> event) {
+      withdrawal.ifPresent(open -> open.end(event));
+      withdrawal = Optional.empty();
     }
   }
 
   private final String self;
   private final PodWithdrawal api;
   private final WithdrawnPods withdrawnPods;
-  private final Owner owner;
+  private final Parent parent;
   private final Map<String, Marks> nodes = new HashMap<>();
 
-  PodMarker(String self, PodWithdrawal api, WithdrawnPods withdrawnPods, Owner owner) {
+  PodMarker(String self, PodWithdrawal api, WithdrawnPods withdrawnPods, Parent parent) {
     this.self = self;
     this.api = api;
     this.withdrawnPods = withdrawnPods;
-    this.owner = owner;
+    this.parent = parent;
   }
 
   void perform(OnPods action) {
     Marks marks = nodes.computeIfAbsent(action.node(), unused -> new Marks());
-    if (action instanceof Acquit acquit) {
-      onAcquit(acquit, marks);
+    if (action instanceof RevertMarks revert) {
+      onRevertMarks(revert, marks);
     } else if (action instanceof Prepare && marks.isIdle()) {
-      connect(action.node(), marks);
+      openWithdrawal(action.node(), marks);
     } else if (action instanceof Abandon && marks.isIdle()) {
-      marks.disconnect(Optional.empty());
+      marks.endWithdrawal(Optional.empty());
     } else if (action instanceof DeclareDead verdict && marks.isIdle()) {
       mark(verdict, marks);
     }
@@ -154,17 +154,17 @@ final class PodMarker {
     api.takeBack(self).whenComplete((pods, failure) -> logRelease(self, pods, failure));
   }
 
-  private PodWithdrawal.Case connect(String node, Marks marks) {
-    marks.connection = marks.connection.or(() -> Optional.of(api.open(node)));
-    return marks.connection.orElseThrow();
+  private PodWithdrawal.Session openWithdrawal(String node, Marks marks) {
+    marks.withdrawal = marks.withdrawal.or(() -> Optional.of(api.open(node)));
+    return marks.withdrawal.orElseThrow();
   }
 
   private void mark(DeclareDead verdict, Marks marks) {
     marks.state = State.MARKING;
-    connect(verdict.node(), marks)
-        .withdraw(verdict.failing(), owner.announced(), List.copyOf(marks.pods))
+    openWithdrawal(verdict.node(), marks)
+        .withdraw(verdict.failing(), parent.announcedServices(), List.copyOf(marks.pods))
         .exceptionally(failure -> new Outcome(List.of(), 0, String.valueOf(failure), true))
-        .thenAccept(outcome -> owner.post(new Marked(verdict, outcome)));
+        .thenAccept(outcome -> parent.post(new Marked(verdict, outcome)));
   }
 
   private Optional<VerdictEvent> onMarked(DeclareDead verdict, Outcome outcome, long now) {
@@ -185,12 +185,12 @@ final class PodMarker {
             .addKeyValue("reason", outcome.problem())
             .log("a dead node's pods are not withdrawn yet; trying again");
       }
-      marks.disconnect(Optional.empty());
+      marks.endWithdrawal(Optional.empty());
       return Optional.of(new VoteAgain(node, RETRY_DELAY));
     }
     Withdrawn result = report(node, marks, outcome);
     withdrawnPods.withdrawn(result);
-    owner.tellOthers(result);
+    parent.tellOthers(result);
     return Optional.of(new Handled(node));
   }
 
@@ -199,45 +199,45 @@ final class PodMarker {
         new Withdrawn(
             node, Instant.now(), self, marks.pods.size(), outcome.skippedPods(), outcome.problem());
     log.atWarn().addKeyValue("node", node).log("{}", WithdrawnText.of(result));
-    marks.disconnect(WithdrawnText.event(result));
+    marks.endWithdrawal(WithdrawnText.event(result));
     return result;
   }
 
-  private void onAcquit(Acquit acquit, Marks marks) {
+  private void onRevertMarks(RevertMarks revert, Marks marks) {
     // Assume that the node may have rebooted if it returns for a second time while its pods are
     // still being marked. The new evidence against a reboot covers only its second outage.
-    marks.reboot = marks.state == State.RELEASE_PENDING ? Reboot.POSSIBLE : acquit.reboot();
+    marks.reboot = marks.state == State.RELEASE_PENDING ? Reboot.POSSIBLE : revert.reboot();
     switch (marks.state) {
-      case UNMARKED -> nodes.remove(acquit.node()).disconnect(Optional.empty());
+      case UNMARKED -> nodes.remove(revert.node()).endWithdrawal(Optional.empty());
       case MARKING -> marks.state = State.RELEASE_PENDING;
-      case MARKED -> release(acquit.node(), marks);
+      case MARKED -> release(revert.node(), marks);
       case RELEASE_PENDING, RELEASING -> {}
     }
   }
 
   private void release(String node, Marks marks) {
     marks.state = State.RELEASING;
-    marks.disconnect(Optional.empty());
+    marks.endWithdrawal(Optional.empty());
     List<ObjectRef> pods = List.copyOf(marks.pods);
     isSameBoot(node, marks.reboot)
         .thenCompose(same -> api.release(node, same ? pods : List.of()))
         .whenComplete(
             (ready, failure) -> {
               logRelease(node, ready, failure);
-              owner.post(new Released(node, failure == null && ready >= pods.size()));
+              parent.post(new Released(node, failure == null && ready >= pods.size()));
             });
   }
 
   private CompletionStage<Boolean> isSameBoot(String node, Reboot reboot) {
     return reboot == Reboot.RULED_OUT_IF_KUBELET_ANSWERS
-        ? owner.kubeletResponds(node).exceptionally(failure -> false)
+        ? parent.kubeletResponds(node).exceptionally(failure -> false)
         : CompletableFuture.completedStage(reboot == Reboot.RULED_OUT);
   }
 
   private VerdictEvent onReleased(Released released) {
     nodes.remove(released.node());
     if (!released.completely()) {
-      owner.scheduleTakeBack(released.node());
+      parent.scheduleTakeBack(released.node());
     }
     // Request a new vote, in case the node was declared dead again while its pods were being marked
     // ready. That verdict was not acted on. Without such a verdict, the request is ignored.

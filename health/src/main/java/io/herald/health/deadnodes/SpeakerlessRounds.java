@@ -32,13 +32,13 @@ final class SpeakerlessRounds {
   private record Coverage(int reached, Set<String> neverReached) {}
 
   private final SpeakerlessNodes nodes = new SpeakerlessNodes();
-  private final SpeakerlessProbeRound heartbeats;
+  private final SpeakerlessProbeRound probeRound;
   private final Consumer<Map<String, SpeakerlessNode>> publisher;
   private Coverage logged = new Coverage(0, Set.of());
 
   SpeakerlessRounds(
-      SpeakerlessProbeRound heartbeats, Consumer<Map<String, SpeakerlessNode>> publisher) {
-    this.heartbeats = heartbeats;
+      SpeakerlessProbeRound probeRound, Consumer<Map<String, SpeakerlessNode>> publisher) {
+    this.probeRound = probeRound;
     this.publisher = publisher;
   }
 
@@ -51,7 +51,7 @@ final class SpeakerlessRounds {
    * @param members the IP addresses of the other speakers that are reachable in the Akka cluster
    */
   Duration advance(Facts facts, NodeList list, Set<String> members, Voters voters, long now) {
-    heartbeats.finish((name, answered) -> nodes.recordProbe(name, answered, now));
+    probeRound.finish((name, answered) -> nodes.recordProbe(name, answered, now));
     nodes.update(
         find(facts, list, members),
         facts.reports()::containsKey,
@@ -63,12 +63,12 @@ final class SpeakerlessRounds {
       publisher.accept(states);
     }
     logCoverage(facts.view().withSpeakerless(states));
-    heartbeats.start(nodes.due(now));
+    probeRound.start(nodes.due(now));
     return states.isEmpty() ? IDLE_INTERVAL : SpeakerlessNodes.INTERVAL;
   }
 
   void close() {
-    heartbeats.close();
+    probeRound.close();
   }
 
   private static Map<String, IpAddress> find(Facts facts, NodeList list, Set<String> members) {
@@ -77,11 +77,11 @@ final class SpeakerlessRounds {
             .filter(
                 report ->
                     report.node().equals(facts.self())
-                        || facts.view().entry(report.node()).heartbeat().isHeard()
-                        || members.contains(report.lane().host()))
+                        || facts.view().entry(report.node()).heartbeat().isArriving()
+                        || members.contains(report.memberId().host()))
             .toList();
     return Optional.ofNullable(facts.reports().get(facts.self()))
-        .map(own -> SpeakerlessNodes.find(list, IpAddress.parse(own.lane().host()), running))
+        .map(own -> SpeakerlessNodes.find(list, IpAddress.parse(own.memberId().host()), running))
         .orElse(Map.of());
   }
 

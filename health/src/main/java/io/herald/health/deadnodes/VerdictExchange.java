@@ -44,9 +44,9 @@ final class VerdictExchange {
   void send(Facts facts) {
     Set<String> hosts =
         facts.reports().values().stream()
-            .filter(SpeakerReport::followsServedAddresses)
+            .filter(SpeakerReport::readsNodeRulesAddresses)
             .filter(report -> !own.isSuspected(report.node()))
-            .map(report -> report.lane().host())
+            .map(report -> report.memberId().host())
             .collect(Collectors.toSet());
     otherSpeakers.tell(hosts, new DeclaredDead(self, own.declaredDead()));
   }

@@ -22,7 +22,7 @@ record Voter(String self, KernelProber prober) {
   void answer(Examine request, Facts facts) {
     facts
         .target(request.node())
-        .map(target -> request.kubelet() ? probeKubelet(target, facts) : prober.of(target))
+        .map(target -> request.kubelet() ? probeKubelet(target, facts) : prober.probe(target))
         .ifPresent(probe -> cast(request.node(), probe, request.replyTo()));
   }
 
@@ -31,7 +31,7 @@ record Voter(String self, KernelProber prober) {
    * A probe that fails with an error counts as an answer from the node, which ends the vote.
    */
   void vote(SilentNode target, ActorRef<DeadNodeCommand> replyTo) {
-    cast(target.node(), prober.of(target).exceptionally(failure -> Result.ANSWERED), replyTo);
+    cast(target.node(), prober.probe(target).exceptionally(failure -> Result.ANSWERED), replyTo);
   }
 
   private CompletionStage<Result> probeKubelet(SilentNode target, Facts facts) {

@@ -1,6 +1,6 @@
 package io.herald.health.forwarding;
 
-import io.herald.health.liveness.Forwarding;
+import io.herald.health.liveness.ForwardingResult;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.plan.Assignment;
@@ -70,7 +70,7 @@ final class Findings {
    * The interfaces of other nodes through which the API server's Service has answered before. Only
    * there does a silence count against the node. An entry remains when that node reboots.
    */
-  private final Set<NodeLink> proven = new HashSet<>();
+  private final Set<NodeLink> answeredLinks = new HashSet<>();
 
   private Topology topology;
 
@@ -93,17 +93,17 @@ final class Findings {
       }
     }
     topology = next;
-    proven.removeIf(link -> !next.reports().containsKey(link.node()));
+    answeredLinks.removeIf(link -> !next.reports().containsKey(link.node()));
     // Copy from the speakers' reports through which interfaces the API server's Service has
     // answered before. A speaker that has just begun to probe a node has no such history of its
     // own.
     next.findings()
         .filter(path -> path.reference().isPresent() && isApiServer(path.address()))
-        .forEach(path -> proven.add(new NodeLink(path.node(), path.link())));
+        .forEach(path -> answeredLinks.add(new NodeLink(path.node(), path.link())));
     routes.stream()
         .filter(route -> route.apiServer() && next.hasLostSpeaker(route.node()))
         .filter(route -> next.result(route.node()) == Result.WORKS)
-        .forEach(route -> proven.add(NodeLink.of(route)));
+        .forEach(route -> answeredLinks.add(NodeLink.of(route)));
   }
 
   private boolean isApiServer(IpAddress address) {
@@ -128,7 +128,7 @@ final class Findings {
       histories.get(route).answered(sentAt, forwarded, remote);
       histories.get(route).recordAcceptance(sentAt, accepted);
       if (route.apiServer()) {
-        proven.add(NodeLink.of(route));
+        answeredLinks.add(NodeLink.of(route));
       }
     }
   }
@@ -185,7 +185,7 @@ final class Findings {
    */
   private boolean shouldAnswer(ProbeRoute route) {
     return route.apiServer()
-        ? proven.contains(NodeLink.of(route))
+        ? answeredLinks.contains(NodeLink.of(route))
         : histories.get(route).wasEverAnswered()
             && topology.announces(route.node(), route.address());
   }
@@ -338,8 +338,8 @@ final class Findings {
    * Returns the result of the forwarding check for each probed node whose speaker is down, by node
    * name. A running speaker decides about its own node instead.
    */
-  Map<String, Forwarding> results(long now) {
-    Map<String, Forwarding> results = new HashMap<>();
+  Map<String, ForwardingResult> results(long now) {
+    Map<String, ForwardingResult> results = new HashMap<>();
     routes()
         .filter(route -> topology.hasLostSpeaker(route.node()))
         .collect(Collectors.groupingBy(ProbeRoute::node))
@@ -347,23 +347,23 @@ final class Findings {
     return results;
   }
 
-  private Forwarding result(String node, List<ProbeRoute> routes, long now) {
+  private ForwardingResult result(String node, List<ProbeRoute> routes, long now) {
     List<ProbeRoute> decisive =
         routes.stream()
             .filter(route -> route.apiServer() && shouldAnswer(route))
             .filter(route -> topology.result(node) != Result.UNKNOWN)
             .toList();
     if (!decisive.isEmpty() && decisive.stream().allMatch(route -> forwardsNothing(route, now))) {
-      return Forwarding.FAILING;
+      return ForwardingResult.FAILING;
     }
     if (decisive.stream().anyMatch(route -> histories.get(route).isLossy())
         && !servesWithoutLoss(routes)) {
-      return Forwarding.DEGRADED;
+      return ForwardingResult.DEGRADED;
     }
     return routes.stream()
             .anyMatch(route -> histories.get(route).wasAnsweredAfter(now - RECENT.toNanos()))
-        ? Forwarding.PASSING
-        : Forwarding.UNKNOWN;
+        ? ForwardingResult.PASSING
+        : ForwardingResult.UNKNOWN;
   }
 
   private boolean forwardsNothing(ProbeRoute route, long now) {

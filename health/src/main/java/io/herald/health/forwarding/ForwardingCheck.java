@@ -2,7 +2,7 @@ package io.herald.health.forwarding;
 
 import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
-import io.herald.health.liveness.Forwarding;
+import io.herald.health.liveness.ForwardingResult;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.snapshot.NodeFailure;
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 public final class ForwardingCheck {
 
   /** The time between calls of {@link #tick} while no node needs faster probes. */
-  public static final Duration RESTING_TICK = Prober.TIMEOUT;
+  public static final Duration NORMAL_TICK = Prober.TIMEOUT;
 
   /**
    * How long the ports of a kube-proxy that has been running must stay closed before it counts as
@@ -109,7 +109,7 @@ public final class ForwardingCheck {
     }
     boolean fast = prober.tick(topology, now);
     verdict.conclude(now);
-    return fast ? Prober.FAST_INTERVAL : RESTING_TICK;
+    return fast ? Prober.FAST_INTERVAL : NORMAL_TICK;
   }
 
   /**
@@ -137,7 +137,7 @@ public final class ForwardingCheck {
    * Returns the result of the forwarding check for each probed node whose speaker is down, by node
    * name.
    */
-  public Map<String, Forwarding> results(long now) {
+  public Map<String, ForwardingResult> results(long now) {
     return findings.results(now);
   }
 

@@ -97,7 +97,8 @@ final class OwnVerdict {
         unanimousSince.remove(subject);
       }
     }
-    List<Subject> probed = apiServerSubjects().filter(each -> !probers(each).isEmpty()).toList();
+    List<Subject> probed =
+        apiServerSubjects().filter(subject -> !probers(subject).isEmpty()).toList();
     probedSince.keySet().retainAll(probed);
     probed.forEach(subject -> probedSince.putIfAbsent(subject, now));
     silent = probed.stream().filter(subject -> allProbersReport(subject, false)).toList();

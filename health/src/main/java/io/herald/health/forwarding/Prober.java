@@ -57,7 +57,7 @@ final class Prober {
    * The address of the Service that was probed last in each IP family. The Services are probed in
    * turn.
    */
-  private final Map<IpFamily, IpAddress> turn = new EnumMap<>(IpFamily.class);
+  private final Map<IpFamily, IpAddress> lastProbed = new EnumMap<>(IpFamily.class);
 
   private int nextId;
   private int fastTicks;
@@ -166,13 +166,13 @@ final class Prober {
     if (routes.isEmpty()) {
       return;
     }
-    IpAddress last = turn.get(family);
+    IpAddress last = lastProbed.get(family);
     boolean stays =
         routes.stream()
             .anyMatch(route -> route.address().equals(last) && findings.isInDoubt(route));
     List<IpAddress> all = routes.stream().map(ProbeRoute::address).distinct().toList();
     IpAddress next = all.get((all.indexOf(last) + (stays ? 0 : 1)) % all.size());
-    turn.put(family, next);
+    lastProbed.put(family, next);
     routes.stream()
         .filter(route -> route.address().equals(next))
         .forEach(probeRoute -> probe(probeRoute, now));

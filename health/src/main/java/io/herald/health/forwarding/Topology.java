@@ -154,7 +154,7 @@ public record Topology(
     if (entry.heartbeat().isMissed()) {
       return entry.kernelAnswered() && nodes.watched().contains(node);
     }
-    return entry.status().isHeard()
+    return entry.status().hasHeartbeat()
         && link(node, link).filter(own -> probers(node, own, family).contains(self)).isPresent();
   }
 

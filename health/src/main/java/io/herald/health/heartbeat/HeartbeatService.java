@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 public final class HeartbeatService implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HeartbeatService.class);
 
-  /** The maximum size of the content of one message that {@link #tell} sends to a peer. */
-  public static final int MAX_NOTE_BYTES = NoteCodec.MAX_CONTENT;
+  /** The maximum size of the content of one message that {@link #sendMessage} sends to a peer. */
+  public static final int MAX_MESSAGE_BYTES = PeerMessageCodec.MAX_CONTENT;
 
   /**
    * The most datagrams that one iteration of the I/O loop reads from one socket, so that a flood on
@@ -65,14 +65,14 @@ public final class HeartbeatService implements AutoCloseable {
   private final long origin = System.nanoTime();
   private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
   private final Queue<InetSocketAddress> refusedOnSend = new ArrayDeque<>();
-  private final ByteBuffer out = ByteBuffer.allocateDirect(NoteCodec.MAX_LENGTH);
-  private final ByteBuffer in = ByteBuffer.allocateDirect(NoteCodec.MAX_LENGTH + 1);
+  private final ByteBuffer out = ByteBuffer.allocateDirect(PeerMessageCodec.MAX_LENGTH);
+  private final ByteBuffer in = ByteBuffer.allocateDirect(PeerMessageCodec.MAX_LENGTH + 1);
   private final Consumer<SelectionKey> reader = this::read;
   private final Thread thread;
   private final HeartbeatCounters counters = new HeartbeatCounters();
   private final ThrottledErrorLog errorLog = new ThrottledErrorLog(log);
   private HeartbeatCodec codec;
-  private NoteCodec notes;
+  private PeerMessageCodec messageCodec;
   private PeerSet peers = PeerSet.EMPTY;
   private long reconnectAt = Long.MAX_VALUE;
   private boolean failed;
@@ -91,7 +91,7 @@ public final class HeartbeatService implements AutoCloseable {
     this.probes = new HostProbes(local, sockets::selector);
     this.listener = listener;
     this.codec = new HeartbeatCodec(keys);
-    this.notes = new NoteCodec(keys);
+    this.messageCodec = new PeerMessageCodec(keys);
     this.table = new PeerTable(local, incarnation, settings, 0, new TableOutput());
     this.thread = new Thread(this::run, "herald-hello");
     this.thread.setDaemon(true);
@@ -152,7 +152,7 @@ public final class HeartbeatService implements AutoCloseable {
     command(
         () -> {
           codec = new HeartbeatCodec(keys);
-          notes = new NoteCodec(keys);
+          messageCodec = new PeerMessageCodec(keys);
         });
   }
 
@@ -183,19 +183,19 @@ public final class HeartbeatService implements AutoCloseable {
    * {@code peer} yet, and the network may lose it. A caller that needs an answer must therefore
    * repeat it.
    *
-   * @param content at most {@link #MAX_NOTE_BYTES} bytes, which must not be changed afterwards
+   * @param content at most {@link #MAX_MESSAGE_BYTES} bytes, which must not be changed afterwards
    */
-  public void tell(InetSocketAddress peer, byte[] content) {
-    if (content.length > MAX_NOTE_BYTES) {
+  public void sendMessage(InetSocketAddress peer, byte[] content) {
+    if (content.length > MAX_MESSAGE_BYTES) {
       throw new IllegalArgumentException(
           "a message of %d bytes is too long".formatted(content.length));
     }
-    command(() -> table.noteFor(peer, content, now()).ifPresent(note -> send(peer, note)));
+    command(() -> table.messageFor(peer, content, now()).ifPresent(message -> send(peer, message)));
   }
 
-  private void send(InetSocketAddress peer, Note note) {
+  private void send(InetSocketAddress peer, PeerMessage message) {
     out.clear();
-    notes.encode(note, out);
+    messageCodec.encode(message, out);
     out.flip();
     transmit(peer);
   }
@@ -203,7 +203,7 @@ public final class HeartbeatService implements AutoCloseable {
   /** Returns a snapshot of all peers. The stage never completes once the service is closed. */
   public CompletionStage<List<PeerView>> peers() {
     CompletableFuture<List<PeerView>> answer = new CompletableFuture<>();
-    show(answer::complete);
+    withPeers(answer::complete);
     return answer;
   }
 
@@ -211,14 +211,14 @@ public final class HeartbeatService implements AutoCloseable {
    * Passes a snapshot of all peers to {@code viewer}. The viewer runs on the heartbeat thread, so
    * the snapshot is in order with the observations that the listener receives.
    */
-  public void show(Consumer<List<PeerView>> viewer) {
+  public void withPeers(Consumer<List<PeerView>> viewer) {
     command(() -> viewer.accept(table.peers(now())));
   }
 
   /**
    * Returns whether a heartbeat from any peer has arrived within the last two intervals. This
    * method may be called only on the heartbeat thread, that is, from the listener or from a
-   * callback of {@link #show}.
+   * callback of {@link #withPeers}.
    */
   public boolean hearsAnyPeer() {
     return table.hearsAnyPeer(now());
@@ -426,11 +426,12 @@ public final class HeartbeatService implements AutoCloseable {
   }
 
   private void received(InetSocketAddress from) {
-    Decoded decoded = NoteCodec.isNote(in) ? notes.decode(in) : codec.decode(in);
+    Decoded decoded =
+        PeerMessageCodec.isPeerMessage(in) ? messageCodec.decode(in) : codec.decode(in);
     if (decoded instanceof Heartbeat heartbeat) {
       decoded = table.received(from, heartbeat, now());
-    } else if (decoded instanceof Note note) {
-      decoded = table.received(from, note);
+    } else if (decoded instanceof PeerMessage message) {
+      decoded = table.received(from, message);
     }
     if (decoded instanceof Rejection reason) {
       counters.rejected(reason);
@@ -443,7 +444,7 @@ public final class HeartbeatService implements AutoCloseable {
   private void transmit(InetSocketAddress peer) {
     DatagramChannel channel = sockets.channelTo(peer);
     try {
-      int bytes = sockets.isOpen(channel) ? channel.send(out, peer) : channel.write(out);
+      int bytes = sockets.isUnconnected(channel) ? channel.send(out, peer) : channel.write(out);
       (bytes > 0 ? counters.sent : counters.sendErrors).increment();
     } catch (PortUnreachableException e) {
       // Queue the ICMP error for the next iteration of the I/O loop. It answers the previous

@@ -33,12 +33,12 @@ class HeartbeatSockets implements AutoCloseable {
   private final InetSocketAddress local;
   private final Map<InetSocketAddress, DatagramChannel> connected = new HashMap<>();
   private volatile Selector selector;
-  private DatagramChannel open;
+  private DatagramChannel unconnected;
 
   HeartbeatSockets(InetSocketAddress local) throws IOException {
     this.local = local;
     selector = Selector.open();
-    open = DatagramChannel.open();
+    unconnected = DatagramChannel.open();
     bind();
   }
 
@@ -50,15 +50,15 @@ class HeartbeatSockets implements AutoCloseable {
     close();
     connected.clear();
     selector = Selector.open();
-    open = DatagramChannel.open();
+    unconnected = DatagramChannel.open();
     bind();
   }
 
   private void bind() throws IOException {
     try {
-      open.bind(local);
-      open.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-      open.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+      unconnected.bind(local);
+      unconnected.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+      unconnected.configureBlocking(false).register(selector, SelectionKey.OP_READ);
     } catch (IOException e) {
       close();
       throw explained(e);
@@ -84,11 +84,11 @@ class HeartbeatSockets implements AutoCloseable {
   }
 
   DatagramChannel channelTo(InetSocketAddress peer) {
-    return connected.getOrDefault(peer, open);
+    return connected.getOrDefault(peer, unconnected);
   }
 
-  boolean isOpen(DatagramChannel channel) {
-    return channel == open;
+  boolean isUnconnected(DatagramChannel channel) {
+    return channel == unconnected;
   }
 
   /**
@@ -132,7 +132,7 @@ class HeartbeatSockets implements AutoCloseable {
   @Override
   public void close() {
     connected.values().forEach(HeartbeatSockets::closeQuietly);
-    closeQuietly(open);
+    closeQuietly(unconnected);
     closeQuietly(selector);
   }
 

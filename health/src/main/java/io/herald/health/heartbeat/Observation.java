@@ -31,17 +31,17 @@ public sealed interface Observation {
    * Reports that no heartbeat has arrived for about 6 s from a peer that this speaker does not
    * watch. The peer may be dead, but its node has not been probed, so its status is unknown again.
    */
-  record Forgotten(InetSocketAddress peer) implements Observation {}
+  record Expired(InetSocketAddress peer) implements Observation {}
 
   /** Reports valid heartbeats from a speaker that is not in this speaker's {@link PeerSet}. */
-  record Unknown(InetSocketAddress peer, long incarnation) implements Observation {}
+  record Unlisted(InetSocketAddress peer, long incarnation) implements Observation {}
 
   /** Reports valid heartbeats from a speaker that belongs to another Akka cluster. */
   record ForeignCluster(InetSocketAddress peer, ClusterIdentity identity) implements Observation {}
 
   /**
-   * Delivers a message that a peer has sent with {@link HeartbeatService#tell}. The content is not
-   * copied.
+   * Delivers a message that a peer has sent with {@link HeartbeatService#sendMessage}. The content
+   * is not copied.
    */
-  record Noted(InetSocketAddress peer, byte[] content) implements Observation {}
+  record MessageReceived(InetSocketAddress peer, byte[] content) implements Observation {}
 }

@@ -190,7 +190,7 @@ record PeerState(
     return sender.incarnation();
   }
 
-  Step step(PeerEvent event, long now, Self self) {
+  Step step(PeerEvent event, long now, LocalProcess self) {
     if (event instanceof PeerEvent.Received received) {
       return received(received.heartbeat(), now, self);
     } else if (event instanceof PeerEvent.PortUnreachable) {
@@ -211,7 +211,7 @@ record PeerState(
    * Returns when to probe the peer's node or to suspect the peer, unless a heartbeat arrives first.
    * Returns {@code Long.MAX_VALUE} if the peer is not watched or not alive.
    */
-  long checkAt(Self self) {
+  long checkAt(LocalProcess self) {
     if (!watched || !isAlive()) {
       return Long.MAX_VALUE;
     }
@@ -231,11 +231,11 @@ record PeerState(
     return silence.refusedAt().isPresent();
   }
 
-  private long deadlineNanos(Self self) {
+  private long deadlineNanos(LocalProcess self) {
     return self.settings().deadlineNanos(self.intervalNanos(), sender.intervalNanos());
   }
 
-  private long stalledNanos(Self self) {
+  private long stalledNanos(LocalProcess self) {
     return Math.max(self.settings().stalledDeadline().toNanos(), deadlineNanos(self));
   }
 
@@ -257,7 +257,7 @@ record PeerState(
    * needed if the peer's last heartbeat might have been a replay, or if its port has been reported
    * closed.
    */
-  boolean wantsReply() {
+  boolean needsReply() {
     return echo.incarnation() != incarnation()
         || echo.sequence() != sender.sequence()
         || isRefused();
@@ -273,7 +273,7 @@ record PeerState(
         && echo.equals(other.echo);
   }
 
-  private Step received(Heartbeat heartbeat, long now, Self self) {
+  private Step received(Heartbeat heartbeat, long now, LocalProcess self) {
     boolean known = heartbeat.incarnation() == incarnation();
     if (heartbeat.incarnation() == self.incarnation()
         || heartbeat.incarnation() == sender.retiredIncarnation()
@@ -329,7 +329,7 @@ record PeerState(
     }
     return listed
         ? new Observation.Alive(address, incarnation())
-        : new Observation.Unknown(address, incarnation());
+        : new Observation.Unlisted(address, incarnation());
   }
 
   /**
@@ -362,7 +362,7 @@ record PeerState(
     return noOutput(new PeerState(address, listed, watch, status, sender, echo, next));
   }
 
-  private Step tick(long now, Self self) {
+  private Step tick(long now, LocalProcess self) {
     if (!isAlive()) {
       return noOutput(this);
     }
@@ -373,7 +373,7 @@ record PeerState(
       long limit =
           3 * HeartbeatSettings.IDLE_INTERVAL.toNanos() + self.settings().deadline().toNanos();
       return silentFor > limit
-          ? new Step(with(UNKNOWN), List.of(new Observation.Forgotten(address)), false)
+          ? new Step(with(UNKNOWN), List.of(new Observation.Expired(address)), false)
           : noOutput(this);
     }
     if (isRefused()) {

@@ -44,7 +44,7 @@ public final class PeerTable {
   private final InetSocketAddress address;
   private final Output output;
   private final Map<InetSocketAddress, Entry> peers = new LinkedHashMap<>();
-  private Self self;
+  private LocalProcess self;
   private boolean leaving;
   private int unlistedCount;
   private long sequence;
@@ -63,10 +63,10 @@ public final class PeerTable {
     final HeartbeatLoss loss = new HeartbeatLoss();
 
     /**
-     * The sender's process ID and the sequence number of the newest {@link Note} from this peer,
-     * which are kept to reject replays.
+     * The sender's process ID and the sequence number of the newest {@link PeerMessage} from this
+     * peer, which are kept to reject replays.
      */
-    PeerState.Echo newestNote = PeerState.Echo.NONE;
+    PeerState.Echo newestMessage = PeerState.Echo.NONE;
 
     Entry(PeerState state, long idleHeartbeatAt) {
       this.state = state;
@@ -91,7 +91,8 @@ public final class PeerTable {
     }
     this.address = address;
     this.output = output;
-    this.self = new Self(incarnation, ClusterIdentity.NONE, settings.intervalNanos(0), settings);
+    this.self =
+        new LocalProcess(incarnation, ClusterIdentity.NONE, settings.intervalNanos(0), settings);
     this.nextTick = now;
   }
 
@@ -178,11 +179,11 @@ public final class PeerTable {
    * Creates a message that is addressed to the process running at {@code peer}. Returns nothing if
    * no verified heartbeat has identified that process yet.
    */
-  Optional<Note> noteFor(InetSocketAddress peer, byte[] content, long now) {
+  Optional<PeerMessage> messageFor(InetSocketAddress peer, byte[] content, long now) {
     return Optional.ofNullable(peers.get(peer))
         .map(entry -> entry.state.incarnation())
         .filter(receiver -> receiver != 0)
-        .map(receiver -> new Note(self.incarnation(), receiver, nextSequence(now), content));
+        .map(receiver -> new PeerMessage(self.incarnation(), receiver, nextSequence(now), content));
   }
 
   /**
@@ -191,23 +192,23 @@ public final class PeerTable {
    * and from a peer process that counts as alive. The listener therefore always gets {@link
    * Observation.Alive} before a peer's messages.
    */
-  Decoded received(InetSocketAddress from, Note note) {
+  Decoded received(InetSocketAddress from, PeerMessage message) {
     Entry entry = peers.get(from);
     if (entry == null
-        || note.receiver() != self.incarnation()
-        || note.sender() != entry.state.incarnation()) {
+        || message.receiver() != self.incarnation()
+        || message.sender() != entry.state.incarnation()) {
       return Rejection.WRONG_ADDRESS;
     }
     if (!entry.state.isAlive()) {
       return Rejection.UNHEARD;
     }
-    PeerState.Echo newest = entry.newestNote;
-    if (newest.incarnation() == note.sender() && newest.sequence() >= note.sequence()) {
+    PeerState.Echo newest = entry.newestMessage;
+    if (newest.incarnation() == message.sender() && newest.sequence() >= message.sequence()) {
       return Rejection.REPLAYED;
     }
-    entry.newestNote = new PeerState.Echo(note.sender(), note.sequence());
-    output.observed(new Observation.Noted(from, note.content()));
-    return note;
+    entry.newestMessage = new PeerState.Echo(message.sender(), message.sequence());
+    output.observed(new Observation.MessageReceived(from, message.content()));
+    return message;
   }
 
   /** Handles an ICMP port-unreachable error or a refused TCP connection from the peer's node. */
@@ -363,7 +364,7 @@ public final class PeerTable {
             intervalMillis(),
             leaving,
             peer.watched(),
-            peer.wantsReply()));
+            peer.needsReply()));
   }
 
   private int intervalMillis() {
@@ -382,7 +383,7 @@ public final class PeerTable {
     }
     long interval = self.settings().intervalNanos(links);
     if (interval != self.intervalNanos() || !cluster.equals(self.cluster())) {
-      self = new Self(self.incarnation(), cluster, interval, self.settings());
+      self = new LocalProcess(self.incarnation(), cluster, interval, self.settings());
     }
   }
 }

@@ -29,9 +29,10 @@ import java.util.Optional;
  *     the port, so the node cannot fail the kubelet check
  */
 record CheckResults(
-    Kubelet kubelet, long kubeletDownFor, boolean kubeletSeen, Forwarding forwarding) {
+    KubeletResult kubelet, long kubeletDownFor, boolean kubeletSeen, ForwardingResult forwarding) {
 
-  static final CheckResults NONE = new CheckResults(Kubelet.ANSWERS, 0, false, Forwarding.UNKNOWN);
+  static final CheckResults NONE =
+      new CheckResults(KubeletResult.ANSWERS, 0, false, ForwardingResult.UNKNOWN);
 
   /**
    * How long a node's kubelet may refuse connections or be unreachable before the node fails, if
@@ -61,13 +62,13 @@ record CheckResults(
    * Returns these results with one more kubelet probe. If the kubelet did not answer, its downtime
    * grows by {@code elapsed} nanoseconds.
    */
-  CheckResults kubelet(Kubelet result, long elapsed) {
-    boolean open = result == Kubelet.ANSWERS || result == Kubelet.HANGS;
-    long down = result == Kubelet.ANSWERS ? 0 : kubeletDownFor + elapsed;
+  CheckResults kubelet(KubeletResult result, long elapsed) {
+    boolean open = result == KubeletResult.ANSWERS || result == KubeletResult.HANGS;
+    long down = result == KubeletResult.ANSWERS ? 0 : kubeletDownFor + elapsed;
     return new CheckResults(result, down, kubeletSeen || open, forwarding);
   }
 
-  CheckResults forwarding(Forwarding result) {
+  CheckResults forwarding(ForwardingResult result) {
     return new CheckResults(kubelet, kubeletDownFor, kubeletSeen, result);
   }
 
@@ -75,7 +76,7 @@ record CheckResults(
    * Returns these results with the kubelet's downtime set back to zero, as if it had just answered.
    */
   CheckResults reset() {
-    return new CheckResults(Kubelet.ANSWERS, 0, kubeletSeen, forwarding);
+    return new CheckResults(KubeletResult.ANSWERS, 0, kubeletSeen, forwarding);
   }
 
   Optional<Check> failed() {
@@ -83,12 +84,16 @@ record CheckResults(
         && kubeletTimeout().filter(limit -> kubeletDownFor >= limit.toNanos()).isPresent()) {
       return Optional.of(Check.KUBELET);
     }
-    return forwarding == Forwarding.FAILING ? Optional.of(Check.FORWARDING) : Optional.empty();
+    return forwarding == ForwardingResult.FAILING
+        ? Optional.of(Check.FORWARDING)
+        : Optional.empty();
   }
 
   private Optional<Duration> kubeletTimeout() {
-    boolean lossy = forwarding == Forwarding.DEGRADED || forwarding == Forwarding.FAILING;
-    Duration otherwise = forwarding == Forwarding.PASSING ? RESTART_TIMEOUT : UNCONFIRMED_TIMEOUT;
+    boolean lossy =
+        forwarding == ForwardingResult.DEGRADED || forwarding == ForwardingResult.FAILING;
+    Duration otherwise =
+        forwarding == ForwardingResult.PASSING ? RESTART_TIMEOUT : UNCONFIRMED_TIMEOUT;
     return switch (kubelet) {
       case ANSWERS -> Optional.empty();
       case HANGS -> Optional.of(HANG_TIMEOUT);

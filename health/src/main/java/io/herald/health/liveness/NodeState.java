@@ -65,7 +65,7 @@ public record NodeState(
 
   NodeState heartbeat(HeartbeatStatus next, long now) {
     return switch (next) {
-      case UNKNOWN -> uptime == Uptime.CONTINUOUS && !heartbeat.isHeard() ? this : UNKNOWN;
+      case UNKNOWN -> uptime == Uptime.CONTINUOUS && !heartbeat.isArriving() ? this : UNKNOWN;
       case HEARD -> {
         // Start the RETURN period, in which this speaker keeps standing in, only if the node's
         // speaker was down. Backdate the time to skip that period for a speaker that is seen for

@@ -140,7 +140,7 @@ public final class NodeStates {
     boolean other = report != null && report.process() != 0 && report.process() != process;
     Tracked node = node(name);
     boolean wasMissed = node.heartbeat.isMissed();
-    node.heartbeat = status.isHeard() && other ? HeartbeatStatus.RESTARTED : status;
+    node.heartbeat = status.isArriving() && other ? HeartbeatStatus.RESTARTED : status;
     node.unreachable = false;
     node.state = node.state.heartbeat(node.heartbeat, nanoTime.getAsLong());
     if (!wasMissed || !status.isMissed()) {
@@ -150,7 +150,7 @@ public final class NodeStates {
       node.probedAt = status.isMissed() ? Optional.empty() : node.probedAt;
     }
     node.kernelAlive |= node.state.kernelAnswers();
-    if (wasMissed && status.isHeard()) {
+    if (wasMissed && status.isArriving()) {
       connectivity.heard(nanoTime.getAsLong());
     }
   }
@@ -223,16 +223,17 @@ public final class NodeStates {
    * Replaces the results of the forwarding check, by node name. The result is unknown for a node
    * that is not in the map.
    */
-  public void forwarding(Map<String, Forwarding> results) {
+  public void forwarding(Map<String, ForwardingResult> results) {
     nodes.forEach(
         (name, node) -> {
-          node.checks = node.checks.forwarding(results.getOrDefault(name, Forwarding.UNKNOWN));
+          node.checks =
+              node.checks.forwarding(results.getOrDefault(name, ForwardingResult.UNKNOWN));
           updateFailure(node);
         });
   }
 
   /** Records the result of probing the kubelet of a node that {@link #kubeletsToProbe} returned. */
-  public void kubelet(String name, Kubelet result) {
+  public void kubelet(String name, KubeletResult result) {
     long now = nanoTime.getAsLong();
     Tracked node = node(name);
     long elapsed = Math.min(now - node.probedAt.orElse(now), MAX_PROBE_WEIGHT.toNanos());
@@ -242,7 +243,7 @@ public final class NodeStates {
     // Discard the kubelet's downtime if the node's heartbeats are not missing. Also discard it if
     // the kubelet is unreachable while this node receives heartbeats from only a minority, because
     // this node's own network may then be at fault.
-    if (!node.heartbeat.isMissed() || (result == Kubelet.UNREACHABLE && !hearsMajority())) {
+    if (!node.heartbeat.isMissed() || (result == KubeletResult.UNREACHABLE && !hearsMajority())) {
       node.checks = node.checks.reset();
     }
     updateFailure(node);
@@ -252,7 +253,7 @@ public final class NodeStates {
     long heard =
         watched.stream()
             .map(nodes::get)
-            .filter(node -> node != null && node.heartbeat.isHeard())
+            .filter(node -> node != null && node.heartbeat.isArriving())
             .count();
     return 2 * (heard + 1) > watched.size() + 1;
   }
@@ -292,9 +293,9 @@ public final class NodeStates {
       return false;
     }
     if (isChecked(node)) {
-      return node.checks.kubelet() != Kubelet.ANSWERS || waited >= KUBELET_INTERVAL.toNanos();
+      return node.checks.kubelet() != KubeletResult.ANSWERS || waited >= KUBELET_INTERVAL.toNanos();
     }
-    return node.heartbeat.isHeard()
+    return node.heartbeat.isArriving()
         && !node.checks.kubeletSeen()
         && waited >= FIRST_CONTACT_INTERVAL.toNanos();
   }
@@ -371,7 +372,7 @@ public final class NodeStates {
         node.heartbeat,
         canStandIn && node.state.isSpeakerDown() && node.state.standsIn(now),
         isChecked(node),
-        report == null ? "" : report.lane().host());
+        report == null ? "" : report.memberId().host());
   }
 
   /**

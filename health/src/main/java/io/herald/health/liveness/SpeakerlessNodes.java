@@ -81,7 +81,7 @@ public final class SpeakerlessNodes {
     // its old Node has no speaker but still has the address of one.
     Set<IpAddress> hosts =
         running.stream()
-            .map(report -> IpAddress.parse(report.lane().host()))
+            .map(report -> IpAddress.parse(report.memberId().host()))
             .collect(Collectors.toSet());
     Map<String, IpAddress> found = new HashMap<>();
     list.nodes()

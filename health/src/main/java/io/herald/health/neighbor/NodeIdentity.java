@@ -37,7 +37,7 @@ public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shar
    * show which IP addresses several nodes share.
    */
   public static NodeIdentity of(SpeakerReport node, Collection<SpeakerReport> all) {
-    return of(node.lane().host(), node.links(), all);
+    return of(node.memberId().host(), node.links(), all);
   }
 
   /**
@@ -56,7 +56,7 @@ public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shar
     Map<IpAddress, String> holders = new HashMap<>();
     Set<IpAddress> sharedAddresses = new HashSet<>();
     for (SpeakerReport report : all) {
-      String host = report.lane().host();
+      String host = report.memberId().host();
       for (Link link : report.links()) {
         for (Cidr subnet : link.subnets()) {
           if (!holders.computeIfAbsent(subnet.address(), unused -> host).equals(host)) {

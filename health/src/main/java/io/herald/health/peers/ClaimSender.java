@@ -27,13 +27,13 @@ public final class ClaimSender {
 
   /**
    * Decodes the claims in a message from {@code peer}, and stores that address so that {@link
-   * #tell} can reply. The sender may belong to another Akka cluster, in which case no speaker's
-   * report gives its address.
+   * #sendMessage} can reply. The sender may belong to another Akka cluster, in which case no
+   * speaker's report gives its address.
    *
    * @throws IllegalArgumentException if the message is invalid
    */
-  public List<Claim> receive(InetSocketAddress peer, byte[] note) {
-    List<Claim> claims = ClaimNotes.read(note);
+  public List<Claim> receive(InetSocketAddress peer, byte[] message) {
+    List<Claim> claims = ClaimCodec.read(message);
     claims.forEach(claim -> learnedAddresses.put(claim.node(), peer));
     return claims;
   }
@@ -45,8 +45,8 @@ public final class ClaimSender {
   public void tell(String node, List<Claim> claims) {
     InetSocketAddress peer = addresses.getOrDefault(node, learnedAddresses.get(node));
     if (peer != null) {
-      ClaimNotes.write(claims, HeartbeatService.MAX_NOTE_BYTES)
-          .forEach(note -> heartbeat.tell(peer, note));
+      ClaimCodec.write(claims, HeartbeatService.MAX_MESSAGE_BYTES)
+          .forEach(message -> heartbeat.sendMessage(peer, message));
     }
   }
 }

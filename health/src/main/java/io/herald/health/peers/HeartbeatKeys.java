@@ -38,7 +38,7 @@ public final class HeartbeatKeys {
     agreedKeys.subList(Math.min(agreedKeys.size(), 2), agreedKeys.size()).clear();
   }
 
-  public Optional<MeshKeys> now() {
+  public Optional<MeshKeys> current() {
     List<MeshKey> own = speakers.get();
     List<MeshKey> all = own.isEmpty() ? agreedKeys : own;
     return all.isEmpty() ? Optional.empty() : Optional.of(MeshKeys.of(all));

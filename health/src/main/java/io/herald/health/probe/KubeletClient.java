@@ -1,6 +1,6 @@
 package io.herald.health.probe;
 
-import io.herald.health.liveness.Kubelet;
+import io.herald.health.liveness.KubeletResult;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.threads.Threads;
 import java.io.IOException;
@@ -32,29 +32,29 @@ public final class KubeletClient implements KubeletProbes {
   @Override
   public CompletionStage<Boolean> listens(SpeakerReport node) {
     return run(
-            node.lane().host(),
+            node.memberId().host(),
             kubelet -> TcpProbe.connect(local, List.of(kubelet), CONNECT_TIMEOUT))
         .thenApply(TcpProbe.Result.ACCEPTED::equals);
   }
 
   @Override
-  public CompletionStage<Kubelet> probe(SpeakerReport node) {
-    return probe(node.lane().host());
+  public CompletionStage<KubeletResult> probe(SpeakerReport node) {
+    return probe(node.memberId().host());
   }
 
   /**
    * Attempts a TLS handshake with the kubelet at the IP address {@code host}. That node need not
    * run a speaker.
    */
-  public CompletionStage<Kubelet> probe(String host) {
+  public CompletionStage<KubeletResult> probe(String host) {
     return run(host, kubelet -> TcpProbe.tls(local, kubelet, TLS_TIMEOUT))
         .thenApply(
             result ->
                 switch (result) {
-                  case ANSWERED -> Kubelet.ANSWERS;
-                  case ACCEPTED -> Kubelet.HANGS;
-                  case REFUSED -> Kubelet.STOPPED;
-                  case NONE -> Kubelet.UNREACHABLE;
+                  case ANSWERED -> KubeletResult.ANSWERS;
+                  case ACCEPTED -> KubeletResult.HANGS;
+                  case REFUSED -> KubeletResult.STOPPED;
+                  case NONE -> KubeletResult.UNREACHABLE;
                 });
   }
 

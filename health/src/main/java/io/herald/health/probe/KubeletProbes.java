@@ -1,6 +1,6 @@
 package io.herald.health.probe;
 
-import io.herald.health.liveness.Kubelet;
+import io.herald.health.liveness.KubeletResult;
 import io.herald.model.report.SpeakerReport;
 import java.util.concurrent.CompletionStage;
 
@@ -16,5 +16,5 @@ public interface KubeletProbes {
   /**
    * Attempts a TLS handshake with the node's kubelet, which shows whether that process responds.
    */
-  CompletionStage<Kubelet> probe(SpeakerReport node);
+  CompletionStage<KubeletResult> probe(SpeakerReport node);
 }

@@ -100,7 +100,7 @@ final class TlsHandshake {
     void connectInTime(InetSocketAddress port) throws IOException {
       long start = System.nanoTime();
       connect(port, nextTimeout());
-      charge(start);
+      subtractWait(start);
     }
 
     private int nextTimeout() throws SocketTimeoutException {
@@ -114,7 +114,7 @@ final class TlsHandshake {
      * Subtracts the time since {@code start} from the remaining timeout. The time is rounded up to
      * a millisecond, so that a peer that never stops sending also runs out of time.
      */
-    private void charge(long start) {
+    private void subtractWait(long start) {
       millisLeft -= 1 + (System.nanoTime() - start) / 1_000_000;
     }
 
@@ -137,7 +137,7 @@ final class TlsHandshake {
             receivedData |= count > 0;
             return count;
           } finally {
-            charge(start);
+            subtractWait(start);
           }
         }
       };

@@ -30,7 +30,7 @@ import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.nodes.SpeakerlessNode;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
@@ -84,7 +84,7 @@ class DeadNodesTest {
   private Optional<PodWithdrawal> api = Optional.of(kubernetes);
 
   /** Records the calls that it receives. */
-  private static final class Kubernetes implements PodWithdrawal, PodWithdrawal.Case {
+  private static final class Kubernetes implements PodWithdrawal, PodWithdrawal.Session {
     final List<Set<String>> withdrawn = Collections.synchronizedList(new ArrayList<>());
     final List<Event> events = Collections.synchronizedList(new ArrayList<>());
     volatile Supplier<Outcome> outcome = () -> ONE_POD;
@@ -94,7 +94,7 @@ class DeadNodesTest {
     final List<List<ObjectRef>> released = new CopyOnWriteArrayList<>();
 
     @Override
-    public Case open(String node) {
+    public Session open(String node) {
       lists.incrementAndGet();
       return this;
     }
@@ -143,7 +143,7 @@ class DeadNodesTest {
     }
 
     @Override
-    CompletionStage<Result> of(SilentNode node) {
+    CompletionStage<Result> probe(SilentNode node) {
       probed.add(node.node());
       return CompletableFuture.completedFuture(alive ? Result.ANSWERED : unanswered);
     }
@@ -168,8 +168,8 @@ class DeadNodesTest {
   private ActorRef<DeadNodeCommand> start(String... nodes) {
     Map<String, SpeakerReport> reports = new HashMap<>();
     for (int i = 0; i < nodes.length; i++) {
-      Lane lane = new Lane("192.168.1." + (i + 1) + ":7946#1");
-      reports.put(nodes[i], new SpeakerReport(nodes[i], lane, List.of(), false, 1));
+      MemberId memberId = new MemberId("192.168.1." + (i + 1) + ":7946#1");
+      reports.put(nodes[i], new SpeakerReport(nodes[i], memberId, List.of(), false, 1));
     }
     speakers.updateSpeakers(reports);
     return kit.spawn(
@@ -244,11 +244,11 @@ class DeadNodesTest {
   }
 
   /** Repeats the votes until the node is dead, because only votes within a round count. */
-  private void vote(ActorRef<DeadNodeCommand> deadNodes, String node, String... witnesses) {
+  private void vote(ActorRef<DeadNodeCommand> deadNodes, String node, String... voters) {
     await()
         .until(
             () -> {
-              for (String voter : witnesses) {
+              for (String voter : voters) {
                 deadNodes.tell(new Examined(node, voter, false));
               }
               return !withdrawnPods.dead().isEmpty();
@@ -345,7 +345,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void witnessThatCouldNotProbe_abstains() {
+  void voterThatCouldNotProbe_abstains() {
     unanswered = Result.NOT_PROBED;
     TestProbe<DeadNodeCommand> asker = kit.createTestProbe();
     start("self", "dead", "asker").tell(new Examine("dead", false, asker.ref()));
@@ -615,7 +615,7 @@ class DeadNodesTest {
   }
 
   @Test
-  void witness_startsNoVote_andProbesNoNodeWithoutSpeaker() {
+  void voterRole_startsNoVote_andProbesNoNodeWithoutSpeaker() {
     role = Verdicts.Role.VOTER;
     start("self", "dead").tell(listed("self", "dead", "worker"));
     heartbeat(HeartbeatStatus.SILENT);

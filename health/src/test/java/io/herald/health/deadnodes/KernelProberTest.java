@@ -11,7 +11,7 @@ import io.herald.health.probe.TcpProbe;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -46,7 +46,7 @@ class KernelProberTest {
     String host = "192.0.2." + number;
     MacAddress mac = MacAddress.parse("02:00:00:00:00:%02x".formatted(number));
     Link link = new Link("eth0", 2, mac, true, true, List.of(Cidr.parse(host + "/24")));
-    return new SpeakerReport("n" + number, new Lane(host + ":7946#1"), List.of(link), false);
+    return new SpeakerReport("n" + number, new MemberId(host + ":7946#1"), List.of(link), false);
   }
 
   private final class FakeNetwork implements KernelProber.Tcp, LanProbes {
@@ -108,13 +108,13 @@ class KernelProberTest {
     assertThat(result(signs(Runnable::run).respondsQuickly(NODE))).isEqualTo(respondsQuickly);
     assertThat(sent).containsExactly(probes.split(" "));
     sent.clear();
-    assertThat(result(signs(Runnable::run).of(NODE))).isEqualTo(expected);
+    assertThat(result(signs(Runnable::run).probe(NODE))).isEqualTo(expected);
     assertThat(sent).containsExactly(probes.split(" "));
   }
 
   @Test
   void tcpProbeHangs_arpDoesNotWaitForIt() {
-    assertThat(result(signs(neverRun -> {}).of(NODE))).isEqualTo(Result.ANSWERED);
+    assertThat(result(signs(neverRun -> {}).probe(NODE))).isEqualTo(Result.ANSWERED);
     assertThat(sent).containsExactly("arp");
   }
 
@@ -122,20 +122,20 @@ class KernelProberTest {
   void noSocketCanBeOpened_nodeCountsAsAlive() {
     hasSockets = false;
     arp = Result.SILENT;
-    assertThat(result(signs(Runnable::run).of(NODE))).isEqualTo(Result.ANSWERED);
+    assertThat(result(signs(Runnable::run).probe(NODE))).isEqualTo(Result.ANSWERED);
   }
 
   @Test
   void onlyArpAnswers_isNotRepeatedUntilTcpHasAnswered() {
     KernelProber signs = signs(Runnable::run);
-    assertThat(result(signs.of(NODE))).isEqualTo(Result.ANSWERED);
-    assertThat(result(signs.of(NODE))).isEqualTo(Result.ANSWERED);
+    assertThat(result(signs.probe(NODE))).isEqualTo(Result.ANSWERED);
+    assertThat(result(signs.probe(NODE))).isEqualTo(Result.ANSWERED);
     assertThat(sent).containsExactly("tcp", "arp", "tcp");
 
     tcp = TcpProbe.Result.REFUSED;
-    assertThat(result(signs.of(NODE))).isEqualTo(Result.ANSWERED);
+    assertThat(result(signs.probe(NODE))).isEqualTo(Result.ANSWERED);
     tcp = TcpProbe.Result.NONE;
     arp = Result.SILENT;
-    assertThat(result(signs.of(NODE))).isEqualTo(Result.SILENT);
+    assertThat(result(signs.probe(NODE))).isEqualTo(Result.SILENT);
   }
 }

@@ -8,7 +8,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.nodes.SpeakerlessNode;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.HashMap;
@@ -95,7 +95,7 @@ class SpeakerlessNodesTest {
                 "old-name", node("fd00::1"),
                 "worker", node("10.0.0.2", "fd00::2"),
                 "other-family", node("10.0.0.3")));
-    var own = new SpeakerReport("speaker", new Lane("[fd00::1]:7946#1"), List.of(), false);
+    var own = new SpeakerReport("speaker", new MemberId("[fd00::1]:7946#1"), List.of(), false);
 
     assertThat(SpeakerlessNodes.find(list, IpAddress.parse("fd00::1"), List.of(own)))
         .isEqualTo(Map.of("worker", IpAddress.parse("fd00::2")));
@@ -185,12 +185,12 @@ class SpeakerlessNodesTest {
     // With two nodes, another host on the LAN decides.
     "1, 1, 1, true"
   })
-  void hearsMajority(int speakers, int others, int silent, boolean expected) {
+  void reachesMajority(int speakers, int others, int silent, boolean expected) {
     Speaker speaker = new Speaker(0, speakers, others);
     speaker.probeAllOnce();
     speaker.powerOff(silent);
     speaker.run(1);
-    assertThat(speaker.voters.hearsMajority(speaker.nodes.states().values(), speaker.now))
+    assertThat(speaker.voters.reachesMajority(speaker.nodes.states().values(), speaker.now))
         .isEqualTo(expected);
   }
 }

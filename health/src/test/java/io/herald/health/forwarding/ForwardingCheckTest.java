@@ -6,7 +6,7 @@ import static io.herald.health.forwarding.SimulatedLan.IPV4;
 import static io.herald.health.forwarding.SimulatedLan.IPV6;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.health.liveness.Forwarding;
+import io.herald.health.liveness.ForwardingResult;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.nodes.NodeView;
@@ -467,14 +467,14 @@ class ForwardingCheckTest {
     void everyWatcherJudgesTheNodeItself() {
       SimulatedLan lan = SimulatedLan.settled(5);
       lan.stopSpeaker("n1");
-      assertThat(lan.run(5).results("n5")).isEqualTo(Map.of("n1", Forwarding.PASSING));
+      assertThat(lan.run(5).results("n5")).isEqualTo(Map.of("n1", ForwardingResult.PASSING));
 
       lan.network = drops((via, address) -> via.equals("n1") && !address.equals(IPV4));
-      assertThat(lan.run(4).results("n5")).isEqualTo(Map.of("n1", Forwarding.DEGRADED));
+      assertThat(lan.run(4).results("n5")).isEqualTo(Map.of("n1", ForwardingResult.DEGRADED));
 
       lan.network = HEALTHY;
       lan.run(3).network = dropsThrough("n1");
-      assertThat(lan.run(4).results("n5")).isEqualTo(Map.of("n1", Forwarding.FAILING));
+      assertThat(lan.run(4).results("n5")).isEqualTo(Map.of("n1", ForwardingResult.FAILING));
     }
 
     @Test
@@ -483,7 +483,7 @@ class ForwardingCheckTest {
       lan.network = dropsThrough("n1");
       lan.stopSpeaker("n1");
 
-      assertThat(lan.run(3).results("n5")).isEqualTo(Map.of("n1", Forwarding.FAILING));
+      assertThat(lan.run(3).results("n5")).isEqualTo(Map.of("n1", ForwardingResult.FAILING));
     }
 
     @Test

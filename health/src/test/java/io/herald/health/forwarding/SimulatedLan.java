@@ -2,8 +2,8 @@ package io.herald.health.forwarding;
 
 import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
-import io.herald.health.liveness.Forwarding;
-import io.herald.health.liveness.Kubelet;
+import io.herald.health.liveness.ForwardingResult;
+import io.herald.health.liveness.KubeletResult;
 import io.herald.health.liveness.NodeStates;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
@@ -13,8 +13,8 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.plan.ProbeTarget;
@@ -135,7 +135,7 @@ final class SimulatedLan {
       states.forwarding(check.results(now));
       for (SpeakerReport node : states.kubeletsToProbe()) {
         boolean down = kubeletsDown.contains(node.node());
-        states.kubelet(node.node(), down ? Kubelet.STOPPED : Kubelet.ANSWERS);
+        states.kubelet(node.node(), down ? KubeletResult.STOPPED : KubeletResult.ANSWERS);
       }
     }
   }
@@ -227,7 +227,7 @@ final class SimulatedLan {
                   Cidr.parse("2001:db8::" + number + "/64"));
           Link link = new Link("eth0", 2, mac(name), true, true, subnets);
           return new SpeakerReport(
-              name, new Lane("192.0.2." + number + ":7946#1"), List.of(link), false);
+              name, new MemberId("192.0.2." + number + ":7946#1"), List.of(link), false);
         });
   }
 
@@ -280,7 +280,7 @@ final class SimulatedLan {
     return reports.get(node).checks().result();
   }
 
-  Map<String, Forwarding> results(String observer) {
+  Map<String, ForwardingResult> results(String observer) {
     return speakers.get(observer).check.results(now);
   }
 

@@ -94,18 +94,18 @@ class HeartbeatServiceTest {
   }
 
   @Test
-  void tell_knownPeer_receivesTheNote() throws IOException {
+  void sendMessage_knownPeer_receivesIt() throws IOException {
     meet();
     byte[] content = "claims".getBytes(StandardCharsets.US_ASCII);
 
     await()
         .until(
             () -> {
-              services.get(b).tell(a, content);
+              services.get(b).sendMessage(a, content);
               return told.stream()
                   .anyMatch(
                       seen ->
-                          seen instanceof Observation.Noted noted
+                          seen instanceof Observation.MessageReceived noted
                               && noted.peer().equals(b)
                               && Arrays.equals(noted.content(), content));
             });
@@ -332,7 +332,7 @@ class HeartbeatServiceTest {
     start(one, KEYS);
     start(two, KEYS);
     services.get(one).updatePeers(PeerSet.watchAll(Set.of(two)));
-    await().until(() -> told.stream().anyMatch(Observation.Unknown.class::isInstance));
+    await().until(() -> told.stream().anyMatch(Observation.Unlisted.class::isInstance));
   }
 
   @Test
@@ -356,7 +356,7 @@ class HeartbeatServiceTest {
     await().until(() -> told.stream().filter(Observation.Alive.class::isInstance).count() == 2);
     // A peer whose heartbeat arrives before this node has its peer list counts as unlisted until
     // then.
-    told.removeIf(Observation.Unknown.class::isInstance);
+    told.removeIf(Observation.Unlisted.class::isInstance);
     await()
         .until(
             () ->

@@ -21,8 +21,8 @@ import net.jqwik.api.constraints.Size;
 class LivenessPropertiesTest {
   private static final InetSocketAddress PEER = at("192.168.1.12");
   private static final long ME = 7;
-  private static final Self SELF =
-      new Self(ME, new ClusterIdentity(1, 1), 50_000_000, Heartbeats.SETTINGS);
+  private static final LocalProcess SELF =
+      new LocalProcess(ME, new ClusterIdentity(1, 1), 50_000_000, Heartbeats.SETTINGS);
 
   /** One event for a peer, {@code after} milliseconds after the previous event. */
   record Happening(

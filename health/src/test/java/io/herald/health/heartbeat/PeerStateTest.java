@@ -24,7 +24,8 @@ class PeerStateTest {
   private static final long SECOND = 200;
   private static final Observation ALIVE = new Observation.Alive(PEER, FIRST);
   private static final Observation LEAVING = new Observation.Leaving(PEER, FIRST);
-  private static final Self SELF = new Self(ME, OURS, 50_000_000, Heartbeats.SETTINGS);
+  private static final LocalProcess SELF =
+      new LocalProcess(ME, OURS, 50_000_000, Heartbeats.SETTINGS);
 
   private PeerState state = PeerState.initial(PEER, true);
   private final List<Observation> told = new ArrayList<>();
@@ -38,7 +39,7 @@ class PeerStateTest {
 
     assertThat(told).isEmpty();
     assertThat(sent).isTrue();
-    assertThat(state.wantsReply()).isTrue();
+    assertThat(state.needsReply()).isTrue();
     assertThat(state.echo()).isEqualTo(new PeerState.Echo(FIRST, 1));
   }
 
@@ -48,7 +49,7 @@ class PeerStateTest {
 
     assertThat(told).containsExactly(ALIVE);
     assertThat(sent).isFalse();
-    assertThat(state.wantsReply()).isFalse();
+    assertThat(state.needsReply()).isFalse();
   }
 
   @Test
@@ -269,7 +270,7 @@ class PeerStateTest {
     meet();
     heartbeat(400, FIRST, 2).echo(ME + 1, 399_000).arrives();
     assertThat(sent).isTrue();
-    assertThat(state.wantsReply()).isTrue();
+    assertThat(state.needsReply()).isTrue();
     step(TICK, 400);
     step(TICK, 510);
 
@@ -284,7 +285,7 @@ class PeerStateTest {
     step(TICK, 900);
 
     assertThat(told).containsExactly(ALIVE);
-    assertThat(state.wantsReply()).isFalse();
+    assertThat(state.needsReply()).isFalse();
   }
 
   @Test
@@ -293,7 +294,7 @@ class PeerStateTest {
     step(PORT_UNREACHABLE, 60);
 
     assertThat(sent).isTrue();
-    assertThat(state.wantsReply()).isTrue();
+    assertThat(state.needsReply()).isTrue();
     assertThat(told).containsExactly(ALIVE);
   }
 
@@ -318,7 +319,7 @@ class PeerStateTest {
   }
 
   @Test
-  void unreachable_disprovedByAHeartbeat_isForgotten() {
+  void unreachable_followedByAHeartbeat_isForgotten() {
     meet();
     step(PORT_UNREACHABLE, 60);
     heartbeat(61, FIRST, 2).arrives();
@@ -394,17 +395,17 @@ class PeerStateTest {
   }
 
   @Test
-  void received_newIncarnationUnproven_isOnlyChallenged() {
+  void received_newIncarnationUnverified_isOnlyChallenged() {
     meet();
     heartbeat(100, SECOND, 1).echo(0, 0).arrives();
 
     assertThat(told).containsExactly(ALIVE);
     assertThat(sent).isTrue();
-    assertThat(state.wantsReply()).isTrue();
+    assertThat(state.needsReply()).isTrue();
   }
 
   @Test
-  void received_newIncarnationProven_meansTheOldProcessIsDead() {
+  void received_newIncarnationVerified_meansTheOldProcessIsDead() {
     meet();
     heartbeat(100, SECOND, 1).arrives();
 
@@ -478,7 +479,7 @@ class PeerStateTest {
 
     assertThat(told)
         .containsExactly(
-            new Observation.Unknown(PEER, FIRST), new Observation.ForeignCluster(PEER, THEIRS));
+            new Observation.Unlisted(PEER, FIRST), new Observation.ForeignCluster(PEER, THEIRS));
   }
 
   @Test
@@ -501,7 +502,7 @@ class PeerStateTest {
     step(TICK, 6_511);
 
     assertThat(state.status()).isEqualTo(PeerStatus.UNKNOWN);
-    assertThat(told).containsExactly(ALIVE, new Observation.Forgotten(PEER));
+    assertThat(told).containsExactly(ALIVE, new Observation.Expired(PEER));
   }
 
   @Test

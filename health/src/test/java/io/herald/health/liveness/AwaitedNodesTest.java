@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.health.liveness.OwnConnectivity.Lan;
 import io.herald.model.nodes.HeartbeatStatus;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
@@ -63,7 +63,7 @@ class AwaitedNodesTest {
     NodeStates states = hearing(Duration.ofSeconds(delay), "a", "c");
     states.heartbeat("a", HeartbeatStatus.SILENT, 0);
     var failing =
-        new SpeakerReport("c", new Lane("10.0.0.3:1#1"), List.of(), false)
+        new SpeakerReport("c", new MemberId("10.0.0.3:1#1"), List.of(), false)
             .withChecks(
                 Optional.of(NodeFailure.of(NodeFailure.Check.FORWARDING)), CheckReport.NONE);
     states.reports(Map.of("c", failing));

@@ -7,7 +7,7 @@ import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.SpeakerlessNode;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
@@ -33,21 +33,22 @@ class NodeChecksTableTest {
 
   @BeforeEach
   void threeNodes() {
-    reports.put("a", new SpeakerReport("a", new Lane("10.0.0.1:7946#1"), List.of(), false, 1));
-    reports.put("c", new SpeakerReport("c", new Lane("10.0.0.3:7946#1"), List.of(), false, 1));
+    reports.put("a", new SpeakerReport("a", new MemberId("10.0.0.1:7946#1"), List.of(), false, 1));
+    reports.put("c", new SpeakerReport("c", new MemberId("10.0.0.3:7946#1"), List.of(), false, 1));
     nodes.reports(reports);
     nodes.watch(Set.of("a", "c"));
     nodes.heartbeat("a", HeartbeatStatus.HEARD, 1);
     nodes.heartbeat("c", HeartbeatStatus.HEARD, 1);
   }
 
-  private void run(Duration time, Kubelet kubelet) {
+  private void run(Duration time, KubeletResult kubelet) {
     for (long end = now + time.toNanos(); now < end; now += TICK) {
       nodes
           .kubeletsToProbe()
           .forEach(
               node ->
-                  nodes.kubelet(node.node(), node.node().equals("a") ? kubelet : Kubelet.ANSWERS));
+                  nodes.kubelet(
+                      node.node(), node.node().equals("a") ? kubelet : KubeletResult.ANSWERS));
     }
   }
 
@@ -81,10 +82,10 @@ class NodeChecksTableTest {
           """)
   void node_whoseKernelAnswers_isJudgedByItsChecks(
       String what,
-      Kubelet before,
+      KubeletResult before,
       HeartbeatStatus heartbeat,
-      Kubelet kubelet,
-      Forwarding forwarding,
+      KubeletResult kubelet,
+      ForwardingResult forwarding,
       int seconds,
       NodeStatus status,
       String failure) {
@@ -103,11 +104,11 @@ class NodeChecksTableTest {
 
   @Test
   void powerFailure_isNotAFailedCheck() {
-    run(Duration.ofMinutes(1), Kubelet.ANSWERS);
+    run(Duration.ofMinutes(1), KubeletResult.ANSWERS);
 
     nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
     nodes.neighborProbe("a", false);
-    nodes.forwarding(Map.of("a", Forwarding.FAILING));
+    nodes.forwarding(Map.of("a", ForwardingResult.FAILING));
 
     assertThat(nodes.kubeletsToProbe()).isEmpty();
     assertThat(failure()).isEqualTo("none");
@@ -115,57 +116,57 @@ class NodeChecksTableTest {
 
   @Test
   void clusterNetworkUnplugged_aLaterProbeOnThatNetwork_doesNotEndTheChecks() {
-    run(Duration.ofMinutes(1), Kubelet.ANSWERS);
+    run(Duration.ofMinutes(1), KubeletResult.ANSWERS);
 
     nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
     nodes.neighborProbe("a", true);
     nodes.neighborProbe("a", false);
-    nodes.forwarding(Map.of("a", Forwarding.DEGRADED));
-    run(Duration.ofSeconds(3), Kubelet.UNREACHABLE);
+    nodes.forwarding(Map.of("a", ForwardingResult.DEGRADED));
+    run(Duration.ofSeconds(3), KubeletResult.UNREACHABLE);
 
     assertThat(failure()).isEqualTo("kubelet");
   }
 
   @Test
   void partitionedSpeaker_blamesNoNode() {
-    run(Duration.ofMinutes(1), Kubelet.ANSWERS);
+    run(Duration.ofMinutes(1), KubeletResult.ANSWERS);
 
     nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
     nodes.heartbeat("c", HeartbeatStatus.SILENT, 0);
     nodes.neighborProbe("a", true);
-    nodes.forwarding(Map.of("a", Forwarding.DEGRADED));
-    run(Duration.ofMinutes(1), Kubelet.UNREACHABLE);
+    nodes.forwarding(Map.of("a", ForwardingResult.DEGRADED));
+    run(Duration.ofMinutes(1), KubeletResult.UNREACHABLE);
     assertThat(failure()).isEqualTo("none");
 
     // The network returns, and one node is heard a second before the other.
     nodes.heartbeat("c", HeartbeatStatus.HEARD, 1);
-    run(Duration.ofSeconds(1), Kubelet.UNREACHABLE);
+    run(Duration.ofSeconds(1), KubeletResult.UNREACHABLE);
     assertThat(failure()).isEqualTo("none");
   }
 
   @ParameterizedTest
   @CsvSource({"SILENT, none", "HEARD, kubelet"})
   void fourNodes_halfOfThemBlameNoNode_butThreeDo(HeartbeatStatus fourth, String failure) {
-    reports.put("d", new SpeakerReport("d", new Lane("10.0.0.4:7946#1"), List.of(), false, 1));
+    reports.put("d", new SpeakerReport("d", new MemberId("10.0.0.4:7946#1"), List.of(), false, 1));
     nodes.reports(reports);
     nodes.watch(Set.of("a", "c", "d"));
     nodes.heartbeat("d", HeartbeatStatus.HEARD, 1);
-    run(Duration.ofMinutes(1), Kubelet.ANSWERS);
+    run(Duration.ofMinutes(1), KubeletResult.ANSWERS);
 
     nodes.heartbeat("a", HeartbeatStatus.SILENT, 0);
     nodes.heartbeat("d", fourth, 1);
     nodes.neighborProbe("a", true);
-    nodes.forwarding(Map.of("a", Forwarding.DEGRADED));
-    run(Duration.ofMinutes(1), Kubelet.UNREACHABLE);
+    nodes.forwarding(Map.of("a", ForwardingResult.DEGRADED));
+    run(Duration.ofMinutes(1), KubeletResult.UNREACHABLE);
 
     assertThat(failure()).isEqualTo(failure);
   }
 
   @Test
   void failure_endsWhenASpeakerIsHeard_whichThenReportsItsOwn() {
-    run(Duration.ofMinutes(1), Kubelet.ANSWERS);
+    run(Duration.ofMinutes(1), KubeletResult.ANSWERS);
     nodes.heartbeat("a", HeartbeatStatus.NO_PROCESS, 0);
-    run(Duration.ofSeconds(10), Kubelet.STOPPED);
+    run(Duration.ofSeconds(10), KubeletResult.STOPPED);
     assertThat(failure()).isEqualTo("kubelet");
 
     nodes.heartbeat("a", HeartbeatStatus.HEARD, 2);

@@ -36,7 +36,8 @@ public final class AccessException extends IOException {
 
   /**
    * Returns whether the server answered 403, which means that the user is authenticated but lacks
-   * the permission. Unlike {@link #isForbidden}, it returns false for invalid credentials (401).
+   * the permission. Unlike {@link #isUnauthorizedOrForbidden}, it returns false for invalid
+   * credentials (401).
    */
   public boolean isDenied() {
     return getCause() instanceof ApiException response
@@ -47,7 +48,7 @@ public final class AccessException extends IOException {
    * Returns whether the server rejected the user's credentials (401) or denied the permission
    * (403).
    */
-  public boolean isForbidden() {
+  public boolean isUnauthorizedOrForbidden() {
     return kind == ApiProblem.Kind.FORBIDDEN;
   }
 }

@@ -114,8 +114,8 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
   }
 
   static boolean isCausedBy(Throwable thrown, Class<? extends Throwable> type) {
-    for (Throwable one = thrown; one != null; one = one.getCause()) {
-      if (type.isInstance(one)) {
+    for (Throwable current = thrown; current != null; current = current.getCause()) {
+      if (type.isInstance(current)) {
         return true;
       }
     }

@@ -40,7 +40,7 @@ final class ExecPlugin implements Interceptor {
    * The instances by their {@code exec} and cluster settings. All connections of this process share
    * them, so that the user has to log in only once for a command.
    */
-  private static final Map<Map<?, ?>, ExecPlugin> KNOWN = new ConcurrentHashMap<>();
+  private static final Map<Map<?, ?>, ExecPlugin> INSTANCES = new ConcurrentHashMap<>();
 
   private static final int UNAUTHORIZED = 401;
 
@@ -75,7 +75,7 @@ final class ExecPlugin implements Interceptor {
     return exec.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            KNOWN.computeIfAbsent(
+            INSTANCES.computeIfAbsent(
                 Map.of("exec", exec, "cluster", context.cluster()),
                 key -> new ExecPlugin(exec, context.cluster(), TIMEOUT)));
   }
@@ -133,8 +133,8 @@ final class ExecPlugin implements Interceptor {
             .redirectInput(
                 interactive ? ProcessBuilder.Redirect.INHERIT : ProcessBuilder.Redirect.PIPE);
     if (exec.get("env") instanceof List<?> variables) {
-      for (Object one : variables) {
-        if (one instanceof Map<?, ?> variable) {
+      for (Object entry : variables) {
+        if (entry instanceof Map<?, ?> variable) {
           builder
               .environment()
               .put(
@@ -226,8 +226,8 @@ final class ExecPlugin implements Interceptor {
             Base64.getEncoder().encodeToString(Files.readAllBytes(Path.of(authority))));
       }
       if (cluster.get("extensions") instanceof List<?> extensions) {
-        for (Object one : extensions) {
-          if (one instanceof Map<?, ?> extension
+        for (Object entry : extensions) {
+          if (entry instanceof Map<?, ?> extension
               && CONFIG_EXTENSION.equals(extension.get("name"))) {
             about.put("config", KubeconfigContext.map(extension, "extension"));
           }

@@ -61,7 +61,7 @@ public record KubernetesSettings(
      * writes after a renewal. A shorter time would leave hardly any time to write between two
      * renewals.
      */
-    public static final Duration MIN_TENURE = Duration.ofMillis(500);
+    public static final Duration MIN_RENEW_DEADLINE = Duration.ofMillis(500);
 
     public LeaseSettings {
       if (identity.isEmpty()) {
@@ -69,7 +69,7 @@ public record KubernetesSettings(
       }
       if (duration.compareTo(MIN_DURATION) < 0
           || margin.isNegative()
-          || duration.minus(margin).compareTo(MIN_TENURE) < 0
+          || duration.minus(margin).compareTo(MIN_RENEW_DEADLINE) < 0
           || renewInterval.plus(margin).compareTo(duration) >= 0) {
         throw new IllegalArgumentException(
             "invalid Lease settings: renewal interval %s, safety margin %s, duration %s; use a longer duration"

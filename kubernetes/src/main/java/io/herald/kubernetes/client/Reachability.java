@@ -47,14 +47,14 @@ public final class Reachability {
     return reachable;
   }
 
-  public synchronized Duration silence() {
+  public synchronized Duration timeSinceLastResponse() {
     return Duration.ofNanos(System.nanoTime() - lastSuccess);
   }
 
   public void succeeded() {
     Duration outage;
     synchronized (this) {
-      outage = silence();
+      outage = timeSinceLastResponse();
       lastSuccess = System.nanoTime();
       failures = 0;
       if (reachable) {

@@ -63,8 +63,8 @@ record ServerProxy(Proxy.Type type, InetSocketAddress address, String login) {
         || address.filter(ServerProxy::isLoopback).isPresent()
         || Arrays.stream(exceptions.toLowerCase(Locale.ROOT).split(","))
             .map(String::strip)
-            .filter(one -> !one.isEmpty())
-            .anyMatch(one -> covers(one, host, port, address));
+            .filter(entry -> !entry.isEmpty())
+            .anyMatch(entry -> covers(entry, host, port, address));
   }
 
   private static boolean isLoopback(IpAddress address) {

@@ -54,7 +54,7 @@ public record Document(
    * Returns a copy that counts as already stored by an API server, so that checks for files, such
    * as the one for unknown fields, are skipped.
    */
-  Document held() {
+  Document asStored() {
     return new Document(source, content, lines, false);
   }
 
@@ -105,7 +105,7 @@ public record Document(
   }
 
   /** Returns a copy in another namespace. */
-  Document in(String namespace) {
+  Document inNamespace(String namespace) {
     if (content.has("metadata") && !content.get("metadata").isJsonObject()) {
       return this;
     }

@@ -116,7 +116,7 @@ public final class DocumentReader {
     // Record the line of each field only for custom resources and ConfigMaps. There may be
     // thousands of Services, and their problems are reported with the object's first line.
     if (Documents.isConfiguration(Json.text(content, "apiVersion"), kind)) {
-      noteLines(node, "", lines);
+      recordLines(node, "", lines);
     }
     documents.add(new Document(source, content, lines, true));
   }
@@ -133,7 +133,7 @@ public final class DocumentReader {
     return node.getStartMark() == null ? 0 : node.getStartMark().getLine() + 1;
   }
 
-  private static void noteLines(Node node, String path, Map<String, Integer> lines) {
+  private static void recordLines(Node node, String path, Map<String, Integer> lines) {
     if (node instanceof MappingNode mapping) {
       for (NodeTuple tuple : mapping.getValue()) {
         if (tuple.getKeyNode() instanceof ScalarNode key) {
@@ -143,14 +143,14 @@ public final class DocumentReader {
               && text.getScalarStyle() == DumperOptions.ScalarStyle.LITERAL) {
             lines.put(field + "|", line(text));
           }
-          noteLines(tuple.getValueNode(), field, lines);
+          recordLines(tuple.getValueNode(), field, lines);
         }
       }
     } else if (node instanceof SequenceNode sequence) {
       for (int i = 0; i < sequence.getValue().size(); i++) {
         String field = path + "[" + i + "]";
         lines.put(field, line(sequence.getValue().get(i)));
-        noteLines(sequence.getValue().get(i), field, lines);
+        recordLines(sequence.getValue().get(i), field, lines);
       }
     }
   }

@@ -79,8 +79,8 @@ public final class Documents {
    * Returns a copy in which every document counts as already stored by an API server, so that
    * checks for files, such as the one for unknown fields, are skipped.
    */
-  public Documents held() {
-    return of(byKey.values().stream().map(Document::held).toList());
+  public Documents asStored() {
+    return of(byKey.values().stream().map(Document::asStored).toList());
   }
 
   /**
@@ -145,8 +145,8 @@ public final class Documents {
     Set<String> configMaps =
         namespaces(d -> d.kind().equals("ConfigMap") && d.name().equals(configMap));
     return Stream.of(configurationNamespaces(configMap), pools, configMaps)
-        .filter(one -> one.size() == 1)
-        .map(one -> one.iterator().next())
+        .filter(candidates -> candidates.size() == 1)
+        .map(candidates -> candidates.iterator().next())
         .findFirst();
   }
 
@@ -169,9 +169,9 @@ public final class Documents {
       if (!document.namespace().isEmpty()) {
         placed.add(document);
       } else if (isConfiguration(document.apiVersion(), document.kind())) {
-        placed.add(document.in(namespace));
+        placed.add(document.inNamespace(namespace));
       } else if (Set.of("Service", "EndpointSlice").contains(document.kind())) {
-        placed.add(document.in("default"));
+        placed.add(document.inNamespace("default"));
       } else {
         placed.add(document);
       }

@@ -95,7 +95,7 @@ public final class LiveCluster {
           Map.of("labelSelector", "app.kubernetes.io/name=herald"),
           pod -> found.add(Json.text(Json.child(pod, "metadata"), "namespace")));
     } catch (AccessException e) {
-      if (!e.isForbidden() && !e.isNotFound()) {
+      if (!e.isUnauthorizedOrForbidden() && !e.isNotFound()) {
         throw e;
       }
     }
@@ -117,7 +117,7 @@ public final class LiveCluster {
         resources(kind.version(), kind.kind(), kind.pathOfAll());
         return;
       } catch (AccessException e) {
-        if (!e.isForbidden()) {
+        if (!e.isUnauthorizedOrForbidden()) {
           throw e;
         }
         notes.add(

@@ -115,7 +115,7 @@ final class ServiceProblems {
     Map<String, String> annotations = Json.map(service.metadata(), "annotations");
     for (String name : new TreeSet<>(annotations.keySet())) {
       if (!ServiceAnnotations.ALL.contains(name)) {
-        ServiceAnnotations.meant(name)
+        ServiceAnnotations.intendedName(name)
             .ifPresent(
                 meant ->
                     warn(

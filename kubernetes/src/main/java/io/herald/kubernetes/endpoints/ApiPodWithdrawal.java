@@ -30,8 +30,8 @@ public final class ApiPodWithdrawal implements PodWithdrawal {
   }
 
   @Override
-  public Case open(String node) {
-    return new Connected(node);
+  public Session open(String node) {
+    return new ConnectedCase(node);
   }
 
   @Override
@@ -72,11 +72,11 @@ public final class ApiPodWithdrawal implements PodWithdrawal {
    * soon as the speakers start to vote on whether the node is dead, so that the pods are known when
    * the vote ends.
    */
-  private final class Connected implements Case {
+  private final class ConnectedCase implements Session {
     private final CompletableFuture<DeadEndpoints> endpoints;
     private final CompletableFuture<DeadEndpoints.Survey> survey;
 
-    private Connected(String node) {
+    private ConnectedCase(String node) {
       endpoints = run(() -> DeadEndpoints.open(settings, node));
       survey = endpoints.thenCompose(open -> run(open::survey));
     }

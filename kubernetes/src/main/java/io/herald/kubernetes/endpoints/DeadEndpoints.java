@@ -6,7 +6,7 @@ import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.KubernetesSettings;
 import io.herald.kubernetes.client.Selection;
 import io.herald.kubernetes.client.Timeouts;
-import io.herald.kubernetes.objects.EventWriter;
+import io.herald.kubernetes.writers.EventWriter;
 import io.herald.model.api.Event;
 import io.herald.model.api.PodWithdrawal.Outcome;
 import io.herald.model.meta.ObjectRef;

@@ -92,8 +92,8 @@ public final class KubernetesLease implements AllocatorLease {
               new Observed(LeaseView.NONE, 0, System.nanoTime(), false, false)));
 
   private volatile @Nullable Listener listener;
-  private volatile String inheritedNote = "";
-  private volatile @Nullable String note;
+  private volatile String previousConfigurationSource = "";
+  private volatile @Nullable String configurationSource;
 
   /**
    * The argument of the last {@link #raiseTermAbove}. The next write of the Lease sets {@code
@@ -174,16 +174,16 @@ public final class KubernetesLease implements AllocatorLease {
    * ConfigMap, as recorded in an annotation of the Lease. Returns an empty string if that is not
    * known.
    */
-  public String inheritedNote() {
-    return inheritedNote;
+  public String previousConfigurationSource() {
+    return previousConfigurationSource;
   }
 
   /**
    * Records for the next allocator where the configuration comes from, custom resources or the
    * ConfigMap. The next renewal writes the text to an annotation of the Lease.
    */
-  public void leave(String text) {
-    note = text;
+  public void setConfigurationSource(String text) {
+    configurationSource = text;
   }
 
   /**
@@ -235,7 +235,7 @@ public final class KubernetesLease implements AllocatorLease {
 
   private Step step(LeaseState current) {
     if (current instanceof Holding held) {
-      return steps.renew(held, termFloor, note);
+      return steps.renew(held, termFloor, configurationSource);
     }
     return current instanceof Acquiring free
         ? steps.acquire(free, termFloor)
@@ -249,7 +249,7 @@ public final class KubernetesLease implements AllocatorLease {
    */
   private void moveTo(LeaseState before, LeaseState next) {
     if (next instanceof Candidate candidate && candidate.observed().view().seen() != null) {
-      inheritedNote = candidate.observed().view().seen().note();
+      previousConfigurationSource = candidate.observed().view().seen().configurationSource();
     }
     if (!state.compareAndSet(before, next)) {
       return;
@@ -270,7 +270,7 @@ public final class KubernetesLease implements AllocatorLease {
           .log("acquired the Lease");
       target.onAcquired(held.term());
     } else {
-      logObstacle(before, next);
+      logWhyNotAcquired(before, next);
       if (isUncontested(next) && !isUncontested(before)) {
         target.onUncontested();
       }
@@ -289,7 +289,7 @@ public final class KubernetesLease implements AllocatorLease {
     }
   }
 
-  private void logObstacle(LeaseState before, LeaseState next) {
+  private void logWhyNotAcquired(LeaseState before, LeaseState next) {
     if (next instanceof Waiting waiting && !(before instanceof Waiting)) {
       logReason(log.atInfo(), "held by " + waiting.holder(), "waiting for the Lease");
     } else if (next instanceof Unreachable unreachable && !(before instanceof Unreachable)) {

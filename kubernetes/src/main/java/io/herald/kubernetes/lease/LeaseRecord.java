@@ -25,7 +25,7 @@ record LeaseRecord(JsonObject object) {
   private static final DateTimeFormatter MICRO_TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'").withZone(ZoneOffset.UTC);
 
-  private static final String NOTE = "herald.io/configuration-source";
+  private static final String CONFIGURATION_SOURCE = "herald.io/configuration-source";
 
   /** Returns a Lease without a holder, for use when none exists on the server yet. */
   static LeaseRecord fresh(String namespace, String name) {
@@ -68,14 +68,14 @@ record LeaseRecord(JsonObject object) {
    * allocator tells the next one whether its configuration came from custom resources or from the
    * ConfigMap.
    */
-  String note() {
-    return Json.text(annotations(object), NOTE);
+  String configurationSource() {
+    return Json.text(annotations(object), CONFIGURATION_SOURCE);
   }
 
-  LeaseRecord withNote(String note) {
+  LeaseRecord withConfigurationSource(String source) {
     JsonObject copy = object.deepCopy();
     JsonObject annotations = annotations(copy);
-    annotations.addProperty(NOTE, note);
+    annotations.addProperty(CONFIGURATION_SOURCE, source);
     copy.getAsJsonObject("metadata").add("annotations", annotations);
     return new LeaseRecord(copy);
   }
@@ -103,7 +103,7 @@ record LeaseRecord(JsonObject object) {
     return with(field("renewTime", MICRO_TIME.format(now)));
   }
 
-  LeaseRecord numbered(long transitions) {
+  LeaseRecord withTransitions(long transitions) {
     return with(field("leaseTransitions", transitions));
   }
 

@@ -83,20 +83,23 @@ final class LeaseSteps {
     }
   }
 
-  Step renew(Holding state, long termFloor, @Nullable String note) {
+  Step renew(Holding state, long termFloor, @Nullable String source) {
     if (state.nanosLeft() <= 0 && hasPassed(times.maxSilence(), state.lastAnswer())) {
       return lose(state.whyExpired());
     } else if (state.nanosLeft() <= 0 && !state.lapsed()) {
       return new Step(state.lapse(), 0);
     }
     long term = termFloor >= state.term() ? termAbove(termFloor) : state.term();
-    LeaseRecord next = state.record().renewed(Instant.now()).numbered(term);
+    LeaseRecord next = state.record().renewed(Instant.now()).withTransitions(term);
     long sent = System.nanoTime();
     try {
       Duration timeout = state.failure().isEmpty() ? times.timeout() : times.longTimeout();
       return hold(
           lease.replace(
-              note == null || note.equals(next.note()) ? next : next.withNote(note), timeout),
+              source == null || source.equals(next.configurationSource())
+                  ? next
+                  : next.withConfigurationSource(source),
+              timeout),
           term,
           sent);
     } catch (ApiException e) {
@@ -114,7 +117,7 @@ final class LeaseSteps {
     long now = System.nanoTime();
     long jitter = ThreadLocalRandom.current().nextLong(interval / 10 + 1);
     return new Step(
-        new Holding(record, term, sent + times.tenure().toNanos(), now, "", false),
+        new Holding(record, term, sent + times.renewDeadline().toNanos(), now, "", false),
         Math.max(0, interval + jitter - (now - sent) / 1_000_000));
   }
 

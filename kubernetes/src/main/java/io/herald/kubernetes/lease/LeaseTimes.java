@@ -23,7 +23,7 @@ record LeaseTimes(LeaseSettings settings) {
    * Returns how long the holder may start writes after it sent a successful renewal: 10 s by
    * default.
    */
-  Duration tenure() {
+  Duration renewDeadline() {
     return settings.duration().minus(settings.margin());
   }
 
@@ -40,7 +40,7 @@ record LeaseTimes(LeaseSettings settings) {
    * second attempt before the holder must stop writing.
    */
   Duration timeout() {
-    return longer(tenure().multipliedBy(3).dividedBy(5), MIN_TIMEOUT);
+    return longer(renewDeadline().multipliedBy(3).dividedBy(5), MIN_TIMEOUT);
   }
 
   /**

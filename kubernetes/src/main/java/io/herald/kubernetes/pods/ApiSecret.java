@@ -18,7 +18,7 @@ import java.util.Optional;
  * speaker creates the Secret, and every speaker reads it. Thread-safe.
  */
 public final class ApiSecret implements SharedFiles {
-  private final ServiceAccount account;
+  private final ServiceAccountClient account;
   private final String namespace;
   private final String name;
   private final ServerClock clock = new ServerClock();
@@ -34,7 +34,7 @@ public final class ApiSecret implements SharedFiles {
    *
    * @param type the type, such as {@code Opaque}, that the Secret gets if it has to be created
    */
-  public ApiSecret(ServiceAccount account, String namespace, String name, String type) {
+  public ApiSecret(ServiceAccountClient account, String namespace, String name, String type) {
     this.type = type;
     this.account = account;
     this.namespace = namespace;
@@ -56,7 +56,7 @@ public final class ApiSecret implements SharedFiles {
     return found(account.getQuickly(collection() + "/" + name));
   }
 
-  private Optional<Content> found(ServiceAccount.Answer answer) throws IOException {
+  private Optional<Content> found(ServiceAccountClient.Answer answer) throws IOException {
     answer.date().ifPresent(clock::set);
     return answer.status() == HttpURLConnection.HTTP_NOT_FOUND
         ? Optional.empty()
@@ -80,7 +80,7 @@ public final class ApiSecret implements SharedFiles {
 
   private boolean write(String verb, String method, String path, Content content)
       throws IOException {
-    ServiceAccount.Answer answer = account.send(method, path, json(content).toString());
+    ServiceAccountClient.Answer answer = account.send(method, path, json(content).toString());
     if (answer.status() == HttpURLConnection.HTTP_CONFLICT) {
       return false;
     }
@@ -92,7 +92,7 @@ public final class ApiSecret implements SharedFiles {
     return "/api/v1/namespaces/" + namespace + "/secrets";
   }
 
-  private String checked(String verb, ServiceAccount.Answer answer) throws IOException {
+  private String checked(String verb, ServiceAccountClient.Answer answer) throws IOException {
     if (answer.status() / 100 == 2) {
       return answer.body();
     }

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 /**
  * Lists the speakers' pods, to find the other speakers' addresses and to detect a rolling update.
  */
-public record SpeakerPods(ServiceAccount account, String namespace, String labelSelector) {
+public record SpeakerPods(ServiceAccountClient account, String namespace, String labelSelector) {
   private static final Set<String> TERMINAL_PHASES = Set.of("Succeeded", "Failed");
 
   /**
@@ -97,7 +97,7 @@ public record SpeakerPods(ServiceAccount account, String namespace, String label
     String selector = URLEncoder.encode(labelSelector, StandardCharsets.UTF_8);
     String from =
         token.isEmpty() ? "" : "&continue=" + URLEncoder.encode(token, StandardCharsets.UTF_8);
-    ServiceAccount.Answer answer =
+    ServiceAccountClient.Answer answer =
         account.get(path + "?labelSelector=" + selector + "&limit=" + PAGE_SIZE + from);
     if (answer.status() != HttpURLConnection.HTTP_OK) {
       throw new IOException(

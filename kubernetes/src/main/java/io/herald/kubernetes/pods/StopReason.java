@@ -35,7 +35,7 @@ public enum StopReason {
    * @param node this speaker's node
    */
   public static StopReason ask(
-      ServiceAccount account, String namespace, String labelSelector, String node)
+      ServiceAccountClient account, String namespace, String labelSelector, String node)
       throws IOException {
     String nodes = "/api/v1/nodes?fieldSelector=" + encoded("metadata.name=" + node);
     String pods =
@@ -48,8 +48,9 @@ public enum StopReason {
     return URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
-  private static List<JsonObject> list(ServiceAccount account, String path) throws IOException {
-    ServiceAccount.Answer answer = account.get(path);
+  private static List<JsonObject> list(ServiceAccountClient account, String path)
+      throws IOException {
+    ServiceAccountClient.Answer answer = account.get(path);
     if (answer.status() != HttpURLConnection.HTTP_OK) {
       throw new IOException(account.server() + path + " answered " + answer.status());
     }

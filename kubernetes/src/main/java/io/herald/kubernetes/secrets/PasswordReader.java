@@ -65,7 +65,7 @@ public final class PasswordReader {
 
   private static PasswordAnswer problem(String secret, ApiProblem problem) {
     return switch (problem.kind()) {
-      case UNREACHABLE, BUSY -> PasswordAnswer.SILENCE;
+      case UNREACHABLE, BUSY -> PasswordAnswer.NO_RESPONSE;
       case NOT_FOUND -> PasswordAnswer.refused("there is no Secret \"" + secret + "\"");
       case FORBIDDEN ->
           PasswordAnswer.refused(

@@ -193,7 +193,7 @@ final class ClusterStore {
         resources.values().stream().flatMap(kind -> kind.view().values().stream()).toList(),
         nodeLabels,
         resources.entrySet().stream()
-            .filter(kind -> kind.getValue().isBlank())
+            .filter(kind -> kind.getValue().isEmptySinceCrdWasMissing())
             .map(kind -> kind.getKey().kind())
             .collect(Collectors.toSet()));
   }

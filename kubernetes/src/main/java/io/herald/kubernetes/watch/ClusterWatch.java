@@ -67,7 +67,7 @@ public final class ClusterWatch implements AutoCloseable {
     watch(Kind.NODES, store.nodes);
     watch(Kind.NAMESPACES, store.namespaces);
     watch(Kind.configMap(namespace, settings.configMap()), store.configMaps);
-    store.resources.forEach((kind, cache) -> watch(Kind.configuring(namespace, kind), cache));
+    store.resources.forEach((kind, cache) -> watch(Kind.customResource(namespace, kind), cache));
   }
 
   private <T> void watch(Kind<T> kind, Sink<T> sink) {

@@ -26,7 +26,7 @@ final class FreshnessCheck {
   FreshnessCheck(ApiConnection connection, ClusterStore store, String namespace, String configMap) {
     this.connection = connection;
     this.store = store;
-    this.pools = Kind.configuring(namespace, ResourceKind.POOLS);
+    this.pools = Kind.customResource(namespace, ResourceKind.POOLS);
     this.configMap = Kind.configMap(namespace, configMap);
   }
 
@@ -40,13 +40,15 @@ final class FreshnessCheck {
     // Compare the pools on the server with the cached ones. Skip that if their CRD is missing,
     // because the cached pools then stay in use.
     Optional<Map<String, String>> listed = ApiProblem.ifFound(() -> versions(pools, pools.query()));
-    if (listed.filter(all -> !store.resources.get(ResourceKind.POOLS).isAt(all)).isPresent()) {
+    if (listed
+        .filter(all -> !store.resources.get(ResourceKind.POOLS).hasVersions(all))
+        .isPresent()) {
       return false;
     }
     // Compare the ConfigMap only if there is no IPAddressPool, because the ConfigMap is ignored as
     // soon as one exists.
     if (listed.filter(all -> !all.isEmpty()).isEmpty()
-        && !store.configMaps.isAt(versions(configMap, configMap.query()))) {
+        && !store.configMaps.hasVersions(versions(configMap, configMap.query()))) {
       return false;
     }
     for (String name : namespaces) {

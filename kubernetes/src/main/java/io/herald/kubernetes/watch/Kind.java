@@ -77,7 +77,7 @@ public record Kind<T>(
         false);
   }
 
-  static Kind<Stored<String, ResourceSource>> configuring(String namespace, ResourceKind kind) {
+  static Kind<Stored<String, ResourceSource>> customResource(String namespace, ResourceKind kind) {
     return new Kind<>(
         kind.plural(),
         kind.path(namespace),

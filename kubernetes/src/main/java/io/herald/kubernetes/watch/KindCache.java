@@ -27,7 +27,7 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
    */
   private int absences;
 
-  private boolean blank;
+  private boolean noObjectSinceCrdWasMissing;
   private @Nullable Map<K, V> view;
 
   /**
@@ -92,7 +92,7 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
   public void absent() {
     synchronized (lock) {
       absences++;
-      blank = true;
+      noObjectSinceCrdWasMissing = true;
       synced = true;
       if (absences <= 2) {
         onPresence.run();
@@ -103,7 +103,7 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
   private void set(Stored<K, V> object) {
     K name = object.key();
     String version = object.version();
-    blank = false;
+    noObjectSinceCrdWasMissing = false;
     if (version.equals(versions.get(name)) && !version.isEmpty()) {
       return;
     }
@@ -139,7 +139,7 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
    * Returns whether the cache holds exactly the objects in {@code listed}, which maps each key to a
    * resource version, and holds them in those versions.
    */
-  boolean isAt(Map<K, String> listed) {
+  boolean hasVersions(Map<K, String> listed) {
     synchronized (lock) {
       return versions.equals(listed);
     }
@@ -158,8 +158,8 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
    * CRD as missing. Deleting a CRD also deletes its objects, so the empty cache then does not mean
    * that the operator wanted to remove them.
    */
-  boolean isBlank() {
-    return blank && values.isEmpty();
+  boolean isEmptySinceCrdWasMissing() {
+    return noObjectSinceCrdWasMissing && values.isEmpty();
   }
 
   /**

@@ -71,7 +71,7 @@ public final class ServiceAnnotations {
     Json.child(metadata, "annotations").keySet().stream()
         .filter(name -> !ALL.contains(name))
         .sorted()
-        .flatMap(name -> meant(name).map(known -> Map.entry(name, known)).stream())
+        .flatMap(name -> intendedName(name).map(known -> Map.entry(name, known)).stream())
         .limit(MAX_REPORTED)
         .forEach(
             entry ->
@@ -126,7 +126,7 @@ public final class ServiceAnnotations {
   }
 
   /** Returns the Herald or MetalLB annotation that {@code name} probably misspells. */
-  public static Optional<String> meant(String name) {
+  public static Optional<String> intendedName(String name) {
     if (name.matches("(herald\\.io|metallb\\.io|metallb\\.universe\\.tf)/.*")) {
       return Optional.of(Spelling.nearest(name, ALL));
     }

@@ -60,7 +60,7 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
    * The annotations that Herald itself writes together with a Service's address. A change to them
    * does not delay the Service.
    */
-  private static final Set<String> WRITTEN =
+  private static final Set<String> WRITTEN_BY_HERALD =
       Set.of("metallb.io/ip-allocated-from-pool", "metallb.universe.tf/ip-allocated-from-pool");
 
   /**
@@ -95,24 +95,24 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
    *
    * @param known the cached version of the Service, or null if there is none
    */
-  static boolean mustWait(@Nullable Service known, Service now) {
-    if (!now.loadBalancer()) {
+  static boolean mustWait(@Nullable Service known, Service updated) {
+    if (!updated.loadBalancer()) {
       return false;
     }
-    return known == null || !known.uid().equals(now.uid())
-        ? now.ingress().isEmpty()
+    return known == null || !known.uid().equals(updated.uid())
+        ? updated.ingress().isEmpty()
         : !(known.loadBalancer()
-            && known.loadBalancerClass().equals(now.loadBalancerClass())
-            && known.loadBalancerIp().equals(now.loadBalancerIp())
-            && known.ipFamilyPolicy() == now.ipFamilyPolicy()
-            && known.ipFamilies().equals(now.ipFamilies())
-            && known.labels().equals(now.labels())
-            && userAnnotations(known).equals(userAnnotations(now)));
+            && known.loadBalancerClass().equals(updated.loadBalancerClass())
+            && known.loadBalancerIp().equals(updated.loadBalancerIp())
+            && known.ipFamilyPolicy() == updated.ipFamilyPolicy()
+            && known.ipFamilies().equals(updated.ipFamilies())
+            && known.labels().equals(updated.labels())
+            && userAnnotations(known).equals(userAnnotations(updated)));
   }
 
   private static Map<String, String> userAnnotations(Service service) {
     return service.annotations().entrySet().stream()
-        .filter(annotation -> !WRITTEN.contains(annotation.getKey()))
+        .filter(annotation -> !WRITTEN_BY_HERALD.contains(annotation.getKey()))
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 

@@ -35,7 +35,7 @@ class ConvertedResourcesTest {
   private static Configuration readBack(String text) throws Exception {
     Documents documents = Documents.of(DocumentReader.read("converted", yaml(text)));
     assertThat(DocumentProblems.of(documents, "herald-system", "config")).isEmpty();
-    ClusterSnapshot read = new ClusterReading("herald-system", "config").read(documents).snapshot();
+    ClusterSnapshot read = new SnapshotReader("herald-system", "config").read(documents).snapshot();
     assertThat(read.problems()).noneMatch(ConfigurationProblem::isError);
     return read.configuration().orElseThrow();
   }

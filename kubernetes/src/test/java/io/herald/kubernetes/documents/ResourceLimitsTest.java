@@ -75,7 +75,7 @@ class ResourceLimitsTest {
     if (problems.isEmpty()) {
       // The readers also reject every value of this length. They report the list, not its item.
       problems.addAll(
-          new ClusterReading(NAMESPACE, "config").read(documents).snapshot().problems());
+          new SnapshotReader(NAMESPACE, "config").read(documents).snapshot().problems());
       assertThat(path)
           .matches(
               ".*\\.(key|operator|values?|dynamicASN|\\w+Address|routerID|communities)(\\[0])?");

@@ -183,7 +183,7 @@ class KubernetesLeaseTest {
   /** The first write acquires the Lease, and the second one renews it. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void slowResponse_tenureCountsFromTheRequest(int slowWrite) throws Exception {
+  void slowResponse_renewDeadlineCountsFromTheRequest(int slowWrite) throws Exception {
     AtomicInteger writes = new AtomicInteger();
     AtomicLong arrived = new AtomicLong();
     server.interceptor =
@@ -281,20 +281,22 @@ class KubernetesLeaseTest {
     KubernetesLease first = idleLease("node-a");
     contend(first);
     await().until(first::isHeld);
-    assertThat(first.inheritedNote()).isEmpty();
-    first.leave("a word");
+    assertThat(first.previousConfigurationSource()).isEmpty();
+    first.setConfigurationSource("a word");
     first.raiseTermAbove(1);
     await().until(() -> first.term() == 2);
     first.close();
     KubernetesLease second = idleLease("node-b");
     contend(second);
     await().until(second::isHeld);
-    assertThat(second.inheritedNote()).isEqualTo("a word");
+    assertThat(second.previousConfigurationSource()).isEqualTo("a word");
     second.close();
     KubernetesLease third = lease("node-c");
     contend(third);
     await().until(third::isHeld);
-    assertThat(third.inheritedNote()).as("who leaves none passes it on").isEqualTo("a word");
+    assertThat(third.previousConfigurationSource())
+        .as("who leaves none passes it on")
+        .isEqualTo("a word");
   }
 
   @Test

@@ -26,7 +26,7 @@ class LeaseTimesTest {
   void times_followFromTheDurationAndTheMargin(
       long duration,
       long margin,
-      long tenure,
+      long renewDeadline,
       long grace,
       long timeout,
       long longTimeout,
@@ -40,7 +40,7 @@ class LeaseTimesTest {
                 Duration.ofMillis(100),
                 Duration.ofMillis(margin)));
 
-    assertThat(times.tenure()).hasMillis(tenure);
+    assertThat(times.renewDeadline()).hasMillis(renewDeadline);
     assertThat(times.writeGrace()).hasMillis(grace);
     assertThat(times.timeout()).hasMillis(timeout);
     assertThat(times.longTimeout()).hasMillis(longTimeout);
@@ -53,6 +53,7 @@ class LeaseTimesTest {
     var times = new LeaseTimes(settings);
 
     assertThat(times.writeGrace()).hasSeconds(4);
-    assertThat(settings.duration().minus(times.tenure()).minus(times.writeGrace())).hasSeconds(1);
+    assertThat(settings.duration().minus(times.renewDeadline()).minus(times.writeGrace()))
+        .hasSeconds(1);
   }
 }

@@ -40,7 +40,7 @@ class ReleasedLeaseTest {
     assertThat(lease.transitions()).isEqualTo(7);
     assertThat(lease.duration()).isEqualTo(Duration.ofSeconds(5));
     assertThat(lease.renewTime()).isEqualTo("2026-09-01T12:01:00.000000Z");
-    assertThat(lease.note()).isEqualTo("custom-resources");
+    assertThat(lease.configurationSource()).isEqualTo("custom-resources");
   }
 
   @ParameterizedTest
@@ -53,7 +53,8 @@ class ReleasedLeaseTest {
             KubernetesConnection.open(
                 KubernetesSettings.of(Objects.NAMESPACE, "n2")
                     .withKubeconfig(server.kubeconfig(folder)))) {
-      server.put(PATH, lease.released(Instant.EPOCH).withNote("").object().toString());
+      server.put(
+          PATH, lease.released(Instant.EPOCH).withConfigurationSource("").object().toString());
       server.put(Objects.POOLS + "lan", Objects.pool("lan", "10.0.0.0/24"));
       server.put(Objects.ADVERTISEMENTS + "lan", Objects.advertisement("lan"));
       RecordingLeaseListener listener = new RecordingLeaseListener();
@@ -64,7 +65,9 @@ class ReleasedLeaseTest {
 
       assertThat(listener.terms.get(0)).isEqualTo(8);
       Awaitility.await()
-          .until(() -> new LeaseRecord(server.get(PATH)).note(), lease.note()::equals);
+          .until(
+              () -> new LeaseRecord(server.get(PATH)).configurationSource(),
+              lease.configurationSource()::equals);
     }
   }
 }

@@ -31,7 +31,8 @@ class ApiSecretTest {
     Files.write(folder.resolve("ca.crt"), ApiConnectionTlsTest.resource("ca.crt"));
     Files.writeString(folder.resolve("token"), "any");
     secret =
-        new ApiSecret(new ServiceAccount(URI.create(server.url()), folder), "ns", "keys", "Opaque");
+        new ApiSecret(
+            new ServiceAccountClient(URI.create(server.url()), folder), "ns", "keys", "Opaque");
   }
 
   @AfterEach

@@ -22,7 +22,7 @@ class KnownWatchBugsTest {
   private static final Kind<Stored<String, ConfigMapSource>> CONFIG_MAP =
       Kind.configMap(Objects.NAMESPACE, "config");
   private static final Kind<Stored<String, ResourceSource>> POOL =
-      Kind.configuring(Objects.NAMESPACE, ResourceKind.POOLS);
+      Kind.customResource(Objects.NAMESPACE, ResourceKind.POOLS);
 
   private final ClusterStore store = new ClusterStore(false);
   private int version = 1;

@@ -56,10 +56,10 @@ class ObjectFuzzTest {
           Map.entry(Kind.NAMESPACES, Objects.namespace("shop")),
           Map.entry(Kind.configMap(Objects.NAMESPACE, "config"), Objects.configMap(Objects.SAMPLE)),
           Map.entry(
-              Kind.configuring(Objects.NAMESPACE, ResourceKind.POOLS),
+              Kind.customResource(Objects.NAMESPACE, ResourceKind.POOLS),
               Objects.pool("p", "10.9.0.0/24")),
           Map.entry(
-              Kind.configuring(Objects.NAMESPACE, ResourceKind.L2_ADVERTISEMENTS),
+              Kind.customResource(Objects.NAMESPACE, ResourceKind.L2_ADVERTISEMENTS),
               Objects.advertisement("ad")));
 
   private static final List<String> TEXTS =

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.herald.kubernetes.pods.PodUpdate;
-import io.herald.kubernetes.pods.ServiceAccount;
+import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
 import io.herald.lab.apiserver.ApiServer;
 import io.herald.lab.apiserver.ApiServerOptions;
@@ -59,7 +59,7 @@ class SpeakerPodsTest {
           "{phase: Failed, podIP: 10.0.0.3}");
       pod(server, "herald-system", "other", "component: web", "{phase: Running, podIP: 10.0.0.4}");
       pod(server, "default", "away", "component: speaker", "{phase: Running, podIP: 10.0.0.5}");
-      var account = new ServiceAccount(URI.create(server.url()), folder);
+      var account = new ServiceAccountClient(URI.create(server.url()), folder);
 
       assertThat(new SpeakerPods(account, "herald-system", SELECTOR).addresses(deleted -> false))
           .containsExactly("10.0.0.1", "10.0.0.2", "fd00::1");
@@ -72,7 +72,7 @@ class SpeakerPodsTest {
       for (int i = 1; i <= 101; i++) {
         pod(server, "default", "s" + i, "component: speaker", "{podIP: 10.0.0." + i + "}");
       }
-      var account = new ServiceAccount(URI.create(server.url()), folder);
+      var account = new ServiceAccountClient(URI.create(server.url()), folder);
 
       assertThat(new SpeakerPods(account, "default", SELECTOR).addresses(deleted -> false))
           .hasSize(101);
@@ -101,7 +101,7 @@ class SpeakerPodsTest {
       }
       server.delete("v1", "Pod", "herald-system", "speaker2");
       server.delete("v1", "Pod", "herald-system", "speaker3");
-      var account = new ServiceAccount(URI.create(server.url()), folder);
+      var account = new ServiceAccountClient(URI.create(server.url()), folder);
 
       var asked = new ArrayList<String>();
       var addresses =
@@ -132,7 +132,7 @@ class SpeakerPodsTest {
           """;
       var pods =
           new SpeakerPods(
-              new ServiceAccount(URI.create(server.url()), folder), "default", SELECTOR);
+              new ServiceAccountClient(URI.create(server.url()), folder), "default", SELECTOR);
       server.applyYaml(pod.formatted("a", "new", "Running"));
       server.applyYaml(pod.formatted("b", "new", "Running"));
       server.applyYaml(pod.formatted("evicted", "old", "Failed"));
@@ -172,7 +172,7 @@ class SpeakerPodsTest {
       Files.writeString(folder.resolve("token"), "first\n");
       var pods =
           new SpeakerPods(
-              new ServiceAccount(
+              new ServiceAccountClient(
                   URI.create("https://127.0.0.1:" + server.getAddress().getPort()), folder),
               "herald-system",
               SELECTOR);
@@ -194,7 +194,7 @@ class SpeakerPodsTest {
     try (var server = ApiServer.start(ApiServerOptions.local(folder))) {
       var other = Certificates.create(List.of("127.0.0.1")).authorityPem();
       Files.writeString(folder.resolve("ca.crt"), other);
-      var account = new ServiceAccount(URI.create(server.url()), folder);
+      var account = new ServiceAccountClient(URI.create(server.url()), folder);
 
       assertThatIOException()
           .isThrownBy(
@@ -211,7 +211,7 @@ class SpeakerPodsTest {
     Files.writeString(folder.resolve("token"), "any");
     try (var silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       var account =
-          new ServiceAccount(
+          new ServiceAccountClient(
               URI.create("https://127.0.0.1:" + silent.getLocalPort()),
               folder,
               Duration.ofMillis(200));
@@ -229,7 +229,7 @@ class SpeakerPodsTest {
   @Test
   void ofPod_outsideAPod_errorNamesTheFix() {
     assertThatIOException()
-        .isThrownBy(() -> ServiceAccount.ofPod(Map.of()))
+        .isThrownBy(() -> ServiceAccountClient.ofPod(Map.of()))
         .withMessageContaining("KUBERNETES_SERVICE_HOST is not set")
         .withMessageContaining("herald.discovery.method");
   }
@@ -239,7 +239,7 @@ class SpeakerPodsTest {
     var environment =
         Map.of("KUBERNETES_SERVICE_HOST", "fd00::1", "KUBERNETES_SERVICE_PORT", "6443");
 
-    assertThat(ServiceAccount.ofPod(environment).server())
+    assertThat(ServiceAccountClient.ofPod(environment).server())
         .isEqualTo(URI.create("https://[fd00::1]:6443"));
   }
 

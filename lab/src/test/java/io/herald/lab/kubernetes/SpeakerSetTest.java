@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.herald.kubernetes.pods.ServiceAccount;
-import io.herald.kubernetes.pods.SpeakerSet;
+import io.herald.kubernetes.pods.ServiceAccountClient;
+import io.herald.kubernetes.pods.SpeakerDaemonSet;
 import io.herald.lab.apiserver.net.Certificates;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -45,7 +45,7 @@ class SpeakerSetTest {
   private final Map<String, String> answers = new HashMap<>();
 
   private HttpsServer server;
-  private SpeakerSet speakers;
+  private SpeakerDaemonSet speakers;
 
   @BeforeEach
   void start() throws IOException {
@@ -73,7 +73,8 @@ class SpeakerSetTest {
     Files.writeString(folder.resolve("token"), "any");
     var url = URI.create("https://127.0.0.1:" + server.getAddress().getPort());
     speakers =
-        new SpeakerSet(new ServiceAccount(url, folder), "herald-system", "component=speaker");
+        new SpeakerDaemonSet(
+            new ServiceAccountClient(url, folder), "herald-system", "component=speaker");
     answers.put(PODS, NONE);
     answers.put(NODES, NODE);
   }
@@ -108,7 +109,7 @@ class SpeakerSetTest {
             : pod;
     answers.put(SETS, set("{}", spec));
 
-    assertThat(speakers.hasLeft("n1")).isEqualTo(left);
+    assertThat(speakers.isRemovedFrom("n1")).isEqualTo(left);
   }
 
   @ParameterizedTest
@@ -140,12 +141,12 @@ class SpeakerSetTest {
   @Test
   void hasLeft_daemonSetOrNodeIsDeletedOrTerminating_isTrue() throws IOException {
     answers.put(SETS, NONE);
-    assertThat(speakers.hasLeft("n1")).isTrue();
+    assertThat(speakers.isRemovedFrom("n1")).isTrue();
     answers.put(SETS, set("{`deletionTimestamp`: `2026-01-01T00:00:00Z`}", "{}"));
-    assertThat(speakers.hasLeft("n1")).isTrue();
+    assertThat(speakers.isRemovedFrom("n1")).isTrue();
     answers.put(SETS, set("{}", "{}"));
     answers.put(NODES, NONE);
-    assertThat(speakers.hasLeft("n1")).isTrue();
+    assertThat(speakers.isRemovedFrom("n1")).isTrue();
   }
 
   /** The last speaker answers for all nodes, regardless of what has happened to its own node. */
@@ -164,7 +165,7 @@ class SpeakerSetTest {
     answers.put(NODES, NONE);
     answers.put(SETS, "{`items`: [%s]}".formatted(set).replace('`', '"'));
 
-    assertThat(speakers.hasLeftEverywhere()).isEqualTo(left);
+    assertThat(speakers.isRemovedFromAllNodes()).isEqualTo(left);
   }
 
   @ParameterizedTest
@@ -176,9 +177,9 @@ class SpeakerSetTest {
     nodes(TAINT, TAINT);
     answers.put(SETS, set("{}, `status`: {`desiredNumberScheduled`: 0}", pod));
 
-    assertThat(speakers.hasLeftEverywhere()).isEqualTo(left);
+    assertThat(speakers.isRemovedFromAllNodes()).isEqualTo(left);
     assertThat(speakers.runsOnlyElsewhere("n1")).as("the last speaker has to stay").isFalse();
-    assertThat(speakers.hasLeft("n1")).isEqualTo(left);
+    assertThat(speakers.isRemovedFrom("n1")).isEqualTo(left);
   }
 
   @ParameterizedTest
@@ -202,7 +203,7 @@ class SpeakerSetTest {
     answers.put(SETS, set("{}", pod));
 
     assertThat(speakers.runsOnlyElsewhere("n1")).isEqualTo(elsewhere);
-    assertThat(speakers.hasLeft("n1")).isEqualTo(elsewhere);
+    assertThat(speakers.isRemovedFrom("n1")).isEqualTo(elsewhere);
   }
 
   private void nodes(String taintOfN1, String taintOfN2) {
@@ -223,16 +224,18 @@ class SpeakerSetTest {
     answers.put(SETS, sets);
     answers.put(PODS, pods.equals("200") ? NONE : pods);
 
-    assertThat(speakers.hasLeft("n1")).isEqualTo(left);
-    assertThat(speakers.hasLeftEverywhere()).isEqualTo(left);
+    assertThat(speakers.isRemovedFrom("n1")).isEqualTo(left);
+    assertThat(speakers.isRemovedFromAllNodes()).isEqualTo(left);
   }
 
   @Test
   void hasLeft_serverFails_throws() {
     answers.put(SETS, "500");
-    assertThatIOException().isThrownBy(() -> speakers.hasLeft("n1")).withMessageContaining("500");
+    assertThatIOException()
+        .isThrownBy(() -> speakers.isRemovedFrom("n1"))
+        .withMessageContaining("500");
     server.stop(0);
-    assertThatIOException().isThrownBy(() -> speakers.hasLeft("n1"));
+    assertThatIOException().isThrownBy(() -> speakers.isRemovedFrom("n1"));
   }
 
   @Test
@@ -240,9 +243,9 @@ class SpeakerSetTest {
     String own = "/api/v1/namespaces?fieldSelector=metadata.name=herald-system";
     answers.put(SETS, set("{}", "{}"));
     answers.put(own, set("{}", "{}"));
-    assertThat(speakers.hasLeftEverywhere()).isFalse();
+    assertThat(speakers.isRemovedFromAllNodes()).isFalse();
     answers.put(own, set("{`deletionTimestamp`: `2026-01-01T00:00:00Z`}", "{}"));
-    assertThat(speakers.hasLeftEverywhere()).isTrue();
-    assertThat(speakers.hasLeft("n1")).isTrue();
+    assertThat(speakers.isRemovedFromAllNodes()).isTrue();
+    assertThat(speakers.isRemovedFrom("n1")).isTrue();
   }
 }

@@ -16,8 +16,8 @@ import io.herald.model.net.Link;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.plan.Lane;
-import io.herald.model.report.DataPathStatus;
+import io.herald.model.plan.MemberId;
+import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Backend;
@@ -73,16 +73,16 @@ class DataPathIT {
     ConnectionRules path =
         ConnectionRules.start(
             node, new Nft(network.node(node).inside(List.of("nft"))), () -> probe -> {}, TIMEOUT);
-    path.reports(
+    path.updateReports(
         network.names().stream().collect(Collectors.toMap(name -> name, DataPathIT::report)));
     paths.put(node, path);
   }
 
   private static SpeakerReport report(String node) {
     Link link = new Link("eth0", 2, SpreadNetwork.mac(node), true, true, List.of());
-    return new SpeakerReport(node, new Lane(node + ":7946#1"), List.of(link), false)
-        .withDataPath(
-            Optional.of(new DataPathStatus("", true, Set.of(), Set.of(), Map.of(), false)));
+    return new SpeakerReport(node, new MemberId(node + ":7946#1"), List.of(link), false)
+        .withNodeRules(
+            Optional.of(new NodeRulesStatus("", true, Set.of(), Set.of(), Map.of(), false)));
   }
 
   /** Each string, such as "ba", is the node list for an equal share of the buckets. */
@@ -101,7 +101,7 @@ class DataPathIT {
                         node,
                         "eth0",
                         SpreadNetwork.nextHop(node, address.family()),
-                        Backend.Proof.VERIFIED,
+                        Backend.Verification.VERIFIED,
                         Stream.of(lists).anyMatch(list -> list.startsWith(node))
                             ? Share.ACTIVE
                             : Share.DRAINING))
@@ -247,7 +247,7 @@ class DataPathIT {
             Map.of("b", new NodeView.Entry(status, 0, HeartbeatStatus.UNKNOWN, false, false, "")),
             Set.of("b"),
             Map.of());
-    Stream.of(observers).forEach(node -> paths.get(node).nodes(view));
+    Stream.of(observers).forEach(node -> paths.get(node).updateNodes(view));
     load(NODES);
   }
 
@@ -291,7 +291,7 @@ class DataPathIT {
         .until(() -> !paths.get("a").traffic().isEmpty() && tables().contains("herald-spread-1"));
     assertThat(servers(connections)).isEqualTo(before);
 
-    paths.get("a").leave();
+    paths.get("a").stopAndDelete();
     assertThat(tables()).doesNotContain("herald");
   }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public record PasswordAnswer(Optional<String> password, String problem) {
 
-  public static final PasswordAnswer SILENCE = new PasswordAnswer(Optional.empty(), "");
+  public static final PasswordAnswer NO_RESPONSE = new PasswordAnswer(Optional.empty(), "");
 
   public static PasswordAnswer found(String password) {
     return new PasswordAnswer(Optional.of(password), "");

@@ -30,7 +30,7 @@ public interface PodWithdrawal {
    * The API session for marking the pods of one node that has stopped responding. It begins when
    * the speakers start to vote on whether that node is dead.
    */
-  interface Case {
+  interface Session {
     /**
      * Marks the dead node's pods as not ready, as soon as they have been listed. The last ready
      * pods of a Service are left alone.
@@ -55,7 +55,7 @@ public interface PodWithdrawal {
    * Opens a session for a node that may be dead, and starts listing the node's pods. The list is
    * then ready when the speakers' vote declares the node dead.
    */
-  Case open(String node);
+  Session open(String node);
 
   /**
    * Marks the pods of this speaker's own node as ready again, after other speakers wrongly declared

@@ -56,7 +56,7 @@ public record BgpPeer(
    * Returns whether the BGP session carries prefixes of this IP family. A session carries only the
    * family of the neighbor's address, unless it is dual-stack or unnumbered.
    */
-  public boolean takes(IpFamily family) {
+  public boolean carries(IpFamily family) {
     return dualStackAddressFamily
         || !(neighbor instanceof Neighbor.At at && at.address().family() != family);
   }

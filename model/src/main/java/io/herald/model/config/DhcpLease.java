@@ -136,7 +136,7 @@ public record DhcpLease(
    * DHCP server has confirmed. The revision stays the same, so that a server's later answer wins in
    * {@link #merge}.
    */
-  public DhcpLease assuming(IpAddress used) {
+  public DhcpLease withUnconfirmedAddress(IpAddress used) {
     return new DhcpLease(
         mac, service, revision, Optional.of(used), previous, Optional.empty(), Attempt.NONE);
   }

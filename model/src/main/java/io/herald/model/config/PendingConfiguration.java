@@ -12,15 +12,15 @@ import java.util.Optional;
  *     empty if no change is pending
  * @param activatesSoon whether {@code successor} is about to become active, rather than waiting for
  *     an error to be corrected
- * @param rejectedPools the newest versions of the pools that were rejected as invalid
+ * @param invalidPools the newest versions of the pools that were rejected as invalid
  */
 public record PendingConfiguration(
-    Optional<Configuration> successor, boolean activatesSoon, List<AddressPool> rejectedPools) {
+    Optional<Configuration> successor, boolean activatesSoon, List<AddressPool> invalidPools) {
 
   public static final PendingConfiguration NONE =
       new PendingConfiguration(Optional.empty(), false, List.of());
 
   public PendingConfiguration {
-    rejectedPools = List.copyOf(rejectedPools);
+    invalidPools = List.copyOf(invalidPools);
   }
 }

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * @param subnets the interface's addresses with their prefix lengths, including link-local
  *     addresses
  * @param unrouted those of the subnets to which the node has no route, plus a value of {@link
- *     #EVERYWHERE} for each IP family in which it has no default route. The list is empty if the
- *     routes are unknown
+ *     #DEFAULT_ROUTES} for each IP family in which it has no default route. The list is empty if
+ *     the routes are unknown
  * @param memberMacs the MAC addresses of a bond's members, from which some bonding modes send
  */
 public record Link(
@@ -28,7 +28,7 @@ public record Link(
     List<MacAddress> memberMacs) {
 
   /** The destination of the default route in each IP family: 0.0.0.0/0 and ::/0. */
-  public static final Map<IpFamily, Cidr> EVERYWHERE =
+  public static final Map<IpFamily, Cidr> DEFAULT_ROUTES =
       Map.of(
           IpFamily.IPV4, new Cidr(IpAddress.first(IpFamily.IPV4), 0),
           IpFamily.IPV6, new Cidr(IpAddress.first(IpFamily.IPV6), 0));

@@ -21,7 +21,7 @@ public enum HeartbeatStatus {
   /** The speaker's heartbeats have stopped, and its node's kernel does not respond either. */
   SILENT;
 
-  public boolean isHeard() {
+  public boolean isArriving() {
     return this == HEARD || this == LEAVING || this == RESTARTED;
   }
 

@@ -33,7 +33,7 @@ public enum NodeStatus {
    * announces an address) can reach that speaker through the heartbeat sockets, even if it is in
    * another Akka cluster.
    */
-  public boolean isHeard() {
+  public boolean hasHeartbeat() {
     return this == UP || this == RESTARTED || this == LEAVING;
   }
 }

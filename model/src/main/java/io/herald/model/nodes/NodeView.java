@@ -121,7 +121,7 @@ public record NodeView(
    */
   public Set<String> silentHosts() {
     Set<String> silent = hosts(HeartbeatStatus::isMissed);
-    silent.removeAll(hosts(HeartbeatStatus::isHeard));
+    silent.removeAll(hosts(HeartbeatStatus::isArriving));
     return silent;
   }
 

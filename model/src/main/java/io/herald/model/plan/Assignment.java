@@ -48,8 +48,10 @@ public record Assignment(
     this(address, services, candidates, epoch, false);
   }
 
-  public Assignment retiring(boolean now) {
-    return now == retiring ? this : new Assignment(address, services, candidates, epoch, now);
+  public Assignment retiring(boolean isRetiring) {
+    return isRetiring == retiring
+        ? this
+        : new Assignment(address, services, candidates, epoch, isRetiring);
   }
 
   /**
@@ -69,7 +71,7 @@ public record Assignment(
     SortedSet<ServiceKey> first = new TreeSet<>();
     int left = characters;
     for (ServiceKey service : services) {
-      left -= PartedPlan.lengthOf(service);
+      left -= MultipartPlan.lengthOf(service);
       if (left < 0 && !first.isEmpty()) {
         break;
       }

@@ -1,7 +1,7 @@
 package io.herald.model.plan;
 
-import io.herald.model.plan.PartedPlan.Head;
-import io.herald.model.plan.PartedPlan.Part;
+import io.herald.model.plan.MultipartPlan.Head;
+import io.herald.model.plan.MultipartPlan.Part;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reassembles a plan from the head and the parts of a {@link PartedPlan}. These arrive in any
+ * Reassembles a plan from the head and the parts of a {@link MultipartPlan}. These arrive in any
  * order, and some never arrive: if a newer plan replaces the head before all parts are there, the
  * older plan is skipped. Not thread-safe.
  */

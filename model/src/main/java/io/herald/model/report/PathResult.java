@@ -7,10 +7,10 @@ package io.herald.model.report;
  *
  * @param accepted whether the node's kernel forwards the probes, which {@code rp_filter} can
  *     prevent
- * @param wayBack the interface by which a pod's reply to that client left or, if no pod replied, by
- *     which the routing table would send it
+ * @param returnPath the interface by which a pod's reply to that client left or, if no pod replied,
+ *     by which the routing table would send it
  */
-public record PathResult(Delivery delivery, boolean accepted, Exit wayBack) {
+public record PathResult(Delivery delivery, boolean accepted, Exit returnPath) {
   /**
    * How far a path probe, which imitates a client's packet, gets through the node's nftables rules.
    */

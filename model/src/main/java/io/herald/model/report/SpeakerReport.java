@@ -1,7 +1,7 @@
 package io.herald.model.report;
 
 import io.herald.model.net.Link;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.snapshot.NodeFailure;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +10,7 @@ import java.util.Optional;
  * The report that a speaker replicates about its own node. The allocator uses the reports to decide
  * which nodes may announce an address.
  *
- * @param lane the speaker's ID as a cluster member
+ * @param memberId the speaker's ID as a cluster member
  * @param links the node's usable interfaces, without those that the settings exclude
  * @param leaving whether the speaker is about to stop, and is handing its addresses over
  * @param process the random number that identifies the speaker's process in its heartbeats, or 0 if
@@ -21,27 +21,28 @@ import java.util.Optional;
  * @param failure the health check that the node fails, as its own speaker concludes from the other
  *     speakers' probes
  * @param checks the other results of the forwarding check
- * @param dataPath the state of the node rules; empty if they are turned off
+ * @param nodeRules the state of the node rules; empty if they are turned off
  */
 public record SpeakerReport(
     String node,
-    Lane lane,
+    MemberId memberId,
     List<Link> links,
     boolean leaving,
     long process,
     boolean unreachable,
     Optional<NodeFailure> failure,
     CheckReport checks,
-    Optional<DataPathStatus> dataPath) {
+    Optional<NodeRulesStatus> nodeRules) {
 
   /**
    * Creates a report without a failed health check, results of the forwarding check, or a state of
    * the node rules.
    */
-  public SpeakerReport(String node, Lane lane, List<Link> links, boolean leaving, long process) {
+  public SpeakerReport(
+      String node, MemberId memberId, List<Link> links, boolean leaving, long process) {
     this(
         node,
-        lane,
+        memberId,
         links,
         leaving,
         process,
@@ -55,28 +56,29 @@ public record SpeakerReport(
    * Creates a report that does not identify the speaker's process, and has no results of health
    * checks.
    */
-  public SpeakerReport(String node, Lane lane, List<Link> links, boolean leaving) {
-    this(node, lane, links, leaving, 0);
+  public SpeakerReport(String node, MemberId memberId, List<Link> links, boolean leaving) {
+    this(node, memberId, links, leaving, 0);
   }
 
   public SpeakerReport {
     links = List.copyOf(links);
-    dataPath = dataPath.map(DataPathStatus::shortened);
+    nodeRules = nodeRules.map(NodeRulesStatus::shortened);
   }
 
   public SpeakerReport thatIsUnreachable() {
-    return new SpeakerReport(node, lane, links, leaving, process, true, failure, checks, dataPath);
+    return new SpeakerReport(
+        node, memberId, links, leaving, process, true, failure, checks, nodeRules);
   }
 
   /** Returns a copy with the results of the forwarding check. */
   public SpeakerReport withChecks(Optional<NodeFailure> own, CheckReport others) {
     return new SpeakerReport(
-        node, lane, links, leaving, process, unreachable, own, others, dataPath);
+        node, memberId, links, leaving, process, unreachable, own, others, nodeRules);
   }
 
-  public SpeakerReport withDataPath(Optional<DataPathStatus> status) {
+  public SpeakerReport withNodeRules(Optional<NodeRulesStatus> status) {
     return new SpeakerReport(
-        node, lane, links, leaving, process, unreachable, failure, checks, status);
+        node, memberId, links, leaving, process, unreachable, failure, checks, status);
   }
 
   /**
@@ -84,8 +86,8 @@ public record SpeakerReport(
    * announced addresses, and would write that table if it ran the allocator. That is true of
    * speakers that load the node rules and are newer than release 0.1.0.
    */
-  public boolean followsServedAddresses() {
-    return dataPath.filter(status -> !status.legacy()).isPresent();
+  public boolean readsNodeRulesAddresses() {
+    return nodeRules.filter(status -> !status.legacy()).isPresent();
   }
 
   /**
@@ -93,6 +95,6 @@ public record SpeakerReport(
    * interface and IP family. The list is empty if the speaker does not load the node rules.
    */
   public List<RingReport> rings() {
-    return dataPath.map(DataPathStatus::rings).orElse(List.of());
+    return nodeRules.map(NodeRulesStatus::rings).orElse(List.of());
   }
 }

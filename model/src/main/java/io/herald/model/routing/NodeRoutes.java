@@ -43,7 +43,7 @@ final class NodeRoutes {
   NodeRoutes(Collection<BgpPeer> peers) {
     for (IpFamily family : IpFamily.values()) {
       Set<String> names = new TreeSet<>();
-      peers.stream().filter(peer -> peer.takes(family)).forEach(peer -> names.add(peer.name()));
+      peers.stream().filter(peer -> peer.carries(family)).forEach(peer -> names.add(peer.name()));
       this.peers.put(family, names);
     }
   }

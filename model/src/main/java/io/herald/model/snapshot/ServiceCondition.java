@@ -35,13 +35,13 @@ public record ServiceCondition(String type, boolean holds, String reason, String
    * The types of the conditions for the features that need the node rules: spreading and virtual
    * MAC addresses.
    */
-  public static final List<String> OF_DATA_PATH = List.of(SPREAD, VIRTUAL_MAC);
+  public static final List<String> OF_NODE_RULES = List.of(SPREAD, VIRTUAL_MAC);
 
   /**
    * Returns whether Herald maintains the conditions of this type. It leaves all other conditions in
    * a Service's status alone.
    */
   public static boolean isOurs(String type) {
-    return type.equals(ALLOCATED) || type.equals(ANNOUNCED) || OF_DATA_PATH.contains(type);
+    return type.equals(ALLOCATED) || type.equals(ANNOUNCED) || OF_NODE_RULES.contains(type);
   }
 }

@@ -8,15 +8,17 @@ import io.herald.model.net.IpAddress;
  *
  * @param link the node's interface on that segment
  * @param nextHop the node's own IP address on that segment, to which other nodes pass packets
- * @param proof whether it has been verified that the node can handle packets that are passed to it
+ * @param verification whether it has been verified that the node can handle packets that are passed
+ *     to it
  * @param share whether the node gets new connections, only keeps its existing ones, or has none
  */
-public record Backend(String node, String link, IpAddress nextHop, Proof proof, Share share) {
+public record Backend(
+    String node, String link, IpAddress nextHop, Verification verification, Share share) {
   /**
    * Says whether it has been verified that a node can handle the packets of a spread address. The
    * node verifies this with path probes, which imitate a client's packets.
    */
-  public enum Proof {
+  public enum Verification {
     /**
      * The node is not verified yet for the spread address: it is down, has not loaded the address's
      * nftables rules, or has no result of its path probes.
@@ -52,7 +54,7 @@ public record Backend(String node, String link, IpAddress nextHop, Proof proof, 
   }
 
   public boolean pathVerified() {
-    return proof == Proof.VERIFIED || proof == Proof.ONE_WAY;
+    return verification == Verification.VERIFIED || verification == Verification.ONE_WAY;
   }
 
   public boolean mayHaveConnections() {
@@ -63,11 +65,11 @@ public record Backend(String node, String link, IpAddress nextHop, Proof proof, 
     return share == Share.ACTIVE;
   }
 
-  public Backend with(Proof next) {
+  public Backend with(Verification next) {
     return new Backend(node, link, nextHop, next, share);
   }
 
   public Backend with(Share next) {
-    return new Backend(node, link, nextHop, proof, next);
+    return new Backend(node, link, nextHop, verification, next);
   }
 }

@@ -75,17 +75,17 @@ public final class NodeProblems {
                           "it cannot " + failure.purpose() + ": " + failure.error(),
                           "give the node the kernel version and the modules that docs/failover.md#the-node-rules lists")));
     }
-    for (GatewayStatus one : rules.gateways()) {
-      if (!one.problem().isEmpty()) {
+    for (GatewayStatus gateway : rules.gateways()) {
+      if (!gateway.problem().isEmpty()) {
         problems.add(
             Problem.warning(
                 "GatewayProblem",
                 node,
                 "the gateway "
-                    + one.gateway()
-                    + (one.active() ? ": " : " is not used: ")
-                    + one.problem(),
-                one.fix()));
+                    + gateway.gateway()
+                    + (gateway.active() ? ": " : " is not used: ")
+                    + gateway.problem(),
+                gateway.fix()));
       }
     }
     return problems;

@@ -33,17 +33,17 @@ public record PlanEntry(Version version, List<Address> assignments, List<String>
         Records.texts(plan.pools()));
   }
 
-  private static Address entry(Assignment one) {
+  private static Address entry(Assignment entry) {
     List<Node> nodes =
-        one.candidates().stream()
+        entry.candidates().stream()
             .map(candidate -> new Node(candidate.node(), candidate.links().toString()))
             .toList();
     return new Address(
-        one.address().toString(),
-        one.epoch(),
-        Records.texts(one.services()),
+        entry.address().toString(),
+        entry.epoch(),
+        Records.texts(entry.services()),
         nodes,
-        one.retiring());
+        entry.retiring());
   }
 
   /**
@@ -56,19 +56,21 @@ public record PlanEntry(Version version, List<Address> assignments, List<String>
     return Plan.of(new PlanVersion(version.term(), version.sequence()), readable, List.of());
   }
 
-  private static Optional<Assignment> assignment(Address one) {
+  private static Optional<Assignment> assignment(Address entry) {
     TreeSet<ServiceKey> services =
-        one.services().stream()
+        entry.services().stream()
             .filter(text -> text.contains("/"))
             .map(ServiceKey::parse)
             .collect(Collectors.toCollection(TreeSet::new));
     List<Candidate> candidates =
-        one.candidates().stream()
+        entry.candidates().stream()
             .map(node -> new Candidate(node.node(), links(node.interfaces())))
             .toList();
-    return IpAddress.tryParse(one.address())
+    return IpAddress.tryParse(entry.address())
         .filter(address -> !services.isEmpty())
-        .map(address -> new Assignment(address, services, candidates, one.epoch(), one.retiring()));
+        .map(
+            address ->
+                new Assignment(address, services, candidates, entry.epoch(), entry.retiring()));
   }
 
   private static LinkSelection links(String text) {

@@ -5,7 +5,7 @@ import static io.herald.model.json.Records.texts;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * A {@link SpeakerReport} as the speaker's HTTP endpoint {@code /state} shows it. The components'
  * names are the JSON field names.
  *
- * @param lane the speaker's ID as a cluster member
+ * @param memberId the speaker's ID as a cluster member
  * @param forwarding the result of the forwarding check
  */
 public record ReportEntry(
@@ -43,7 +43,7 @@ public record ReportEntry(
   public static ReportEntry of(SpeakerReport report) {
     return new ReportEntry(
         report.node(),
-        report.lane().toString(),
+        report.memberId().toString(),
         report.leaving(),
         report.checks().result().label(),
         report.checks().kubeProxy().label(),
@@ -70,20 +70,20 @@ public record ReportEntry(
       return Optional.empty();
     }
     List<Link> links = new ArrayList<>();
-    for (Interface one : interfaces) {
+    for (Interface entry : interfaces) {
       links.add(
           new Link(
-              one.name(),
+              entry.name(),
               links.size() + 1,
-              mac(one.mac()),
-              one.carrier(),
-              one.arp(),
-              one.subnets().stream().map(Cidr::parse).toList(),
-              one.unrouted().stream().map(Cidr::parse).toList(),
-              one.memberMacs().stream().map(ReportEntry::mac).toList()));
+              mac(entry.mac()),
+              entry.carrier(),
+              entry.arp(),
+              entry.subnets().stream().map(Cidr::parse).toList(),
+              entry.unrouted().stream().map(Cidr::parse).toList(),
+              entry.memberMacs().stream().map(ReportEntry::mac).toList()));
     }
     return Optional.of(
-        new SpeakerReport(node, new Lane(lane), links, leaving)
+        new SpeakerReport(node, new MemberId(lane), links, leaving)
             .withChecks(Optional.empty(), checks()));
   }
 

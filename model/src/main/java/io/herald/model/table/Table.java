@@ -47,7 +47,7 @@ public record Table<S, E extends AddressEntry>(S shared, List<E> entries) {
   public List<List<E>> split() {
     List<List<E>> parts =
         IntStream.range(0, PARTS).<List<E>>mapToObj(i -> new ArrayList<>()).toList();
-    entries.forEach(each -> parts.get(partOf(each.address())).add(each));
+    entries.forEach(entry -> parts.get(partOf(entry.address())).add(entry));
     return parts;
   }
 

@@ -17,7 +17,7 @@ public final class Loop implements AutoCloseable {
   private static final long MAX_BACKOFF_NANOS = 5_000_000_000L;
 
   @FunctionalInterface
-  public interface Round {
+  public interface Iteration {
 
     /**
      * Does one iteration of the loop's work. It may block while it waits for more work.
@@ -31,7 +31,7 @@ public final class Loop implements AutoCloseable {
     void run(Progress progress) throws InterruptedException;
   }
 
-  private final Round round;
+  private final Iteration iteration;
   private final Thread thread;
   private final Progress progress;
   private final ThrottledErrorLog errorLog = new ThrottledErrorLog(log);
@@ -39,8 +39,8 @@ public final class Loop implements AutoCloseable {
   private volatile boolean closed;
 
   /** Creates the loop and its daemon thread, but does not start the thread. */
-  public Loop(String name, Round round) {
-    this.round = round;
+  public Loop(String name, Iteration iteration) {
+    this.iteration = iteration;
     thread = Threads.daemon(name, this::run);
     progress = new Progress(thread);
   }
@@ -54,7 +54,7 @@ public final class Loop implements AutoCloseable {
     while (!closed) {
       try {
         progress.markBusy();
-        round.run(progress);
+        iteration.run(progress);
         progress.markIdle();
         progress.recordSuccess();
         pause = MIN_BACKOFF_NANOS;

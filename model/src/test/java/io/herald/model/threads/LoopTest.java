@@ -16,7 +16,7 @@ class LoopTest {
 
   private static final Duration LONG = Duration.ofMinutes(1);
 
-  private final AtomicInteger rounds = new AtomicInteger();
+  private final AtomicInteger iterations = new AtomicInteger();
   private Loop loop = new Loop("unused", progress -> {});
 
   @AfterEach
@@ -24,13 +24,13 @@ class LoopTest {
     loop.close();
   }
 
-  private void start(Loop.Round round) {
+  private void start(Loop.Iteration iteration) {
     loop =
         new Loop(
             "worker",
             progress -> {
-              rounds.incrementAndGet();
-              round.run(progress);
+              iterations.incrementAndGet();
+              iteration.run(progress);
             });
     loop.start();
   }
@@ -42,28 +42,28 @@ class LoopTest {
   }
 
   @Test
-  void round_throwsAnyThrowable_nextRoundRuns() {
+  void iteration_throwsAnyThrowable_nextIterationRuns() {
     Throwable[] thrown = {
       new IllegalStateException("a"), new NoClassDefFoundError("b"), new StackOverflowError("c")
     };
     start(
         progress -> {
-          if (rounds.get() <= thrown.length) {
-            LoopTest.<RuntimeException>raise(thrown[rounds.get() - 1]);
+          if (iterations.get() <= thrown.length) {
+            LoopTest.<RuntimeException>raise(thrown[iterations.get() - 1]);
           }
           hang(progress);
         });
-    await().until(() -> rounds.get() == thrown.length + 1);
+    await().until(() -> iterations.get() == thrown.length + 1);
     await().until(() -> loop.problem(Duration.ZERO).isEmpty());
   }
 
   @SuppressWarnings("unchecked")
-  private static <T extends Throwable> void raise(Throwable any) throws T {
-    throw (T) any;
+  private static <T extends Throwable> void raise(Throwable thrown) throws T {
+    throw (T) thrown;
   }
 
   @Test
-  void problem_everyRoundFails_namesTheCause() {
+  void problem_everyIterationFails_namesTheCause() {
     start(
         progress -> {
           throw new IllegalStateException("no such thing");
@@ -79,7 +79,7 @@ class LoopTest {
   }
 
   @Test
-  void problem_hangingRoundIsReported_waitingRoundIsNot() {
+  void problem_hangingIterationIsReported_waitingIterationIsNot() {
     start(progress -> new CountDownLatch(1).await());
     await()
         .untilAsserted(
@@ -94,11 +94,11 @@ class LoopTest {
   @Test
   void interrupt_fromAnotherThread_doesNotStopTheLoop() {
     start(LoopTest::hang);
-    await().until(() -> rounds.get() == 1);
+    await().until(() -> iterations.get() == 1);
     Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().equals("worker"))
         .forEach(Thread::interrupt);
-    await().until(() -> rounds.get() > 1);
+    await().until(() -> iterations.get() > 1);
   }
 
   @Test

@@ -66,7 +66,7 @@ public record TcpSegment(
    * Returns whether, of the flags SYN, RST and ACK, exactly those in the bit mask {@code wanted}
    * are set. For example, {@code SYN | ACK} tests for a SYN-ACK.
    */
-  public boolean is(int wanted) {
+  public boolean hasFlags(int wanted) {
     return (flags & (SYN | RST | ACK)) == wanted;
   }
 

@@ -45,7 +45,7 @@ public final class GroupMembership implements AutoCloseable {
   public void join(IpAddress group) throws IOException {
     if (!joined.containsKey(group)) {
       MulticastSocket socket = newest();
-      socket.joinGroup(member(group), device());
+      socket.joinGroup(socketAddress(group), device());
       joined.put(group, socket);
       inNewest++;
     }
@@ -59,7 +59,7 @@ public final class GroupMembership implements AutoCloseable {
     return sockets.get(sockets.size() - 1);
   }
 
-  private static InetSocketAddress member(IpAddress group) {
+  private static InetSocketAddress socketAddress(IpAddress group) {
     return new InetSocketAddress(group.toInetAddress(), 0);
   }
 
@@ -84,7 +84,7 @@ public final class GroupMembership implements AutoCloseable {
     MulticastSocket socket = joined.remove(group);
     if (socket != null) {
       try {
-        socket.leaveGroup(member(group), device());
+        socket.leaveGroup(socketAddress(group), device());
       } catch (IOException e) {
         log.debug(
             "cannot leave multicast group {}; the interface may be gone: {}",

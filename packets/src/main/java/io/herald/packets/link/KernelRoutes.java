@@ -95,7 +95,7 @@ public final class KernelRoutes {
       // Require an IPv6 default route only if the interface has an IPv6 address.
       boolean needed = remote.isIpv4() || subnets.stream().anyMatch(own -> !own.address().isIpv4());
       if (needed && lookup.sourceTowards(remote).isEmpty()) {
-        missing.add(Link.EVERYWHERE.get(remote.family()));
+        missing.add(Link.DEFAULT_ROUTES.get(remote.family()));
       }
     }
     return missing.stream().distinct().sorted(Comparator.comparing(Cidr::address)).toList();

@@ -99,7 +99,7 @@ public final class LinkMonitor implements Executor, AutoCloseable {
     woken.set(false);
     for (Runnable task = tasks.poll(); task != null && !loop.isClosed(); task = tasks.poll()) {
       progress.markBusy();
-      WireThread.guarded(task);
+      SenderThread.runAndLogFailure(task);
     }
     progress.markBusy();
     long now = System.nanoTime();

@@ -132,7 +132,7 @@ public final class LinkScanner {
           before.links(),
           before.activeMembers(),
           before.unusable(),
-          one(root.toString(), reason(e)));
+          singletonMap(root.toString(), reason(e)));
     }
     unreadable.keySet().forEach(name -> before.link(name).ifPresent(links::add));
     links.sort(Comparator.comparing(Link::name));
@@ -230,7 +230,7 @@ public final class LinkScanner {
     return String.valueOf(e.getMessage()).contains(text);
   }
 
-  private static SortedMap<String, String> one(String key, String value) {
+  private static SortedMap<String, String> singletonMap(String key, String value) {
     return new TreeMap<>(Map.of(key, value));
   }
 

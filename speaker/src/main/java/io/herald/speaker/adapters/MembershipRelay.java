@@ -8,27 +8,27 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import io.herald.actors.replication.Members;
 import io.herald.bootstrap.downing.OldReleases;
 import io.herald.bootstrap.internals.ClusterSize;
-import io.herald.bootstrap.keys.Outages;
+import io.herald.bootstrap.keys.PeerOutages;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An actor that passes Akka's cluster membership to three classes that are not actors. {@link
- * Outages} gets the unreachable hosts, {@link ClusterSize} gets the number of members, and {@link
- * OldReleases} removes the members whose release cannot read the plan.
+ * PeerOutages} gets the unreachable hosts, {@link ClusterSize} gets the number of members, and
+ * {@link OldReleases} removes the members whose release cannot read the plan.
  */
 public final class MembershipRelay {
   /**
    * The message that makes the actor read the cluster state. It also arrives periodically, because
-   * {@link Outages} acts when a member has been unreachable for a long time, and no cluster event
-   * marks that moment.
+   * {@link PeerOutages} acts when a member has been unreachable for a long time, and no cluster
+   * event marks that moment.
    */
   private enum Poll {
     NOW
   }
 
   private final Cluster cluster;
-  private final Outages outages;
+  private final PeerOutages outages;
   private final ClusterSize size;
   private final OldReleases oldReleases;
 
@@ -40,7 +40,7 @@ public final class MembershipRelay {
 
   private MembershipRelay(ActorSystem<?> system) {
     cluster = Cluster.get(system);
-    outages = Outages.of(system);
+    outages = PeerOutages.of(system);
     size = ClusterSize.of(system.classicSystem().eventStream());
     oldReleases = new OldReleases(cluster);
   }

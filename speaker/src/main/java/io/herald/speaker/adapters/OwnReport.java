@@ -9,7 +9,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.typed.Cluster;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.replication.Members;
-import io.herald.actors.replication.Replicas;
+import io.herald.actors.replication.ReplicationActors;
 import io.herald.announcer.takeover.DebouncedLinks;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.datapath.features.NodeRules;
@@ -18,8 +18,8 @@ import io.herald.health.peers.HeartbeatPort;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
-import io.herald.model.plan.Lane;
-import io.herald.model.report.Fitness;
+import io.herald.model.plan.MemberId;
+import io.herald.model.report.IpConnectivity;
 import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class OwnReport {
   public record Checked(NodeChecks.Outcome outcome) implements Command {}
 
   public enum Event implements Command {
-    LANE_STARTED,
+    SHARD_STARTED,
     /**
      * The speaker is stopping, and the hand-over of its addresses has completed or timed out. From
      * then on, its report says that it is leaving.
@@ -58,11 +58,11 @@ public final class OwnReport {
   private final Settings.Liveness liveness;
   private final HeartbeatPort heartbeat;
   private final Optional<NodeRules> nodeRules;
-  private final ActorRef<Replicas.ReporterCommand> reporter;
-  private final DebouncedLinks steadyLinks = new DebouncedLinks();
+  private final ActorRef<ReplicationActors.ReporterCommand> reporter;
+  private final DebouncedLinks debouncedLinks = new DebouncedLinks();
   private List<Link> links = List.of();
   private NodeChecks.Outcome checks = NodeChecks.Outcome.NONE;
-  private Optional<Lane> runningLane = Optional.empty();
+  private Optional<MemberId> runningMemberId = Optional.empty();
   private boolean leaving;
 
   private OwnReport(
@@ -71,7 +71,7 @@ public final class OwnReport {
       Settings settings,
       HeartbeatPort heartbeat,
       Optional<NodeRules> nodeRules,
-      ActorRef<Replicas.ReporterCommand> reporter) {
+      ActorRef<ReplicationActors.ReporterCommand> reporter) {
     this.context = context;
     node = settings.node().name();
     liveness = settings.liveness();
@@ -87,7 +87,7 @@ public final class OwnReport {
       Settings settings,
       HeartbeatPort heartbeat,
       Optional<NodeRules> nodeRules,
-      ActorRef<Replicas.ReporterCommand> reporter) {
+      ActorRef<ReplicationActors.ReporterCommand> reporter) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -100,7 +100,7 @@ public final class OwnReport {
     return Behaviors.receive(Command.class)
         .onMessage(LinksChanged.class, this::onLinks)
         .onMessage(Checked.class, this::onChecked)
-        .onMessageEquals(Event.LANE_STARTED, this::onLaneStarted)
+        .onMessageEquals(Event.SHARD_STARTED, this::onShardStarted)
         .onMessageEquals(Event.HANDED_OVER, this::onHandedOver)
         .onMessageEquals(Event.REFRESH, this::publish)
         .build();
@@ -116,8 +116,8 @@ public final class OwnReport {
     return publish();
   }
 
-  private Behavior<Command> onLaneStarted() {
-    runningLane = Optional.of(lane(context.getSystem()));
+  private Behavior<Command> onShardStarted() {
+    runningMemberId = Optional.of(memberId(context.getSystem()));
     return publish();
   }
 
@@ -127,12 +127,13 @@ public final class OwnReport {
   }
 
   private Behavior<Command> publish() {
-    steadyLinks.delayLosses(lossDelay());
-    List<Link> reported = steadyLinks.update(links, System.nanoTime());
-    if (steadyLinks.isWaiting() && !timers.isTimerActive(Event.REFRESH)) {
-      timers.startSingleTimer(Event.REFRESH, Fitness.TOLERATED);
+    debouncedLinks.delayLosses(lossDelay());
+    List<Link> reported = debouncedLinks.update(links, System.nanoTime());
+    if (debouncedLinks.isWaiting() && !timers.isTimerActive(Event.REFRESH)) {
+      timers.startSingleTimer(Event.REFRESH, IpConnectivity.GRACE_PERIOD);
     }
-    runningLane.ifPresent(lane -> reporter.tell(new Replicas.Report(report(lane, reported))));
+    runningMemberId.ifPresent(
+        memberId -> reporter.tell(new ReplicationActors.Report(report(memberId, reported))));
     return Behaviors.same();
   }
 
@@ -160,13 +161,13 @@ public final class OwnReport {
         : liveness.takeoverDelay().plus(liveness.heartbeatDeadline().multipliedBy(2));
   }
 
-  private SpeakerReport report(Lane lane, List<Link> reported) {
-    return new SpeakerReport(node, lane, reported, leaving, heartbeat.process())
+  private SpeakerReport report(MemberId memberId, List<Link> reported) {
+    return new SpeakerReport(node, memberId, reported, leaving, heartbeat.process())
         .withChecks(checks.failure(), checks.report())
-        .withDataPath(nodeRules.map(NodeRules::status));
+        .withNodeRules(nodeRules.map(NodeRules::status));
   }
 
-  public static Lane lane(ActorSystem<?> system) {
-    return Members.lane(Cluster.get(system).selfMember().uniqueAddress());
+  public static MemberId memberId(ActorSystem<?> system) {
+    return Members.memberId(Cluster.get(system).selfMember().uniqueAddress());
   }
 }

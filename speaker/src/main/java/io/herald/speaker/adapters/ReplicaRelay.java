@@ -1,7 +1,7 @@
 package io.herald.speaker.adapters;
 
 import akka.actor.typed.ActorRef;
-import io.herald.actors.replication.Replicas;
+import io.herald.actors.replication.ReplicationActors;
 import io.herald.announcer.ControllerCommand;
 import io.herald.bootstrap.forming.KnownSpeakers;
 import io.herald.bootstrap.merge.ClusterView;
@@ -24,7 +24,7 @@ public record ReplicaRelay(
     ActorRef<ControllerCommand> controller,
     ActorRef<HealthMonitor.Command> health,
     ActorRef<NodeChecks.Command> checks,
-    ActorRef<Replicas.ReporterCommand> reporter,
+    ActorRef<ReplicationActors.ReporterCommand> reporter,
     ClusterView cluster,
     KnownSpeakers knownSpeakers,
     Optional<NodeRules> nodeRules) {
@@ -42,14 +42,15 @@ public record ReplicaRelay(
     controller.tell(new ControllerCommand.PlanChanged(newest));
     health.tell(new HealthMonitor.PlanChanged(newest));
     checks.tell(new NodeChecks.PlanChanged(newest));
-    nodeRules.ifPresent(rules -> rules.spreading().plan(newest));
+    nodeRules.ifPresent(rules -> rules.connectionRules().updatePlan(newest));
   }
 
   private void onReports(Map<String, SpeakerReport> reports) {
 
-    cluster.lanes(reports.values().stream().map(SpeakerReport::lane).collect(Collectors.toSet()));
-    knownSpeakers.add(reports.values().stream().map(report -> report.lane().host()).toList());
-    reporter.tell(new Replicas.Stored(reports));
+    cluster.memberIds(
+        reports.values().stream().map(SpeakerReport::memberId).collect(Collectors.toSet()));
+    knownSpeakers.add(reports.values().stream().map(report -> report.memberId().host()).toList());
+    reporter.tell(new ReplicationActors.Stored(reports));
     controller.tell(new ControllerCommand.ReportsChanged(reports));
     health.tell(new HealthMonitor.ReportsChanged(reports));
     checks.tell(new NodeChecks.ReportsChanged(reports));

@@ -48,13 +48,13 @@ public final class WireEvents implements WireListener {
             conflict.lasting()
                 ? "another host claims an announced address"
                 : "another speaker claims an address, as it does during a move");
-    speakerState.claimed(conflict.address(), conflict.mac());
+    speakerState.conflictDetected(conflict.address(), conflict.mac());
     target.get().conflict(conflict);
   }
 
   @Override
-  public void silenced(Set<IpAddress> addresses) {
-    target.get().silenced(addresses);
+  public void withdrawnAfterStall(Set<IpAddress> addresses) {
+    target.get().withdrawnAfterStall(addresses);
   }
 
   @Override

@@ -38,8 +38,8 @@ public record WireRelay(
   }
 
   @Override
-  public void silenced(Set<IpAddress> addresses) {
-    controller.tell(new ControllerCommand.Silenced(addresses));
+  public void withdrawnAfterStall(Set<IpAddress> addresses) {
+    controller.tell(new ControllerCommand.WithdrawnAfterPause(addresses));
   }
 
   @Override

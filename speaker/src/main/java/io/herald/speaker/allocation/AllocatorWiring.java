@@ -121,7 +121,8 @@ public final class AllocatorWiring {
   private static KubernetesApi open(KubernetesSettings settings, ApiTraffic traffic) {
     try {
       KubernetesConnection connection = KubernetesConnection.open(settings);
-      return traffic.observe(connection, connection::silence, connection::writeProblem);
+      return traffic.observe(
+          connection, connection::timeSinceLastResponse, connection::writeProblem);
     } catch (IOException e) {
       throw new UncheckedIOException("herald.kubernetes: " + e.getMessage(), e);
     }

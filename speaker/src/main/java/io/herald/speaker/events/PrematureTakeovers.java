@@ -81,7 +81,7 @@ public final class PrematureTakeovers implements AnnouncerListener {
   }
 
   @Override
-  public synchronized void returned(String node) {
+  public synchronized void nodeReturned(String node) {
     long now = nanoTime.getAsLong();
     Takeover last = byFormerOwner.remove(node);
     if (last != null && now - last.at() < WINDOW.toNanos()) {

@@ -150,7 +150,7 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
    */
   private Route decision(Map<String, String> query) {
     return state
-        .lastPass()
+        .lastAllocationPass()
         .<Record>flatMap(
             pass ->
                 query.containsKey("service")

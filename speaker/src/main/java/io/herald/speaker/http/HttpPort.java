@@ -35,13 +35,13 @@ final class HttpPort {
   private static final int MAX_CONNECTIONS = 256;
 
   private final ActorSystem<?> system;
-  private final ConnectionLimiter callers;
-  private final Function<HttpRequest, CompletionStage<HttpResponse>> answer;
+  private final ConnectionLimiter limiter;
+  private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
 
   private HttpPort(ActorSystem<?> system, Route route) {
     this.system = system;
-    this.callers = ConnectionLimiter.of(system.classicSystem(), MAX_CONNECTIONS);
-    this.answer = route.function(system);
+    this.limiter = ConnectionLimiter.of(system.classicSystem(), MAX_CONNECTIONS);
+    this.handler = route.function(system);
   }
 
   /**
@@ -64,7 +64,7 @@ final class HttpPort {
 
   private void serve(IncomingConnection connection) {
     var end = KillSwitches.shared("caller");
-    ConnectionLimiter.Connection caller = callers.enter(end::shutdown);
+    ConnectionLimiter.Connection caller = limiter.enter(end::shutdown);
     RemoteAddress from = RemoteAddress.create(connection.remoteAddress());
     connection.handleWith(
         Flow.of(HttpRequest.class)
@@ -73,7 +73,7 @@ final class HttpPort {
                 1,
                 request -> {
                   caller.onRequest();
-                  return answer.apply(request.addAttribute(AttributeKeys.remoteAddress, from));
+                  return handler.apply(request.addAttribute(AttributeKeys.remoteAddress, from));
                 })
             .watchTermination(
                 (none, ended) -> ended.whenComplete((done, failure) -> caller.release())),

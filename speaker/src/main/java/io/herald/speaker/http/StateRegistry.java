@@ -28,26 +28,26 @@ public final class StateRegistry {
   private final Map<String, Supplier<String>> liveness = new ConcurrentSkipListMap<>();
 
   private final Map<String, Supplier<List<Problem>>> problems = new ConcurrentSkipListMap<>();
-  private volatile Supplier<Optional<DecisionPass>> lastPass = Optional::empty;
+  private volatile Supplier<Optional<DecisionPass>> lastAllocationPass = Optional::empty;
 
   /**
    * Registers a supplier of problems under the name of the component that detects them. Its
    * problems appear in {@code /state} and in the metric {@code herald_problems}.
    */
-  public void problems(String part, Supplier<List<Problem>> found) {
-    problems.put(part, found);
+  public void problems(String component, Supplier<List<Problem>> found) {
+    problems.put(component, found);
   }
 
   public List<Problem> problems() {
-    return problems.values().stream().flatMap(part -> part.get().stream()).toList();
+    return problems.values().stream().flatMap(component -> component.get().stream()).toList();
   }
 
-  void lastPass(Supplier<Optional<DecisionPass>> source) {
-    lastPass = source;
+  void lastAllocationPass(Supplier<Optional<DecisionPass>> source) {
+    lastAllocationPass = source;
   }
 
-  Optional<DecisionPass> lastPass() {
-    return lastPass.get();
+  Optional<DecisionPass> lastAllocationPass() {
+    return lastAllocationPass.get();
   }
 
   /**
@@ -61,7 +61,7 @@ public final class StateRegistry {
    * Registers a section of {@code /state} that is expensive to compute, and is therefore served
    * only to requests that name it.
    */
-  void costlySection(String name, Supplier<JsonElement> value) {
+  void expensiveSection(String name, Supplier<JsonElement> value) {
     section(name, value);
     expensiveSections.add(name);
   }

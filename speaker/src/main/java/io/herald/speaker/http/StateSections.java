@@ -84,10 +84,10 @@ public final class StateSections {
     ClusterState cluster = speaker.cluster();
     state.section("plan", () -> write(PlanEntry.of(cluster.plan())));
     state.section("announced", () -> each(speaker.announced(), StateSections::announced));
-    state.costlySection(
+    state.expensiveSection(
         "connections",
         () -> connections(speaker, wire).map(StateSections::total).orElse(JsonNull.INSTANCE));
-    state.costlySection(
+    state.expensiveSection(
         "connectionsByAddress",
         () -> connections(speaker, wire).map(StateSections::byAddress).orElse(JsonNull.INSTANCE));
     state.section("speakers", () -> each(cluster.speakers().values(), ReportEntry::of));
@@ -127,7 +127,7 @@ public final class StateSections {
       Optional<Wire> wire,
       PeerViews peers) {
     state.section("problems", () -> write(Problem.summarize(state.problems())));
-    state.lastPass(() -> speaker.allocator().decision().pass());
+    state.lastAllocationPass(() -> speaker.allocator().decision().pass());
     state.problems("allocator", () -> speaker.allocator().decision().problems());
     state.problems("conflicts", () -> speaker.conflicts(node));
     state.problems(
@@ -144,25 +144,26 @@ public final class StateSections {
   }
 
   /**
-   * Registers the sections {@code rings} and {@code rules}, which describe the node rules, and the
-   * problems that follow from them.
+   * Registers the sections {@code ringStatus} and {@code rules}, which describe the node rules, and
+   * the problems that follow from them.
    *
    * @param spreadProblem returns why this node cannot spread addresses, or an empty string
    */
   public static void registerNodeRules(
       StateRegistry state, String node, NodeRules rules, Supplier<String> spreadProblem) {
-    state.section("rings", () -> write(rings(rules.spreading().rings())));
-    state.section("rules", () -> write(rules(rules.served().status())));
+    state.section("rings", () -> write(rings(rules.connectionRules().ringStatus())));
+    state.section("rules", () -> write(rules(rules.addressRules().status())));
     state.problems(
         "rules",
         () ->
             NodeProblems.ofRules(
                 node,
-                rules(rules.served().status()),
-                rings(rules.spreading().rings()),
+                rules(rules.addressRules().status()),
+                rings(rules.connectionRules().ringStatus()),
                 spreadProblem.get()));
     state.problems(
-        "rings", () -> NodeProblems.ofBlockedRings(node, rules.spreading().rings().blocked()));
+        "rings",
+        () -> NodeProblems.ofBlockedRings(node, rules.connectionRules().ringStatus().blocked()));
   }
 
   public static void registerReplacedSpeakers(StateRegistry state, ReplacedSpeakers replaced) {
@@ -252,7 +253,7 @@ public final class StateSections {
 
   private static Rules rules(AddressRules.Status status) {
     return new Rules(
-        status.pinged(),
+        status.pingableAddresses(),
         status.skippedPods().entrySet().stream()
             .map(entry -> new Skipped(entry.getKey().toString(), entry.getValue().size()))
             .toList(),
@@ -275,7 +276,7 @@ public final class StateSections {
     Set<IpAddress> addresses =
         Stream.concat(
                 speakerState.announced().stream().map(AnnouncedAddress::address),
-                speakerState.served().stream())
+                speakerState.forwardedAddresses().stream())
             .collect(Collectors.toSet());
     return OpenConnections.count(addresses, wire.map(Wire::links).orElse(List.of()));
   }
@@ -303,7 +304,7 @@ public final class StateSections {
     cluster
         .speakers()
         .values()
-        .forEach(report -> nodes.putIfAbsent(report.lane().host(), report.node()));
+        .forEach(report -> nodes.putIfAbsent(report.memberId().host(), report.node()));
     return nodes;
   }
 

@@ -32,9 +32,9 @@ final class ConflictingHosts {
    * Records that the host with this MAC address sent ARP or NDP for {@code address} at the time
    * {@code nanos}. A new host is ignored if the address already has {@link #MAX_HOSTS}.
    */
-  synchronized void saw(IpAddress address, MacAddress mac, long nanos) {
+  synchronized void recordClaim(IpAddress address, MacAddress mac, long nanos) {
     Map<MacAddress, Long> hosts = seen.computeIfAbsent(address, unused -> new HashMap<>());
-    forgetBefore(hosts, nanos - RETENTION.toNanos());
+    removeBefore(hosts, nanos - RETENTION.toNanos());
     if (hosts.size() < MAX_HOSTS || hosts.containsKey(mac)) {
       hosts.put(mac, nanos);
     }
@@ -45,15 +45,15 @@ final class ConflictingHosts {
     if (hosts == null) {
       return Set.of();
     }
-    forgetBefore(hosts, nanos - RETENTION.toNanos());
+    removeBefore(hosts, nanos - RETENTION.toNanos());
     return Set.copyOf(hosts.keySet());
   }
 
-  private static void forgetBefore(Map<MacAddress, Long> hosts, long start) {
+  private static void removeBefore(Map<MacAddress, Long> hosts, long start) {
     hosts.values().removeIf(at -> at - start < 0);
   }
 
-  synchronized void forget(IpAddress address) {
+  synchronized void remove(IpAddress address) {
     seen.remove(address);
   }
 }

@@ -12,9 +12,9 @@ import java.util.function.Function;
  * exports all leases, so the series remain while there is no allocator.
  */
 public final class DhcpMetrics {
-  private volatile List<DhcpClient.Known> leases = List.of();
+  private volatile List<DhcpClient.LeaseInPool> leases = List.of();
 
-  public void update(List<DhcpClient.Known> next) {
+  public void update(List<DhcpClient.LeaseInPool> next) {
     leases = next;
   }
 
@@ -36,7 +36,7 @@ public final class DhcpMetrics {
     registrar.series(
         metric,
         series -> {
-          for (DhcpClient.Known known : leases) {
+          for (DhcpClient.LeaseInPool known : leases) {
             DhcpLease lease = known.lease();
             read.apply(lease)
                 .ifPresent(

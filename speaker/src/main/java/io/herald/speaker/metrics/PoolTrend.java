@@ -45,7 +45,7 @@ final class PoolTrend {
       } else {
         all.addLast(new Sample(nanos, pool));
       }
-      forgetBefore(all, nanos - WINDOW.toNanos());
+      removeBefore(all, nanos - WINDOW.toNanos());
     }
     samples.keySet().retainAll(names);
   }
@@ -54,7 +54,7 @@ final class PoolTrend {
    * Removes the samples that were taken before {@code start}, except for the newest of them, which
    * gives the pool's usage at that time.
    */
-  private static void forgetBefore(Deque<Sample> all, long start) {
+  private static void removeBefore(Deque<Sample> all, long start) {
     while (all.size() > 1) {
       Sample first = all.removeFirst();
       if (all.getFirst().nanos() - start > 0) {
@@ -74,7 +74,7 @@ final class PoolTrend {
     if (all == null) {
       return OptionalDouble.empty();
     }
-    forgetBefore(all, nanos - WINDOW.toNanos());
+    removeBefore(all, nanos - WINDOW.toNanos());
     Sample first = all.getFirst();
     PoolUsage earlier = first.usage();
     PoolUsage latest = all.getLast().usage();

@@ -37,23 +37,23 @@ public final class ProblemMetrics {
       Map.of("NodeDown", "node", "SpeakerDown", "speaker");
 
   private final String node;
-  private final Supplier<List<Problem>> ofParts;
+  private final Supplier<List<Problem>> componentProblems;
   private final Function<Set<String>, Map<String, JsonElement>> state;
   private final ClusterState cluster;
 
   /**
    * Creates the metrics for the speaker on {@code node}.
    *
-   * @param ofParts returns the problems that this speaker's components report
+   * @param componentProblems returns the problems that this speaker's components report
    * @param state returns the sections of this speaker's {@code /state} that have the given names
    */
   public ProblemMetrics(
       String node,
-      Supplier<List<Problem>> ofParts,
+      Supplier<List<Problem>> componentProblems,
       Function<Set<String>, Map<String, JsonElement>> state,
       ClusterState cluster) {
     this.node = node;
-    this.ofParts = ofParts;
+    this.componentProblems = componentProblems;
     this.state = state;
     this.cluster = cluster;
   }
@@ -62,7 +62,7 @@ public final class ProblemMetrics {
     registrar.series(
         Catalogue.LISTED_PROBLEMS,
         series ->
-            Stream.concat(ofParts.get().stream(), ofNodes(ownView()).stream())
+            Stream.concat(componentProblems.get().stream(), nodeProblems(ownView()).stream())
                 .collect(
                     Collectors.groupingBy(
                         problem -> List.of(problem.code(), problem.severity().toString()),
@@ -79,7 +79,7 @@ public final class ProblemMetrics {
     SpeakerView view = ownView();
     Map<String, String> causes = new TreeMap<>();
     view.document().replacedSpeakers().forEach(name -> causes.put(name, "update"));
-    for (Problem problem : ofNodes(view)) {
+    for (Problem problem : nodeProblems(view)) {
       String cause = CAUSES.get(problem.code());
       if (cause != null) {
         causes.put(problem.subject(), cause);
@@ -99,7 +99,7 @@ public final class ProblemMetrics {
         SpeakerPod.running(node, 0, true), StateDocument.read(Tree.of(sections).fields()));
   }
 
-  private List<Problem> ofNodes(SpeakerView view) {
+  private List<Problem> nodeProblems(SpeakerView view) {
     Set<String> gone =
         cluster
             .nodes()

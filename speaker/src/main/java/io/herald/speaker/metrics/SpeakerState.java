@@ -49,7 +49,7 @@ public final class SpeakerState implements AnnouncerListener {
   private volatile Supplier<Collection<AnnouncedAddress>> announced = List::of;
 
   private volatile Supplier<List<RoutedAddress>> routed = List::of;
-  private volatile Supplier<List<IpAddress>> served = List::of;
+  private volatile Supplier<List<IpAddress>> forwardedAddresses = List::of;
 
   public SpeakerState(ClusterState cluster) {
     this(cluster, System::nanoTime);
@@ -73,16 +73,16 @@ public final class SpeakerState implements AnnouncerListener {
     announced = next;
   }
 
-  public void served(Supplier<List<IpAddress>> source) {
-    served = source;
+  public void forwardedAddresses(Supplier<List<IpAddress>> source) {
+    forwardedAddresses = source;
   }
 
   /**
    * Returns the addresses whose connections other nodes may forward to this node with the node
    * rules. This node can have clients of these addresses without announcing them.
    */
-  public List<IpAddress> served() {
-    return served.get();
+  public List<IpAddress> forwardedAddresses() {
+    return forwardedAddresses.get();
   }
 
   public void routed(Supplier<List<RoutedAddress>> next) {
@@ -95,25 +95,25 @@ public final class SpeakerState implements AnnouncerListener {
 
   @Override
   public void stopped(IpAddress address) {
-    conflictingHosts.forget(address);
+    conflictingHosts.remove(address);
   }
 
   @Override
-  public void lost(String node) {
+  public void nodeDown(String node) {
     lostAt.put(node, nanoTime.getAsLong());
   }
 
   /**
    * Sets a second listener, to which this object forwards the events {@link #tookOver} and {@link
-   * #returned}.
+   * #nodeReturned}.
    */
   public void takeoverListener(AnnouncerListener next) {
     takeoverListener = next;
   }
 
   @Override
-  public void returned(String node) {
-    takeoverListener.returned(node);
+  public void nodeReturned(String node) {
+    takeoverListener.nodeReturned(node);
   }
 
   @Override
@@ -131,8 +131,8 @@ public final class SpeakerState implements AnnouncerListener {
   }
 
   @Override
-  public void claimed(IpAddress address, MacAddress mac) {
-    conflictingHosts.saw(address, mac, nanoTime.getAsLong());
+  public void conflictDetected(IpAddress address, MacAddress mac) {
+    conflictingHosts.recordClaim(address, mac, nanoTime.getAsLong());
   }
 
   /**

@@ -37,6 +37,6 @@ public final class SpreadMetrics {
         Catalogue.SKIPPED_PODS,
         () -> status.get().skippedPods().values().stream().flatMap(Set::stream).distinct().count());
     registrar.value(Catalogue.VIRTUAL_MACS, () -> status.get().virtualMacs().inUse().size());
-    registrar.value(Catalogue.PING_ADDRESSES, () -> status.get().pinged());
+    registrar.value(Catalogue.PING_ADDRESSES, () -> status.get().pingableAddresses());
   }
 }

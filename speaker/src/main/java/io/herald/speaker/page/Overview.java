@@ -14,7 +14,7 @@ import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.net.Hosts;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.state.StateDocument;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.status.ClusterProblems;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Overview {
   /** The sections of {@code /state} that are requested from each speaker. */
-  private static final Set<String> OWN =
+  private static final Set<String> MEMBER_SECTIONS =
       Set.of(
           "speaker",
           "announced",
@@ -66,7 +66,7 @@ final class Overview {
    * The sections of {@code /state} that are the same on all speakers. The page gets one copy of
    * them, from this speaker.
    */
-  private static final Set<String> SHARED = Set.of("plan", "speakers", "deadNodes");
+  private static final Set<String> SHARED_SECTIONS = Set.of("plan", "speakers", "deadNodes");
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
   private static final long CACHE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -110,7 +110,7 @@ final class Overview {
    * Returns the document for the status page. Callers share the previous result while it is still
    * being fetched or is less than a second old.
    */
-  synchronized CompletionStage<JsonObject> now() {
+  synchronized CompletionStage<JsonObject> snapshot() {
     long now = System.nanoTime();
     CompletableFuture<JsonObject> answer = lastResult;
     if (answer == null || (answer.isDone() && now - lastFetched > CACHE_NANOS)) {
@@ -124,7 +124,7 @@ final class Overview {
   private CompletableFuture<JsonObject> fetch() {
     String own = network.host();
     List<CompletableFuture<JsonObject>> answers = new ArrayList<>();
-    answers.add(CompletableFuture.completedFuture(member(own, "state", sections(OWN))));
+    answers.add(CompletableFuture.completedFuture(member(own, "state", sections(MEMBER_SECTIONS))));
     for (String host : hosts()) {
       if (!host.equals(own)) {
         answers.add(
@@ -136,9 +136,9 @@ final class Overview {
     return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
         .thenApply(
             all -> {
-              JsonObject cluster = sections(SHARED);
+              JsonObject cluster = sections(SHARED_SECTIONS);
               cluster.add("members", Json.array(answers, CompletableFuture::join));
-              addVerdicts(cluster, network.managementPort());
+              addProblemsAndStatuses(cluster, network.managementPort());
               return cluster;
             });
   }
@@ -148,12 +148,13 @@ final class Overview {
    * to the document for the status page, and gives each member its node's name. The code that
    * derives them from the members' responses is the same as for the command {@code status}.
    */
-  static void addVerdicts(JsonObject cluster, int managementPort) {
+  static void addProblemsAndStatuses(JsonObject cluster, int managementPort) {
     Map<String, String> names = new HashMap<>();
     Json.objects(cluster, "speakers")
         .forEach(
             report ->
-                names.put(new Lane(Json.text(report, "lane")).host(), Json.text(report, "node")));
+                names.put(
+                    new MemberId(Json.text(report, "lane")).host(), Json.text(report, "node")));
     List<SpeakerView> views = new ArrayList<>();
     for (JsonObject member : Json.objects(cluster, "members")) {
       JsonObject state = Json.child(member, "state");
@@ -171,10 +172,10 @@ final class Overview {
               false));
     }
     Speakers speakers = new Speakers(views);
-    SpeakerStatuses verdicts = speakers.statuses();
+    SpeakerStatuses speakerStatuses = speakers.statuses();
     JsonObject statuses = new JsonObject();
-    views.forEach(view -> statuses.addProperty(view.node(), verdicts.status(view).label()));
-    verdicts
+    views.forEach(view -> statuses.addProperty(view.node(), speakerStatuses.status(view).label()));
+    speakerStatuses
         .down()
         .keySet()
         .forEach(node -> statuses.addProperty(node, SpeakerStatuses.Status.DOWN.label()));
@@ -206,7 +207,7 @@ final class Overview {
 
   private Set<String> hosts() {
     return cluster.own().members().stream()
-        .map(member -> new Lane(member).host())
+        .map(member -> new MemberId(member).host())
         .collect(Collectors.toSet());
   }
 
@@ -217,7 +218,7 @@ final class Overview {
   }
 
   private CompletableFuture<JsonObject> fetch(String host) {
-    String sections = OWN.stream().sorted().collect(Collectors.joining("&section="));
+    String sections = MEMBER_SECTIONS.stream().sorted().collect(Collectors.joining("&section="));
     HttpRequest unauthenticated =
         HttpRequest.GET(
             "http://%s:%d/state?section=%s"

@@ -71,7 +71,7 @@ public final class PageRoutes extends AllDirectives implements ManagementRoutePr
             PageFile.DATA,
             () ->
                 onSuccess(
-                    overview.now(),
+                    overview.snapshot(),
                     cluster ->
                         complete(
                             HttpEntities.create(ContentTypes.APPLICATION_JSON, cluster + "\n")))));

@@ -48,10 +48,10 @@ public record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> nodeRules, 
             .addKeyValue("node", settings.node().name())
             .log("no new speaker will start on this node: removing its BGP routes and node rules");
         bgp.ifPresent(NodeBgp::leave);
-        nodeRules.ifPresent(NodeRules::leave);
+        nodeRules.ifPresent(NodeRules::stopAndDelete);
       } else if (nodeRules.isPresent() && StopCause.turnsNodeRulesOff(settings)) {
         log.info("the next speaker runs without the node rules: removing them");
-        nodeRules.get().leave();
+        nodeRules.get().stopAndDelete();
       }
     } catch (IOException e) {
       log.info(

@@ -57,12 +57,12 @@ public record Shutdown(
           // continues, it cannot take over addresses until its next actor system has a plan.
           heartbeat.setLeaving(true);
           return ShutdownReason.STOP.appliesTo(system)
-              ? depart()
+              ? handOverOrAwaitStandIn()
               : CompletableFuture.completedFuture(Done.getInstance());
         });
   }
 
-  private CompletionStage<Done> depart() {
+  private CompletionStage<Done> handOverOrAwaitStandIn() {
     long since = System.nanoTime();
     // Look up the stop reason only once, so that the layer 2 addresses and the BGP routes are
     // handled for the same reason.
@@ -70,16 +70,16 @@ public record Shutdown(
     CompletionStage<Done> addresses =
         wire.canStandIn()
             ? reason.thenCompose(
-                cause -> cause == StopReason.POD_DELETED ? stepAside(since) : handOver())
+                cause -> cause == StopReason.POD_DELETED ? awaitStandIn(since) : handOver())
             : handOver();
     return addresses.thenCombine(cleanup.run(reason), (done, cleaned) -> done);
   }
 
-  private CompletionStage<Done> stepAside(long since) {
+  private CompletionStage<Done> awaitStandIn(long since) {
     CompletableFuture<Done> uninstalled = StopCause.whenUninstalled(settings);
     AskPattern.<ControllerCommand, Done>ask(
             controller,
-            replyTo -> new ControllerCommand.StepAside(since, heartbeat::setLeaving, replyTo),
+            replyTo -> new ControllerCommand.PodTerminating(since, heartbeat::setLeaving, replyTo),
             shutdownTimeout(),
             system.scheduler())
         .whenComplete((gone, failure) -> uninstalled.complete(Done.getInstance()));

@@ -2,8 +2,8 @@ package io.herald.speaker.shutdown;
 
 import akka.Done;
 import io.herald.bootstrap.settings.Settings;
-import io.herald.kubernetes.pods.ServiceAccount;
-import io.herald.kubernetes.pods.SpeakerSet;
+import io.herald.kubernetes.pods.ServiceAccountClient;
+import io.herald.kubernetes.pods.SpeakerDaemonSet;
 import io.herald.kubernetes.pods.StopReason;
 import io.herald.model.threads.Threads;
 import java.io.IOException;
@@ -44,9 +44,9 @@ final class StopCause {
    * breaks every connection. Outside a pod, the result is that the node stops.
    */
   static CompletionStage<StopReason> find(Settings settings) {
-    ServiceAccount account;
+    ServiceAccountClient account;
     try {
-      account = ServiceAccount.ofPod(System.getenv());
+      account = ServiceAccountClient.ofPod(System.getenv());
     } catch (IOException e) {
       log.debug("no API server to ask why this speaker stops", e);
       return CompletableFuture.completedFuture(StopReason.NODE_SHUTDOWN);
@@ -83,7 +83,7 @@ final class StopCause {
     try {
       // Stop waiting only if no node at all will get a new speaker. Even if this node gets none,
       // this speaker may be the last one that has the plan and answers for the other nodes.
-      if (speakers(settings).hasLeftEverywhere()) {
+      if (speakers(settings).isRemovedFromAllNodes()) {
         log.info("Herald is being uninstalled: exiting without waiting for a stand-in");
         uninstalled.complete(Done.getInstance());
       }
@@ -94,7 +94,7 @@ final class StopCause {
 
   /** Returns whether no other speaker will start on this node. */
   static boolean hasNoSuccessor(Settings settings) throws IOException {
-    return speakers(settings).hasLeft(settings.node().name());
+    return speakers(settings).isRemovedFrom(settings.node().name());
   }
 
   /** Returns whether the next speaker on this node will run without the node rules. */
@@ -102,14 +102,14 @@ final class StopCause {
     return speakers(settings).turnsNodeRulesOff();
   }
 
-  private static SpeakerSet speakers(Settings settings) throws IOException {
-    return new SpeakerSet(
-        ServiceAccount.ofPod(System.getenv()),
+  private static SpeakerDaemonSet speakers(Settings settings) throws IOException {
+    return new SpeakerDaemonSet(
+        ServiceAccountClient.ofPod(System.getenv()),
         settings.node().namespace(),
         settings.discovery().podLabelSelector());
   }
 
-  private static StopReason lookUp(ServiceAccount account, Settings settings) {
+  private static StopReason lookUp(ServiceAccountClient account, Settings settings) {
     try {
       StopReason reason =
           StopReason.ask(

@@ -12,8 +12,8 @@ import akka.cluster.typed.SelfUp;
 import akka.cluster.typed.Subscribe;
 import io.herald.actors.replication.LiveMembers;
 import io.herald.actors.replication.MeshSecret;
-import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.PlanReader;
+import io.herald.actors.replication.PlanReplica;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.actors.replication.ReplicatedTable;
 import io.herald.actors.replication.TableReplica;
@@ -96,7 +96,7 @@ public final class ReplicaStartup {
 
   private Behavior<Command> onUp() {
     if (keys.areUsed()) {
-      receivers.readiness().secretIsKnown();
+      receivers.readiness().markSecretKnown();
     } else {
       agreeOnSecret();
     }
@@ -129,7 +129,7 @@ public final class ReplicaStartup {
             secret -> receivers.health().tell(new HealthMonitor.SecretChanged(secret))),
         "secret");
     context.spawn(
-        MajorityRead.create(this::readSecret, secret -> receivers.readiness().secretIsKnown()),
+        MajorityRead.create(this::readSecret, secret -> receivers.readiness().markSecretKnown()),
         "first-secret");
   }
 
@@ -148,8 +148,8 @@ public final class ReplicaStartup {
    * later plans.
    */
   private Behavior<Command> onPlanRead(PlanRead read) {
-    receivers.readiness().planIs(read.version());
-    children.spawn(PlanParts.follow(receivers::acceptPlan), "plan");
+    receivers.readiness().requirePlan(read.version());
+    children.spawn(PlanReplica.follow(receivers::acceptPlan), "plan");
     children.spawn(RoutingFollower.create(receivers.node(), receivers.bgp()), "routing");
     receivers.nodeRules().ifPresent(this::followRuleTables);
     return Behaviors.same();
@@ -159,12 +159,13 @@ public final class ReplicaStartup {
     children.spawn(
         TableReplica.SPREAD.followRefreshed(
             table -> {
-              rules.spreading().updateTable(table.entries());
+              rules.connectionRules().updateTable(table.entries());
               receivers.health().tell(new HealthMonitor.SpreadChanged(table.entries()));
             }),
         "spread");
     children.spawn(
-        TableReplica.SERVED.followRefreshed(table -> rules.served().updateTable(table.entries())),
+        TableReplica.NODE_RULES.followRefreshed(
+            table -> rules.addressRules().updateTable(table.entries())),
         "served");
   }
 
@@ -176,7 +177,7 @@ public final class ReplicaStartup {
     Plan known = receivers.state().plan();
     if (!known.version().equals(PlanVersion.NONE)) {
       ActorSystem<?> system = context.getSystem();
-      PlanParts.writeAll(system, known, LiveMembers.of(system).write(PLAN_TIMEOUT));
+      PlanReplica.writeAll(system, known, LiveMembers.of(system).write(PLAN_TIMEOUT));
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.herald.speaker.startup;
 
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.state.ClusterState;
 import io.herald.speaker.http.StateRegistry;
@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 public final class StandbyReadiness {
   private final ClusterState clusterState;
   private final String node;
-  private final Supplier<Lane> lane;
+  private final Supplier<MemberId> memberId;
   private volatile @Nullable PlanVersion plan;
   private volatile boolean secretKnown;
 
-  public StandbyReadiness(ClusterState clusterState, String node, Supplier<Lane> lane) {
+  public StandbyReadiness(ClusterState clusterState, String node, Supplier<MemberId> memberId) {
     this.clusterState = clusterState;
     this.node = node;
-    this.lane = lane;
+    this.memberId = memberId;
   }
 
   /**
@@ -34,7 +34,8 @@ public final class StandbyReadiness {
   public void register(StateRegistry state) {
     state.readiness(
         "lane",
-        () -> laneKnown() ? "" : "this speaker has not yet published its report to the cluster");
+        () ->
+            memberIdKnown() ? "" : "this speaker has not yet published its report to the cluster");
     state.readiness(
         "plan",
         () ->
@@ -46,9 +47,9 @@ public final class StandbyReadiness {
         () -> secretKnown ? "" : "the speakers have not yet agreed on a key for the heartbeats");
   }
 
-  private boolean laneKnown() {
+  private boolean memberIdKnown() {
     var report = clusterState.speakers().get(node);
-    return report != null && report.lane().equals(lane.get());
+    return report != null && report.memberId().equals(memberId.get());
   }
 
   private boolean planKnown() {
@@ -60,11 +61,11 @@ public final class StandbyReadiness {
    * Sets the plan version that this speaker must have before it is ready. That is the version that
    * a majority of the members reported, or {@link PlanVersion#NONE} if the cluster has no plan yet.
    */
-  void planIs(PlanVersion version) {
+  void requirePlan(PlanVersion version) {
     plan = version;
   }
 
-  void secretIsKnown() {
+  void markSecretKnown() {
     secretKnown = true;
   }
 }

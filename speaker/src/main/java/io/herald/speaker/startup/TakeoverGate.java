@@ -10,7 +10,7 @@ import java.util.Set;
  */
 public final class TakeoverGate {
   private enum Prerequisite {
-    LANE,
+    SHARD,
     PLAN
   }
 
@@ -21,8 +21,8 @@ public final class TakeoverGate {
     this.onOpen = onOpen;
   }
 
-  public void recordLane() {
-    fulfil(Prerequisite.LANE);
+  public void recordShardStarted() {
+    fulfil(Prerequisite.SHARD);
   }
 
   void recordPlan(PlanVersion version) {

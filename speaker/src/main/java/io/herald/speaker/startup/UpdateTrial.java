@@ -2,7 +2,7 @@ package io.herald.speaker.startup;
 
 import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.pods.PodUpdate;
-import io.herald.kubernetes.pods.ServiceAccount;
+import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
 import io.herald.model.problem.Problem;
 import io.herald.model.threads.Threads;
@@ -68,7 +68,7 @@ public final class UpdateTrial {
         "herald-update-trial",
         () -> {
           try {
-            var account = ServiceAccount.ofPod(System.getenv());
+            var account = ServiceAccountClient.ofPod(System.getenv());
             var pods =
                 new SpeakerPods(
                     account, settings.node().namespace(), settings.discovery().podLabelSelector());

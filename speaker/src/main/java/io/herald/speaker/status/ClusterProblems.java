@@ -61,7 +61,9 @@ public final class ClusterProblems {
     all.hardwareAddresses(speakers.reports());
     all.findings.addAll(all.statuses.unknownFindings());
     List<Problem> found =
-        Stream.concat(all.judged(), speakers.answering().stream().flatMap(all.rollout::problemsOf))
+        Stream.concat(
+                all.adjustedForUpdate(),
+                speakers.answering().stream().flatMap(all.rollout::problemsOf))
             .toList();
     Set<String> explained =
         found.stream()
@@ -90,11 +92,11 @@ public final class ClusterProblems {
     all.findings.addAll(new ReportedChecks(reports).kubeProxies());
     all.absentSpeakers();
     all.hardwareAddresses(reports);
-    return all.judged().toList();
+    return all.adjustedForUpdate().toList();
   }
 
-  private Stream<Problem> judged() {
-    return findings.stream().flatMap(problem -> rollout.judge(problem).stream());
+  private Stream<Problem> adjustedForUpdate() {
+    return findings.stream().flatMap(problem -> rollout.adjust(problem).stream());
   }
 
   private void nodes() {
@@ -145,7 +147,7 @@ public final class ClusterProblems {
     return speakers.on(node).filter(view -> view.answers() && view.pod().ready()).isPresent()
         && speakers.answering().stream()
             .filter(view -> view.document().standsInFor().contains(node))
-            .allMatch(view -> view.hears(node));
+            .allMatch(view -> view.receivesHeartbeatsFrom(node));
   }
 
   private static String describeKill(SpeakerPod pod) {
@@ -176,12 +178,12 @@ public final class ClusterProblems {
   private void heartbeats() {
     for (SpeakerView view : speakers.answering()) {
       for (SpeakerView other : speakers.answering()) {
-        if (view.misses(other.node()) && !rollout.mayAffect(other.node())) {
+        if (view.missesHeartbeatsFrom(other.node()) && !rollout.mayAffect(other.node())) {
           findings.add(
               Problem.error(
                   "PortBlocked",
                   view.node(),
-                  (other.misses(view.node())
+                  (other.missesHeartbeatsFrom(view.node())
                           ? "it receives no heartbeats from %1$s, and %1$s receives none from it"
                           : "it receives no heartbeats from %1$s, although %1$s receives them from it")
                       .formatted(other.node()),
@@ -198,15 +200,15 @@ public final class ClusterProblems {
    * because another problem already reports them.
    */
   private void unreachableMembers() {
-    Map<String, Set<String>> witnesses = new TreeMap<>();
+    Map<String, Set<String>> observers = new TreeMap<>();
     for (SpeakerView view : speakers.answering()) {
       view.document().unreachable().stream()
           .map(member -> nodeAt(member.node()))
           .filter(node -> speakers.on(node).filter(SpeakerView::answers).isPresent())
           .forEach(
-              node -> witnesses.computeIfAbsent(node, unused -> new TreeSet<>()).add(view.node()));
+              node -> observers.computeIfAbsent(node, unused -> new TreeSet<>()).add(view.node()));
     }
-    witnesses.forEach(
+    observers.forEach(
         (node, others) ->
             findings.add(
                 Problem.error(
@@ -269,7 +271,7 @@ public final class ClusterProblems {
     String host = member.replaceAll(".*@|:\\d+$", "").replaceAll("[\\[\\]]", "");
     return speakers
         .allReports()
-        .filter(report -> report.lane().host().equals(host))
+        .filter(report -> report.memberId().host().equals(host))
         .map(SpeakerReport::node)
         .findFirst()
         .orElse(host);

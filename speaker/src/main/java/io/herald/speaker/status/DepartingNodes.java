@@ -24,10 +24,10 @@ public final class DepartingNodes {
    * @param addresses the number of its addresses that will move
    * @param successors the nodes that get the new clients
    */
-  public record Retiring(String node, int addresses, SortedSet<String> successors) {}
+  public record DrainingNode(String node, int addresses, SortedSet<String> successors) {}
 
   /** Returns the nodes that {@code drain --wait} is draining. */
-  public static List<Retiring> retiring(Speakers speakers) {
+  public static List<DrainingNode> draining(Speakers speakers) {
     SortedMap<String, List<Assignment>> byOwner =
         speakers.plan().assignments().values().stream()
             .filter(planned -> planned.successor().isPresent())
@@ -36,7 +36,7 @@ public final class DepartingNodes {
     return byOwner.entrySet().stream()
         .map(
             of ->
-                new Retiring(
+                new DrainingNode(
                     of.getKey(),
                     of.getValue().size(),
                     of.getValue().stream()

@@ -55,7 +55,7 @@ public record SpeakerPod(
    * How long an out-of-memory kill of a speaker is reported. The kubelet resets a container's
    * restart back-off after the same time.
    */
-  private static final Duration CRASH_MEMORY = Duration.ofMinutes(10);
+  private static final Duration CRASH_RETENTION = Duration.ofMinutes(10);
 
   /**
    * Matches the reasons that the kubelet gives for a container that it cannot create or start, such
@@ -108,7 +108,7 @@ public record SpeakerPod(
             .anyMatch(
                 end ->
                     end.text("reason").equals("OOMKilled")
-                        && isWithin(time(end, "finishedAt"), CRASH_MEMORY));
+                        && isWithin(time(end, "finishedAt"), CRASH_RETENTION));
     return new SpeakerPod(
         pod.at("metadata").text("namespace"),
         pod.at("metadata").text("name"),

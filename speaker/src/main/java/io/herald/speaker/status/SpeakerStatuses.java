@@ -44,17 +44,17 @@ public final class SpeakerStatuses {
   }
 
   private final Speakers speakers;
-  private final Set<String> heard;
+  private final Set<String> running;
   private final Set<String> missed;
   private final SortedMap<String, String> down = new TreeMap<>();
 
   SpeakerStatuses(Speakers speakers) {
     this.speakers = speakers;
-    heard = peers(Set.of("alive", "leaving"));
-    speakers.answering().forEach(view -> heard.add(view.node()));
-    Set<String> away = speakers.standIns().keySet();
+    running = peers(Set.of("alive", "leaving"));
+    speakers.answering().forEach(view -> running.add(view.node()));
+    Set<String> withStandIn = speakers.standIns().keySet();
     missed = peers(Set.of("suspected"));
-    missed.addAll(away);
+    missed.addAll(withStandIn);
     // Collect the nodes that are down from four sources, with the most detailed message last
     // because it replaces the earlier ones. The first source, the Node's Ready condition, is needed
     // for earlier releases, which do not report downNodes.
@@ -62,7 +62,9 @@ public final class SpeakerStatuses {
       speakers.all().stream()
           .map(SpeakerView::node)
           .filter(
-              node -> "Unknown".equals(speakers.nodeReadiness().get(node)) && !away.contains(node))
+              node ->
+                  "Unknown".equals(speakers.nodeReadiness().get(node))
+                      && !withStandIn.contains(node))
           .forEach(
               node ->
                   markDown(
@@ -88,7 +90,7 @@ public final class SpeakerStatuses {
   }
 
   private void markDown(String node, String evidence) {
-    if (!heard.contains(node)) {
+    if (!running.contains(node)) {
       down.put(node, "the node is down; " + evidence);
     }
   }
@@ -108,7 +110,7 @@ public final class SpeakerStatuses {
     if (down.containsKey(view.node())) {
       return Status.DOWN;
     }
-    boolean failed = missed.contains(view.node()) && !heard.contains(view.node());
+    boolean failed = missed.contains(view.node()) && !running.contains(view.node());
     return failed || !view.pod().notRunningReason().isEmpty() ? Status.SILENT : Status.UNKNOWN;
   }
 
@@ -124,8 +126,8 @@ public final class SpeakerStatuses {
    * Returns whether the speaker on this node is known to be running, because it has responded or
    * another speaker receives its heartbeats.
    */
-  public boolean isHeard(String node) {
-    return heard.contains(node);
+  public boolean isRunning(String node) {
+    return running.contains(node);
   }
 
   public boolean isUnknown(String node) {
@@ -171,7 +173,7 @@ public final class SpeakerStatuses {
                     view.node(),
                     "the state of its speaker is unknown%s: %s"
                         .formatted(
-                            heard.contains(view.node())
+                            running.contains(view.node())
                                 ? ", but other speakers receive its heartbeats"
                                 : "",
                             view.error()),

@@ -29,13 +29,13 @@ public final class SpeakerUpdate {
   private static final Set<String> ROUTER_SYMPTOMS = Set.of("SessionDown", "RouterFailed");
 
   /** The nodes whose speaker is being replaced, with no sign of trouble. */
-  private final SortedSet<String> normal = new TreeSet<>();
+  private final SortedSet<String> updating = new TreeSet<>();
 
   /**
    * The nodes whose speaker may be in an update. Besides those where the update goes well, these
    * are the nodes whose new pod is stuck or missing, which the operator may have intended.
    */
-  private final Set<String> possible = new HashSet<>();
+  private final Set<String> possiblyUpdating = new HashSet<>();
 
   public SpeakerUpdate(Speakers speakers) {
     if (speakers.answering().isEmpty()) {
@@ -50,13 +50,13 @@ public final class SpeakerUpdate {
     speakers.answering().stream()
         .flatMap(view -> view.document().replacedSpeakers().stream())
         .filter(withoutPod::contains)
-        .forEach(normal::add);
-    possible.addAll(pods.isEmpty() ? normal : withoutPod);
+        .forEach(updating::add);
+    possiblyUpdating.addAll(pods.isEmpty() ? updating : withoutPod);
     for (SpeakerPod pod : pods) {
       if (pod.beingReplaced()) {
-        possible.add(pod.node());
+        possiblyUpdating.add(pod.node());
         if (!pod.isStuck() && !down.contains(pod.node())) {
-          normal.add(pod.node());
+          updating.add(pod.node());
         }
       }
     }
@@ -64,7 +64,7 @@ public final class SpeakerUpdate {
 
   /** Returns the nodes whose speaker is being replaced, with no sign of trouble. */
   public Set<String> nodes() {
-    return Collections.unmodifiableSet(normal);
+    return Collections.unmodifiableSet(updating);
   }
 
   /**
@@ -74,14 +74,14 @@ public final class SpeakerUpdate {
   public Optional<String> note() {
     // Skip the empty node name of a pod that has not been scheduled yet.
     String names =
-        normal.stream().filter(node -> !node.isEmpty()).collect(Collectors.joining(", "));
+        updating.stream().filter(node -> !node.isEmpty()).collect(Collectors.joining(", "));
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of("Note: a speaker is starting or stopping on " + names + ".");
   }
 
   boolean mayAffect(String node) {
-    return possible.contains(node);
+    return possiblyUpdating.contains(node);
   }
 
   /**
@@ -89,10 +89,10 @@ public final class SpeakerUpdate {
    * an update that goes well. Returns the problem as a warning if an update may have caused it, and
    * otherwise unchanged.
    */
-  Optional<Problem> judge(Problem problem) {
-    return SYMPTOMS.contains(problem.code()) && concerns(problem, normal)
+  Optional<Problem> adjust(Problem problem) {
+    return SYMPTOMS.contains(problem.code()) && concerns(problem, updating)
         ? Optional.empty()
-        : Optional.of(problem.warningIf(concerns(problem, possible)));
+        : Optional.of(problem.warningIf(concerns(problem, possiblyUpdating)));
   }
 
   /**
@@ -102,7 +102,8 @@ public final class SpeakerUpdate {
   Stream<Problem> problemsOf(SpeakerView view) {
     return view.problems().stream()
         .filter(
-            problem -> !normal.contains(view.node()) || !ROUTER_SYMPTOMS.contains(problem.code()));
+            problem ->
+                !updating.contains(view.node()) || !ROUTER_SYMPTOMS.contains(problem.code()));
   }
 
   private static boolean concerns(Problem problem, Set<String> nodes) {

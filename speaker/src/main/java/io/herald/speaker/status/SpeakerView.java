@@ -67,13 +67,13 @@ public record SpeakerView(SpeakerPod pod, StateDocument document, String error, 
    * reports none, they are derived from its other state.
    */
   public List<Problem> problems() {
-    return document.problems().orElseGet(() -> EarlierProblems.of(this));
+    return document.problems().orElseGet(() -> LegacyProblems.of(this));
   }
 
   /**
    * Returns whether this speaker receives heartbeats from the speaker on the node {@code other}.
    */
-  boolean hears(String other) {
+  boolean receivesHeartbeatsFrom(String other) {
     return document.peers().stream()
         .anyMatch(
             peer ->
@@ -84,7 +84,7 @@ public record SpeakerView(SpeakerPod pod, StateDocument document, String error, 
    * Returns whether this speaker expects heartbeats from the speaker on the node {@code other}, and
    * receives none.
    */
-  boolean misses(String other) {
+  boolean missesHeartbeatsFrom(String other) {
     return document.peers().stream()
         .anyMatch(
             peer ->

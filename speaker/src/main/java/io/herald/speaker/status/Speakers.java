@@ -143,17 +143,20 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
     SortedMap<String, String> dead = new TreeMap<>();
     for (SpeakerView view : answering()) {
       view.document().deadNodes().stream()
-          .filter(entry -> !entry.node().equals(view.node()) && !view.hears(entry.node()))
+          .filter(
+              entry ->
+                  !entry.node().equals(view.node()) && !view.receivesHeartbeatsFrom(entry.node()))
           .forEach(entry -> dead.put(entry.node(), entry.message()));
     }
-    dead.keySet().removeIf(node -> !exists(node) || isHeardByMost(node));
+    dead.keySet().removeIf(node -> !exists(node) || mostReceiveHeartbeatsFrom(node));
     return dead;
   }
 
-  private boolean isHeardByMost(String node) {
+  private boolean mostReceiveHeartbeatsFrom(String node) {
     List<SpeakerView> others =
         answering().stream().filter(view -> !view.node().equals(node)).toList();
-    return 2 * others.stream().filter(view -> view.hears(node)).count() > others.size();
+    return 2 * others.stream().filter(view -> view.receivesHeartbeatsFrom(node)).count()
+        > others.size();
   }
 
   /**
@@ -175,11 +178,12 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   public SortedMap<String, Set<String>> standIns() {
     SortedMap<String, Set<String>> standIns = new TreeMap<>();
     for (SpeakerView view : answering()) {
-      for (String away : view.document().standsInFor()) {
+      for (String absentNode : view.document().standsInFor()) {
         // Skip a speaker that has responded although this one receives no heartbeats from it. That
         // speaker is not down; its heartbeats are blocked.
-        if (!view.misses(away) || on(away).filter(SpeakerView::answers).isEmpty()) {
-          standIns.computeIfAbsent(away, unused -> new TreeSet<>()).add(view.node());
+        if (!view.missesHeartbeatsFrom(absentNode)
+            || on(absentNode).filter(SpeakerView::answers).isEmpty()) {
+          standIns.computeIfAbsent(absentNode, unused -> new TreeSet<>()).add(view.node());
         }
       }
     }
@@ -262,7 +266,7 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
   public String meshPort() {
     return allReports()
         .findFirst()
-        .map(report -> String.valueOf(report.lane().port()))
+        .map(report -> String.valueOf(report.memberId().port()))
         .orElse("HERALD_NETWORK_MESH_PORT");
   }
 

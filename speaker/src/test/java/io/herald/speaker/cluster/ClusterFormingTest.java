@@ -131,7 +131,7 @@ class ClusterFormingTest {
 
   /** The second one lists only itself, so nothing but the first one's own check can find it. */
   @Test
-  void start_competitorFormsAtTheSameTime_theFounderFindsItWithoutWaitingForTheInterval() {
+  void start_twoClustersFormAtTheSameTime_theFirstFindsTheSecondBeforeThePeriodicCheck() {
     var two = start(2, 2);
     await().until(() -> two.up().size() == 1);
 
@@ -165,7 +165,7 @@ class ClusterFormingTest {
   }
 
   @Test
-  void start_listedNodeIsABlackHole_othersFormOneCluster() throws IOException {
+  void start_listedNodeDropsConnectionAttempts_othersFormOneCluster() throws IOException {
     var waiting = new ArrayList<Socket>();
     try (var hole = listen(1, 1)) {
       fill(hole, waiting);

@@ -16,8 +16,8 @@ import akka.remote.testkit.Direction;
 import akka.remote.testkit.SetThrottle;
 import akka.remote.testkit.ThrottleMode;
 import akka.remote.testkit.Unthrottled;
-import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.PlanReader;
+import io.herald.actors.replication.PlanReplica;
 import io.herald.bootstrap.merge.ClusterSummary;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.merge.MergeRule;
@@ -82,7 +82,7 @@ class ClusterMergeTest {
   }
 
   @Test
-  void clustersFormedApart_oneYields_andTheNewestPlanStays() {
+  void clustersFormedSeparately_oneJoinsTheOther_andTheNewestPlanStays() {
     startApart();
     var before = List.of(system(0), system(1));
     boolean firstRejoins =
@@ -91,8 +91,8 @@ class ClusterMergeTest {
     publish(firstRejoins ? 1 : 0, new PlanVersion(3, 8));
     publish(firstRejoins ? 0 : 1, newest);
 
-    clusterView(0).foreign("127.0.0.2");
-    clusterView(1).foreign("127.0.0.1");
+    clusterView(0).addForeignHost("127.0.0.2");
+    clusterView(1).addForeignHost("127.0.0.1");
 
     await().until(() -> up(0).size() == 2 && up(1).size() == 2);
     assertThat(List.of(system(0) == before.get(0), system(1) == before.get(1)))
@@ -103,7 +103,7 @@ class ClusterMergeTest {
 
   /** The second speaker knows only itself, so the other speaker has to find it. */
   @Test
-  void clustersFormedApart_heartbeatCannotBeRead_discoveryFindsTheOther() {
+  void clustersFormedSeparately_heartbeatCannotBeRead_discoveryFindsTheOther() {
     var more = Map.of("HERALD_CLUSTER_OUTSIDER_CHECK_INTERVAL", "500ms");
     speakers.add(new SpeakerThread(network.settings(more, 1, 1, 2)));
     await().until(() -> up(0).size() == 1);
@@ -117,7 +117,7 @@ class ClusterMergeTest {
    * instead.
    */
   @Test
-  void speakerThatYields_reportsNoClusterWhileItLeaves() {
+  void speakerThatJoinsAnotherCluster_reportsNoClusterWhileItLeaves() {
     startApart();
     int weaker =
         MergeRule.decide(clusterView(0).own(), clusterView(1).own()) == Verdict.REJOIN ? 0 : 1;
@@ -126,7 +126,7 @@ class ClusterMergeTest {
     CoordinatedShutdown.get(leaving)
         .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "hold", () -> leave);
     try {
-      clusterView(weaker).foreign(Loopback.host(2 - weaker));
+      clusterView(weaker).addForeignHost(Loopback.host(2 - weaker));
 
       await().until(() -> clusterView(weaker).own().equals(ClusterSummary.NONE));
       assertThat(Members.up(leaving)).hasSize(1);
@@ -137,7 +137,7 @@ class ClusterMergeTest {
 
   private void publish(int index, PlanVersion version) {
     var data = DistributedData.get(system(index));
-    PlanParts.writeAll(
+    PlanReplica.writeAll(
         system(index), Plan.of(version, List.of(), List.of()), Replicator.writeLocal());
     // Flushing notifies the speaker immediately.
     data.replicator().tell(Replicator.flushChanges());
@@ -177,7 +177,7 @@ class ClusterMergeTest {
       int node = index;
       await().until(() -> up(node).size() == size);
       // A member that is still waiting for its announcer shard would remove an unreachable one.
-      await().until(() -> clusterView(node).lanes().size() == size);
+      await().until(() -> clusterView(node).memberIds().size() == size);
     }
   }
 

@@ -76,7 +76,7 @@ class DowningTest {
    * stays a member.
    */
   @Test
-  void nodeReportsAnotherUnreachable_andDies_theAccusedIsReachableAgain() {
+  void nodeReportsAnotherUnreachable_andDies_theReportedNodeIsReachableAgain() {
     // This is longer than gossip takes to show that the reported node is alive.
     var patient = ConfigFactory.parseString("herald.cluster.remove-after = 5s");
     var detector = "akka.cluster.failure-detector.implementation-class";

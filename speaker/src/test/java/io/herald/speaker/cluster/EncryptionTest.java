@@ -8,8 +8,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.herald.bootstrap.keys.MeshTransport;
-import io.herald.bootstrap.keys.Outages;
+import io.herald.bootstrap.keys.PeerEncryption;
+import io.herald.bootstrap.keys.PeerOutages;
 import io.herald.bootstrap.testing.Keys;
 import io.herald.bootstrap.testing.Loopback;
 import io.herald.speaker.SpeakerThread;
@@ -78,8 +78,8 @@ class EncryptionTest {
     var two = start(2, Keys.FIRST);
     await().until(() -> one.up().size() == 2 && two.up().size() == 2);
 
-    assertThat(MeshTransport.of(Loopback.host(1), network.meshPort()))
-        .isEqualTo(MeshTransport.ENCRYPTED);
+    assertThat(PeerEncryption.probe(Loopback.host(1), network.meshPort()))
+        .isEqualTo(PeerEncryption.ENCRYPTED);
 
     var otherKey = start(3, Keys.SECOND);
     await().until(() -> said("refused a speaker: its key is not one of this cluster's"));
@@ -102,7 +102,7 @@ class EncryptionTest {
     Set<String> before = connections();
     assertThat(before).isNotEmpty();
 
-    var outages = Outages.of(one.system().orElseThrow());
+    var outages = PeerOutages.of(one.system().orElseThrow());
     synchronized (outages) {
       outages.update(Set.of(Loopback.host(2)), System.nanoTime());
       outages.update(Set.of(Loopback.host(2)), System.nanoTime() + TIMEOUT.toNanos());
@@ -159,16 +159,16 @@ class EncryptionTest {
 
   /** A speaker that is paused or busy does not respond, but may still use encryption. */
   @Test
-  void transport_ofAPeer_isDetectedAsPlainNoneOrSilent() throws Exception {
+  void encryption_ofAPeer_isDetectedAsPlainUnreachableOrUnknown() throws Exception {
     start(1, "");
     await().until(() -> speakers.get(0).up().size() == 1);
-    assertThat(MeshTransport.of(Loopback.host(1), network.meshPort()))
-        .isEqualTo(MeshTransport.PLAIN);
-    assertThat(MeshTransport.of(Loopback.host(3), network.meshPort()))
-        .isEqualTo(MeshTransport.NONE);
+    assertThat(PeerEncryption.probe(Loopback.host(1), network.meshPort()))
+        .isEqualTo(PeerEncryption.PLAIN);
+    assertThat(PeerEncryption.probe(Loopback.host(3), network.meshPort()))
+        .isEqualTo(PeerEncryption.UNREACHABLE);
     try (var busy = new ServerSocket(0, 1, InetAddress.getByName(Loopback.host(1)))) {
-      assertThat(MeshTransport.of(Loopback.host(1), busy.getLocalPort()))
-          .isEqualTo(MeshTransport.SILENT);
+      assertThat(PeerEncryption.probe(Loopback.host(1), busy.getLocalPort()))
+          .isEqualTo(PeerEncryption.UNKNOWN);
     }
   }
 

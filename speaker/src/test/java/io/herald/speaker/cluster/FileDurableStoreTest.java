@@ -11,11 +11,11 @@ import akka.cluster.ddata.LWWRegister;
 import akka.cluster.ddata.typed.javadsl.DistributedData;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import io.herald.actors.replication.MeshSecret;
-import io.herald.actors.replication.PlanParts;
 import io.herald.actors.replication.PlanReader;
+import io.herald.actors.replication.PlanReplica;
 import io.herald.actors.replication.ReplicatedReports;
 import io.herald.bootstrap.testing.Loopback;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
@@ -48,7 +48,7 @@ class FileDurableStoreTest {
   @Test
   void restart_withoutApiServer_formsAClusterWithTheSamePlanAndSecret() throws Exception {
     // The first start skips the damaged file, and replaces it.
-    Files.writeString(folder.resolve(PlanParts.TABLE.headKey().id()), DAMAGED);
+    Files.writeString(folder.resolve(PlanReplica.TABLE.headKey().id()), DAMAGED);
     Files.createFile(folder.resolve(MeshSecret.KEY.id()));
     String secret;
     try (var speaker = start("list")) {
@@ -58,7 +58,7 @@ class FileDurableStoreTest {
       await()
           .until(
               () ->
-                  Stream.of(PlanParts.TABLE.headKey().id(), MeshSecret.KEY.id(), REPORT)
+                  Stream.of(PlanReplica.TABLE.headKey().id(), MeshSecret.KEY.id(), REPORT)
                       .allMatch(key -> folder.resolve(key).toFile().length() > DAMAGED.length()));
     }
     assertThat(Files.getPosixFilePermissions(folder.resolve(MeshSecret.KEY.id())))
@@ -77,20 +77,20 @@ class FileDurableStoreTest {
   }
 
   @Test
-  void forget_node_deletesItsFile_untilItReportsAgain() {
+  void removedNode_hasItsFileDeleted_untilItReportsAgain() {
     try (var speaker = start("list")) {
       awaitReady(speaker);
       var system = system(speaker);
       var data = DistributedData.get(system);
       var self = data.selfUniqueAddress();
       var reports = ReplicatedReports.SPEAKERS;
-      var report = new SpeakerReport("gone", new Lane("127.0.0.9:1#1"), List.of(), false, 1);
+      var report = new SpeakerReport("gone", new MemberId("127.0.0.9:1#1"), List.of(), false, 1);
       var file = folder.resolve(ReplicatedReports.SPEAKER_PREFIX + "gone");
       write(system, "gone", report);
       await().until(() -> Files.exists(file));
 
       data.replicator()
-          .tell(reports.forget(self, "gone", Replicator.writeLocal(), system.ignoreRef()));
+          .tell(reports.remove(self, "gone", Replicator.writeLocal(), system.ignoreRef()));
 
       await().until(() -> Files.notExists(file));
       write(system, "gone", report);
@@ -106,7 +106,7 @@ class FileDurableStoreTest {
       var data = DistributedData.get(system);
       var self = data.selfUniqueAddress();
       var reports = ReplicatedReports.SPEAKERS;
-      var report = new SpeakerReport("a", new Lane("127.0.0.9:1#1"), List.of(), false, 1);
+      var report = new SpeakerReport("a", new MemberId("127.0.0.9:1#1"), List.of(), false, 1);
       var local = Replicator.writeLocal();
       var first = folder.resolve(ReplicatedReports.SPEAKER_PREFIX + "a");
       write(system, "a", report);
@@ -170,7 +170,7 @@ class FileDurableStoreTest {
   }
 
   private static void publish(ActorSystem<?> system) {
-    PlanParts.writeAll(system, PLAN, Replicator.writeLocal());
+    PlanReplica.writeAll(system, PLAN, Replicator.writeLocal());
   }
 
   /** Returns the value in the speaker's replica. */

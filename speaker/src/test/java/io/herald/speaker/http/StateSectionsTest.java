@@ -26,8 +26,8 @@ import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.Claim;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
@@ -141,7 +141,8 @@ class StateSectionsTest {
         .updateSpeakers(
             Map.of(
                 "node-1",
-                new SpeakerReport("node-1", new Lane("192.0.2.1:7946#5"), List.of(link), false)));
+                new SpeakerReport(
+                    "node-1", new MemberId("192.0.2.1:7946#5"), List.of(link), false)));
     peers = List.of(peer("192.0.2.1", PeerStatus.DEAD), peer("192.0.2.9", PeerStatus.UNKNOWN));
 
     assertThat(section("speakers"))

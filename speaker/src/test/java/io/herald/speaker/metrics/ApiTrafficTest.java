@@ -240,7 +240,7 @@ class ApiTrafficTest {
 
     @Override
     public CompletionStage<PasswordAnswer> readPassword(String secret) {
-      return CompletableFuture.completedFuture(PasswordAnswer.SILENCE);
+      return CompletableFuture.completedFuture(PasswordAnswer.NO_RESPONSE);
     }
 
     @Override

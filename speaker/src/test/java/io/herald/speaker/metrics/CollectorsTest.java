@@ -171,8 +171,8 @@ class CollectorsTest {
     announce(new Claim(ONE, "node-1", 3, false), WEB);
     assertThat(scrape().series()).containsEntry("herald_address_answerers{ip=\"192.0.2.1\"}", 1.0);
 
-    speakerState.claimed(ONE, OTHER_HOST);
-    speakerState.claimed(ONE, OTHER_HOST);
+    speakerState.conflictDetected(ONE, OTHER_HOST);
+    speakerState.conflictDetected(ONE, OTHER_HOST);
     assertThat(scrape().series())
         .containsEntry("herald_address_answerers{ip=\"192.0.2.1\"}", 2.0)
         .containsEntry("herald_address_conflict{ip=\"192.0.2.1\",mac=\"02:00:00:00:00:99\"}", 1.0);
@@ -193,7 +193,9 @@ class CollectorsTest {
     speakerState.tookOver(ONE);
     assertThat(scrape().series()).containsEntry("herald_takeover_seconds_count", 0.0);
 
-    assignment(ONE, 3, WEB).candidates().forEach(candidate -> speakerState.lost(candidate.node()));
+    assignment(ONE, 3, WEB)
+        .candidates()
+        .forEach(candidate -> speakerState.nodeDown(candidate.node()));
     speakerState.tookOver(ONE);
     assertThat(scrape().series())
         .containsEntry("herald_takeover_seconds_count", 1.0)
@@ -207,7 +209,7 @@ class CollectorsTest {
   void takeoverSeconds_nodeLostLongAgoAndBack_areNotObserved() {
     AnnouncementMetrics.register(registrar, speakerState, "node-1");
     speakerState.cluster().updatePlan(plan(assignment(ONE, 3, WEB)));
-    speakerState.lost("node-1");
+    speakerState.nodeDown("node-1");
     nanoTime.addAndGet(Duration.ofSeconds(31).toNanos());
 
     speakerState.tookOver(ONE);

@@ -14,8 +14,8 @@ class ConflictingHostsTest {
   private final ConflictingHosts answerers = new ConflictingHosts();
 
   @Test
-  void others_hostSeen_countsUntilItIsForgotten() {
-    answerers.saw(ADDRESS, OTHER_HOST, 0);
+  void others_hostSeen_countsUntilItExpires() {
+    answerers.recordClaim(ADDRESS, OTHER_HOST, 0);
 
     assertThat(answerers.others(ADDRESS, REMEMBERED)).containsExactly(OTHER_HOST);
     assertThat(answerers.others(ADDRESS, REMEMBERED + 1)).isEmpty();
@@ -23,11 +23,11 @@ class ConflictingHostsTest {
 
   @Test
   void others_forgedFrames_keepTheFirstFewHostsAndThoseSeenAgain() {
-    answerers.saw(ADDRESS, OTHER_HOST, 0);
+    answerers.recordClaim(ADDRESS, OTHER_HOST, 0);
     for (int forged = 100; forged < 1000; forged++) {
-      answerers.saw(ADDRESS, new MacAddress(forged), 1);
+      answerers.recordClaim(ADDRESS, new MacAddress(forged), 1);
     }
-    answerers.saw(ADDRESS, OTHER_HOST, 2);
+    answerers.recordClaim(ADDRESS, OTHER_HOST, 2);
 
     assertThat(answerers.others(ADDRESS, 2))
         .hasSize(ConflictingHosts.MAX_HOSTS)
@@ -36,11 +36,11 @@ class ConflictingHostsTest {
   }
 
   @Test
-  void saw_othersForgotten_makesRoomWithoutAScrape() {
+  void recordClaim_othersExpired_makesRoomWithoutAScrape() {
     for (int forged = 100; forged < 1000; forged++) {
-      answerers.saw(ADDRESS, new MacAddress(forged), 0);
+      answerers.recordClaim(ADDRESS, new MacAddress(forged), 0);
     }
-    answerers.saw(ADDRESS, OTHER_HOST, REMEMBERED + 1);
+    answerers.recordClaim(ADDRESS, OTHER_HOST, REMEMBERED + 1);
 
     assertThat(answerers.others(ADDRESS, REMEMBERED + 1)).containsExactly(OTHER_HOST);
   }

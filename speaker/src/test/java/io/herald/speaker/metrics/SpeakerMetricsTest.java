@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import akka.cluster.ddata.typed.javadsl.Replicator;
-import io.herald.actors.replication.PlanParts;
+import io.herald.actors.replication.PlanReplica;
 import io.herald.bootstrap.testing.Loopback;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
@@ -156,7 +156,7 @@ class SpeakerMetricsTest {
   /** Publishes a new plan as the allocator does. */
   private static void publish(Assignment... assignments) {
     Plan plan = Plan.of(new PlanVersion(1, ++sequence), List.of(assignments), List.of());
-    PlanParts.writeAll(
+    PlanReplica.writeAll(
         first.system().orElseThrow(), plan, new Replicator.WriteAll(Duration.ofSeconds(5)));
   }
 

@@ -219,7 +219,7 @@ class PageTest {
   }
 
   @Test
-  void address_whoseSpeakerIsAway_namesTheStandIns() {
+  void address_whoseSpeakerIsDown_namesTheStandIns() {
     say(first, "announced", "[]");
     say(second, "standsInFor", "[\"node-1\"]");
 

@@ -92,7 +92,7 @@ final class ScriptedCluster implements AutoCloseable {
             .toList();
     JsonObject cluster =
         new Gson().toJsonTree(Map.of("plan", plan, "members", members)).getAsJsonObject();
-    Overview.addVerdicts(cluster, 8558);
+    Overview.addProblemsAndStatuses(cluster, 8558);
     return cluster.toString().getBytes(StandardCharsets.UTF_8);
   }
 

@@ -4,7 +4,7 @@ import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -207,11 +207,11 @@ final class Machine {
   SpeakerReport report(Speaker.Report written) {
     List<Link> links = links(written.carrier() || world.bug == Bug.CARRIER_IS_NOT_REPORTED);
     return new SpeakerReport(
-        name, lane(written.incarnation()), links, false, written.incarnation());
+        name, memberId(written.incarnation()), links, false, written.incarnation());
   }
 
-  Lane lane(long process) {
-    return new Lane(hostPort() + "#" + process);
+  MemberId memberId(long process) {
+    return new MemberId(hostPort() + "#" + process);
   }
 
   String host() {

@@ -12,7 +12,7 @@ import io.herald.announcer.AnnouncerContext;
 import io.herald.announcer.AnnouncerListener;
 import io.herald.announcer.ControllerCommand;
 import io.herald.announcer.SpeakerOutput;
-import io.herald.announcer.lane.LaneEntityId;
+import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.announcer.takeover.SituationTracker;
 import io.herald.health.NodeEvidence;
 import io.herald.model.net.IpAddress;
@@ -49,19 +49,19 @@ final class SimulatedActors implements SpeakerOutput {
   /** The claims of other nodes that have caused the message that is being handled. */
   private List<Claim> cause = List.of();
 
-  SimulatedActors(Speaker speaker, Runnable onLaneStarted) {
+  SimulatedActors(Speaker speaker, Runnable onShardStarted) {
     this.speaker = speaker;
     machine = speaker.machine;
     world = machine.world;
     context =
         new AnnouncerContext(
             machine.name,
-            machine.lane(machine.incarnation),
+            machine.memberId(machine.incarnation),
             machine.wire,
             this,
             AnnouncerListener.NONE,
             () -> world.now);
-    core = new AnnouncementCore(context, onLaneStarted);
+    core = new AnnouncementCore(context, onShardStarted);
     tracker = new SituationTracker(machine.name, machine.wire.announced(), context.nanoTime());
   }
 
@@ -90,7 +90,7 @@ final class SimulatedActors implements SpeakerOutput {
   @Override
   public void toController(ControllerCommand message) {
     deliver(
-        message instanceof ControllerCommand.ClaimsHeard heard ? heard.claims() : List.of(),
+        message instanceof ControllerCommand.ClaimsReceived heard ? heard.claims() : List.of(),
         () -> {
           if (message instanceof ControllerCommand.HealthChanged changed) {
             tracker.updateNodes(changed.health().view());
@@ -112,10 +112,10 @@ final class SimulatedActors implements SpeakerOutput {
   }
 
   @Override
-  public void toAnnouncer(LaneEntityId id, AnnouncerCommand message) {
-    if (!id.lane().equals(context.lane())) {
+  public void toAnnouncer(AnnouncerId id, AnnouncerCommand message) {
+    if (!id.memberId().equals(context.memberId())) {
       var request = (HandOverRequest) message;
-      Machine to = world.machineAt(id.lane().host());
+      Machine to = world.machineAt(id.memberId().host());
       var replyTo =
           new Mailbox<AnnouncerCommand>(
               machine.host(),

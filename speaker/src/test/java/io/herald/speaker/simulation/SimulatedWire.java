@@ -68,7 +68,7 @@ final class SimulatedWire implements AddressWire {
 
   @Override
   public void stopAnnouncing(IpAddress address) {
-    announced.computeIfPresent(address, (key, own) -> own.asQuiet());
+    announced.computeIfPresent(address, (key, own) -> own.withAnnouncementsStopped());
   }
 
   @Override

@@ -2,13 +2,13 @@ package io.herald.speaker.simulation;
 
 import io.herald.announcer.AnnouncementCore;
 import io.herald.announcer.ControllerCommand;
-import io.herald.announcer.ControllerCommand.ClaimsHeard;
+import io.herald.announcer.ControllerCommand.ClaimsReceived;
 import io.herald.announcer.ControllerCommand.HealthChanged;
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.health.HealthTracker;
 import io.herald.health.NodeEvidence;
 import io.herald.health.NodeHealthView;
-import io.herald.health.liveness.Kubelet;
+import io.herald.health.liveness.KubeletResult;
 import io.herald.health.liveness.NodeStates;
 import io.herald.health.probe.KubeletProbes;
 import io.herald.model.net.IpAddress;
@@ -60,13 +60,13 @@ final class Speaker implements KubeletProbes {
   private Set<String> connected = Set.of();
   private Plan plan = Plan.EMPTY;
   private Plan firstPlan = Plan.EMPTY;
-  private boolean laneStarted;
+  private boolean shardStarted;
 
   Speaker(Machine machine) {
     this.machine = machine;
     world = machine.world;
     allocator = new Allocator(this);
-    actors = new SimulatedActors(this, this::onLaneStarted);
+    actors = new SimulatedActors(this, this::onShardStarted);
     health =
         new HealthTracker(
             new NodeStates(machine.name, world.standIns, () -> world.now),
@@ -136,7 +136,7 @@ final class Speaker implements KubeletProbes {
     updateConnected();
     gossip();
     if (world.bug == Bug.CLAIMS_NEVER_EXPIRE) {
-      tell(new ClaimsHeard(List.copyOf(lastHeard.values()), false));
+      tell(new ClaimsReceived(List.copyOf(lastHeard.values()), false));
     }
     tell(ControllerCommand.Signal.TICK);
     machine.wire.reportCompetitors(this::tell);
@@ -171,8 +171,8 @@ final class Speaker implements KubeletProbes {
 
   /** The kubelet check has tests of its own, and always passes here. */
   @Override
-  public CompletionStage<Kubelet> probe(SpeakerReport node) {
-    return CompletableFuture.completedStage(Kubelet.ANSWERS);
+  public CompletionStage<KubeletResult> probe(SpeakerReport node) {
+    return CompletableFuture.completedStage(KubeletResult.ANSWERS);
   }
 
   private NodeHealthView withBug(NodeHealthView right) {
@@ -266,13 +266,13 @@ final class Speaker implements KubeletProbes {
     }
   }
 
-  private void onLaneStarted() {
-    laneStarted = true;
+  private void onShardStarted() {
+    shardStarted = true;
     openTakeoverGate();
   }
 
   private void openTakeoverGate() {
-    if (laneStarted && !firstPlan.version().equals(PlanVersion.NONE)) {
+    if (shardStarted && !firstPlan.version().equals(PlanVersion.NONE)) {
       machine.peers.leaving(leaving);
     }
   }
@@ -281,7 +281,7 @@ final class Speaker implements KubeletProbes {
 
   void hear(List<Claim> claims, boolean viaHeartbeat) {
     claims.forEach(claim -> lastHeard.put(claim.address(), claim));
-    tell(new ClaimsHeard(claims, viaHeartbeat));
+    tell(new ClaimsReceived(claims, viaHeartbeat));
   }
 
   /** Checks the epochs if this node is about to give up an address to another node's claim. */
@@ -300,7 +300,7 @@ final class Speaker implements KubeletProbes {
     if (world.bug != Bug.ANSWERS_AFTER_A_PAUSE) {
       Set<IpAddress> addresses = new TreeSet<>(machine.wire.announced.keySet());
       addresses.forEach(machine.wire::withdraw);
-      tell(new ControllerCommand.Silenced(addresses));
+      tell(new ControllerCommand.WithdrawnAfterPause(addresses));
     }
   }
 
@@ -318,7 +318,7 @@ final class Speaker implements KubeletProbes {
       replaceProcess();
     } else {
       tell(
-          new ControllerCommand.StepAside(
+          new ControllerCommand.PodTerminating(
               world.now,
               machine.peers::leaving,
               new Mailbox<>(machine.host(), done -> replaceProcess())));

@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.ddata.typed.javadsl.Replicator;
 import com.google.gson.JsonParser;
-import io.herald.actors.replication.PlanParts;
+import io.herald.actors.replication.PlanReplica;
 import io.herald.bootstrap.testing.Loopback;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Lane;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class StandbyReadinessTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
-  private static final Lane LANE = new Lane("127.0.0.1:7946#2");
+  private static final MemberId SHARD = new MemberId("127.0.0.1:7946#2");
 
   private final Loopback network = new Loopback();
 
@@ -45,34 +45,34 @@ class StandbyReadinessTest {
   void speaker_isReady_onceItHasThePlanTheKeyAndItsOwnReport() {
     var state = new StateRegistry();
     var clusterState = new ClusterState();
-    var readiness = new StandbyReadiness(clusterState, "node-1", () -> LANE);
+    var readiness = new StandbyReadiness(clusterState, "node-1", () -> SHARD);
     readiness.register(state);
     assertThat(state.notReady()).containsOnlyKeys("lane", "plan", "hello");
 
-    readiness.planIs(new PlanVersion(2, 5));
+    readiness.requirePlan(new PlanVersion(2, 5));
     clusterState.updatePlan(plan(new PlanVersion(2, 4)));
     assertThat(state.notReady()).containsOnlyKeys("lane", "plan", "hello");
 
     clusterState.updatePlan(plan(new PlanVersion(2, 5)));
     assertThat(state.notReady()).containsOnlyKeys("lane", "hello");
 
-    readiness.secretIsKnown();
+    readiness.markSecretKnown();
     assertThat(state.notReady()).containsOnlyKeys("lane");
 
-    clusterState.updateSpeakers(Map.of("node-1", report(new Lane("127.0.0.1:7946#1"))));
+    clusterState.updateSpeakers(Map.of("node-1", report(new MemberId("127.0.0.1:7946#1"))));
     assertThat(state.notReady()).as("the lane of the previous process").containsOnlyKeys("lane");
 
-    clusterState.updateSpeakers(Map.of("node-1", report(LANE)));
+    clusterState.updateSpeakers(Map.of("node-1", report(SHARD)));
     assertThat(state.notReady()).isEmpty();
   }
 
   @Test
   void plan_knownNotToExist_countsAsKnown() {
     var state = new StateRegistry();
-    var readiness = new StandbyReadiness(new ClusterState(), "node-1", () -> LANE);
+    var readiness = new StandbyReadiness(new ClusterState(), "node-1", () -> SHARD);
     readiness.register(state);
 
-    readiness.planIs(PlanVersion.NONE);
+    readiness.requirePlan(PlanVersion.NONE);
 
     assertThat(state.notReady()).doesNotContainKey("plan");
   }
@@ -105,7 +105,7 @@ class StandbyReadinessTest {
               List.of(new Candidate("node-1", LinkSelection.ALL)),
               2);
       var plan = Plan.of(new PlanVersion(1, 17), List.of(owned), List.of());
-      PlanParts.writeAll(one.system().orElseThrow(), plan, Replicator.writeLocal());
+      PlanReplica.writeAll(one.system().orElseThrow(), plan, Replicator.writeLocal());
 
       try (var two = new SpeakerThread(network.settings(noGossip, 2, 1, 2))) {
         await().until(() -> get(2, "ready").startsWith("200"));
@@ -123,8 +123,8 @@ class StandbyReadinessTest {
         .toList();
   }
 
-  private static SpeakerReport report(Lane lane) {
-    return new SpeakerReport("node-1", lane, List.of(), false);
+  private static SpeakerReport report(MemberId memberId) {
+    return new SpeakerReport("node-1", memberId, List.of(), false);
   }
 
   private static Plan plan(PlanVersion version) {
@@ -132,7 +132,7 @@ class StandbyReadinessTest {
   }
 
   private static void publish(ActorSystem<?> system, PlanVersion version) {
-    PlanParts.writeAll(system, plan(version), Replicator.writeLocal());
+    PlanReplica.writeAll(system, plan(version), Replicator.writeLocal());
   }
 
   /** Returns the status and the body. */

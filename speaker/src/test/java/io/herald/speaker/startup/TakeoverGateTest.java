@@ -17,13 +17,13 @@ class TakeoverGateTest {
     "plan lane, 1",
     "lane plan plan lane, 1"
   })
-  void opens_withLaneAndPlan_once(String events, int expected) {
+  void opens_withShardAndPlan_once(String events, int expected) {
     var opened = new AtomicInteger();
     var gate = new TakeoverGate(opened::incrementAndGet);
 
     for (String event : events.split(" ", -1)) {
       switch (event) {
-        case "lane" -> gate.recordLane();
+        case "lane" -> gate.recordShardStarted();
         case "plan" -> gate.recordPlan(new PlanVersion(1, 1));
         default -> gate.recordPlan(PlanVersion.NONE);
       }

@@ -31,7 +31,7 @@ public record Facts(String self, Map<String, SpeakerReport> reports, NodeList li
 
   /** Returns whether this speaker watches the node's heartbeats, and they are arriving. */
   public boolean hears(String node) {
-    return view.watched().contains(node) && view.entry(node).heartbeat().isHeard();
+    return view.watched().contains(node) && view.entry(node).heartbeat().isArriving();
   }
 
   /**
@@ -41,7 +41,7 @@ public record Facts(String self, Map<String, SpeakerReport> reports, NodeList li
    */
   public boolean isAlive(String node) {
     return node.equals(self)
-        || view.entry(node).heartbeat().isHeard()
+        || view.entry(node).heartbeat().isArriving()
         || (speakerless(node).filter(found -> found.watched() && found.answers()).isPresent()
             && !failsKubeletCheck(node));
   }

@@ -31,7 +31,7 @@ public final class SharedVerdicts {
     bySpeaker.values().removeIf(heard -> now - heard.at() >= LIFETIME.toNanos());
     return bySpeaker.values().stream()
         .flatMap(heard -> heard.nodes().stream())
-        .filter(node -> !node.equals(self) && !view.entry(node).heartbeat().isHeard())
+        .filter(node -> !node.equals(self) && !view.entry(node).heartbeat().isArriving())
         .collect(Collectors.toSet());
   }
 }

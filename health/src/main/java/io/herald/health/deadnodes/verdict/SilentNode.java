@@ -13,6 +13,6 @@ import java.util.List;
  */
 public record SilentNode(String node, String host, List<Link> links) {
   public static SilentNode of(SpeakerReport report) {
-    return new SilentNode(report.node(), report.lane().host(), report.links());
+    return new SilentNode(report.node(), report.memberId().host(), report.links());
   }
 }

@@ -1,7 +1,6 @@
 package io.herald.health.deadnodes.verdict;
 
 import io.herald.health.deadnodes.verdict.VerdictAction.Abandon;
-import io.herald.health.deadnodes.verdict.VerdictAction.Acquit;
 import io.herald.health.deadnodes.verdict.VerdictAction.AnnounceReturn;
 import io.herald.health.deadnodes.verdict.VerdictAction.AskVoters;
 import io.herald.health.deadnodes.verdict.VerdictAction.DeclareDead;
@@ -10,6 +9,7 @@ import io.herald.health.deadnodes.verdict.VerdictAction.Prepare;
 import io.herald.health.deadnodes.verdict.VerdictAction.Probe;
 import io.herald.health.deadnodes.verdict.VerdictAction.ProbeForVote;
 import io.herald.health.deadnodes.verdict.VerdictAction.ProbeLan;
+import io.herald.health.deadnodes.verdict.VerdictAction.RevertMarks;
 import io.herald.health.deadnodes.verdict.VerdictAction.StartTimer;
 import io.herald.health.deadnodes.verdict.VerdictEvent.Handled;
 import io.herald.health.deadnodes.verdict.VerdictEvent.HandledElsewhere;
@@ -130,7 +130,7 @@ final class Suspect {
    * The latest finding, by any speaker, that the node is dead or alive, or {@code UNSURE} if there
    * is none. It remains in effect while a vote is being repeated.
    */
-  private VoteResult standing = VoteResult.UNSURE;
+  private VoteResult latestFinding = VoteResult.UNSURE;
 
   /**
    * The time since which the node itself has not answered probes. It is empty while only the node's
@@ -158,7 +158,7 @@ final class Suspect {
     } else if (event instanceof Handled && state instanceof DeclaredDead) {
       state = new Closed();
     } else if (event instanceof HandledElsewhere && !(state instanceof DeclaredDead)) {
-      standing = VoteResult.DEAD;
+      latestFinding = VoteResult.DEAD;
       state = new Closed();
       step.emit(new Abandon(node));
     }
@@ -184,11 +184,11 @@ final class Suspect {
     }
   }
 
-  void acquit(Reboot reboot, Transition step) {
+  void endSuspicion(Reboot reboot, Transition step) {
     if (state instanceof Closed) {
       step.emit(new AnnounceReturn(node));
     }
-    step.emit(new Acquit(node, reboot));
+    step.emit(new RevertMarks(node, reboot));
   }
 
   private void onTimer(Transition step) {
@@ -211,7 +211,7 @@ final class Suspect {
 
   private void probe(SilentNode target, Transition step) {
     state = new Probing();
-    if (!mayJudge(step)) {
+    if (!mayDecide(step)) {
       recordSilence(step);
       conclude(VoteResult.UNSURE, Set.of(), step);
     } else if (step.facts().failsKubeletCheck(node)) {
@@ -232,8 +232,8 @@ final class Suspect {
   private void openVote(SilentNode target, boolean kubelet, Transition step) {
     recordSilence(step);
     Voters voters = step.voters();
-    Set<String> witnesses = voters.witnesses(target.host());
-    Ballot ballot = new Ballot(voters.seats(), witnesses.size());
+    Set<String> asked = voters.votersToAsk(target.host());
+    Ballot ballot = new Ballot(voters.seats(), asked.size());
     if (!ballot.canReachMajority()) {
       // Give up without asking anybody, because too few voters are reachable for a majority. In a
       // partition, every speaker would otherwise ask every voter about every node on the other
@@ -247,7 +247,7 @@ final class Suspect {
     if (lastVote.isEmpty() || lastVote.get() == VoteResult.DEAD) {
       step.emit(new Prepare(node));
     }
-    step.emit(new AskVoters(node, kubelet, witnesses));
+    step.emit(new AskVoters(node, kubelet, asked));
     if (kubelet) {
       ballot = ballot.withVote(step.facts().self());
     } else {
@@ -268,7 +268,7 @@ final class Suspect {
         count(voting.ballot().withVote(vote.voter()), voting.overdue(), step);
       }
     } else if (vote.alive()) {
-      standing = VoteResult.ALIVE;
+      latestFinding = VoteResult.ALIVE;
     }
   }
 
@@ -280,7 +280,7 @@ final class Suspect {
   }
 
   private void decide(Ballot ballot, Transition step) {
-    conclude(mayJudge(step) ? ballot.verdict() : VoteResult.UNSURE, ballot.silentTo(), step);
+    conclude(mayDecide(step) ? ballot.verdict() : VoteResult.UNSURE, ballot.silentTo(), step);
   }
 
   private void conclude(VoteResult verdict, Set<String> silentTo, Transition step) {
@@ -299,7 +299,7 @@ final class Suspect {
   }
 
   private void declareDead(Transition step) {
-    standing = VoteResult.DEAD;
+    latestFinding = VoteResult.DEAD;
     state = new DeclaredDead();
     long retryUntil = silentSince.orElseThrow() + Voters.MAX_SILENCE.toNanos();
     step.emit(new DeclareDead(node, step.failing(), retryUntil));
@@ -310,7 +310,7 @@ final class Suspect {
    * the node may still fail before the speaker returns.
    */
   private void keepProbing(Transition step) {
-    standing = VoteResult.ALIVE;
+    latestFinding = VoteResult.ALIVE;
     silentSince = OptionalLong.empty();
     probeAfter(PROBE_INTERVAL, step);
   }
@@ -340,11 +340,11 @@ final class Suspect {
    * node went silent. Otherwise an isolated minority would only have to wait until the unreachable
    * nodes no longer count.
    */
-  private boolean mayJudge(Transition step) {
+  private boolean mayDecide(Transition step) {
     Facts facts = step.facts();
     long start = silentSince.orElse(step.now());
     return facts.hasCurrentAddress(node)
-        && step.voters().hearsMajority(facts.view().speakerless().values(), start);
+        && step.voters().reachesMajority(facts.view().speakerless().values(), start);
   }
 
   private int turn(Transition step) {
@@ -354,7 +354,7 @@ final class Suspect {
   }
 
   boolean isDeclaredDead() {
-    return standing == VoteResult.DEAD;
+    return latestFinding == VoteResult.DEAD;
   }
 
   boolean mayBeDead(Facts facts) {

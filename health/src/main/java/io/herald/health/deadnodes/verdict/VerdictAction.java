@@ -84,5 +84,5 @@ public sealed interface VerdictAction {
    * Undoes the marking of a node's pods as not ready, because the node has returned or has been
    * deleted.
    */
-  record Acquit(String node, Reboot reboot) implements OnPods {}
+  record RevertMarks(String node, Reboot reboot) implements OnPods {}
 }

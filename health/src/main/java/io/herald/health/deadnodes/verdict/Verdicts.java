@@ -52,8 +52,8 @@ public final class Verdicts {
       followHeartbeats(changed.before(), step);
       followSpeakerless(changed.before(), step);
       followKubelets(changed.before(), step);
-    } else if (event instanceof VerdictEvent.OfNode one && suspects.containsKey(one.node())) {
-      suspects.get(one.node()).handle(one, step);
+    } else if (event instanceof VerdictEvent.OfNode ofNode && suspects.containsKey(ofNode.node())) {
+      suspects.get(ofNode.node()).handle(ofNode, step);
     }
     return step.actions();
   }
@@ -83,14 +83,14 @@ public final class Verdicts {
       HeartbeatStatus heartbeat = facts.view().entry(node).heartbeat();
       if (heartbeat.isMissed() && (!facts.isSpeakerless(node) || facts.failsKubeletCheck(node))) {
         suspect(node, step);
-      } else if (heartbeat.isHeard() && !before.entry(node).heartbeat().isHeard()) {
-        acquit(node, suspect -> suspect.rebootBeforeHeartbeat(facts), step);
+      } else if (heartbeat.isArriving() && !before.entry(node).heartbeat().isArriving()) {
+        endSuspicion(node, suspect -> suspect.rebootBeforeHeartbeat(facts), step);
       }
     }
     for (String node : new TreeSet<>(before.nodes().keySet())) {
       if (!facts.view().nodes().containsKey(node) && !facts.isSpeakerless(node)) {
         // Stop suspecting a node that has disappeared from the view, because it has been deleted.
-        acquit(node, suspect -> Reboot.POSSIBLE, step);
+        endSuspicion(node, suspect -> Reboot.POSSIBLE, step);
       }
     }
   }
@@ -101,17 +101,17 @@ public final class Verdicts {
       if (!facts.isSpeakerless(node)) {
         // Stop suspecting a silent node that is no longer probed as a node without a speaker. It
         // has been deleted, runs a speaker, or has another address.
-        acquit(node, suspect -> Reboot.POSSIBLE, step);
+        endSuspicion(node, suspect -> Reboot.POSSIBLE, step);
       }
     }
     for (String node : facts.view().speakerless(SpeakerlessNode::isSilent)) {
-      if (!facts.view().entry(node).heartbeat().isHeard()) {
+      if (!facts.view().entry(node).heartbeat().isArriving()) {
         suspect(node, step);
       }
     }
     for (String node : facts.view().speakerless(SpeakerlessNode::answers)) {
       if (isSuspected(node) && !facts.failsKubeletCheck(node)) {
-        acquit(node, suspect -> suspect.rebootBeforeAnswer(step.now()), step);
+        endSuspicion(node, suspect -> suspect.rebootBeforeAnswer(step.now()), step);
       }
     }
   }
@@ -142,11 +142,11 @@ public final class Verdicts {
     }
   }
 
-  private void acquit(String node, Function<Suspect, Reboot> reboot, Transition step) {
+  private void endSuspicion(String node, Function<Suspect, Reboot> reboot, Transition step) {
     step.emit(new RecordAlive(node));
     Suspect suspect = suspects.remove(node);
     if (suspect != null) {
-      suspect.acquit(reboot.apply(suspect), step);
+      suspect.endSuspicion(reboot.apply(suspect), step);
     }
   }
 }

@@ -62,8 +62,8 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
     Set<String> heard = new HashSet<>();
     reports.forEach(
         (name, report) -> {
-          String host = report.lane().host();
-          if (name.equals(self) || view.entry(name).heartbeat().isHeard()) {
+          String host = report.memberId().host();
+          if (name.equals(self) || view.entry(name).heartbeat().isArriving()) {
             heard.add(host);
             ring.add(host);
           } else if (!list.isGone(name) && !speakerless.contains(name)) {
@@ -76,7 +76,7 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
     silent.removeAll(heard);
     silent.retainAll(ring);
     SpeakerReport own = reports.get(self);
-    return new Voters(own == null ? "" : own.lane().host(), List.copyOf(ring), silent);
+    return new Voters(own == null ? "" : own.memberId().host(), List.copyOf(ring), silent);
   }
 
   /**
@@ -128,7 +128,7 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
    * addresses often share a rack. A selected speaker that is silent is not replaced, because an
    * isolated rack could otherwise find a majority within itself.
    */
-  Set<String> witnesses(String host) {
+  Set<String> votersToAsk(String host) {
     List<String> others = new ArrayList<>();
     int at = ring.indexOf(self);
     for (int i = 1; i < ring.size(); i++) {
@@ -165,7 +165,7 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
    * @param at the time as of which the nodes are counted. A node without a speaker is left out if
    *     it had been silent for {@link #MAX_SILENCE} by then
    */
-  public boolean hearsMajority(Collection<SpeakerlessNode> speakerless, long at) {
+  public boolean reachesMajority(Collection<SpeakerlessNode> speakerless, long at) {
     List<SpeakerlessNode> counted =
         speakerless.stream().filter(node -> node.answeredWithin(MAX_SILENCE, at)).toList();
     List<SpeakerlessNode> sample = counted.stream().filter(SpeakerlessNode::watched).toList();

@@ -1,12 +1,12 @@
 package io.herald.health.deadnodes.verdict;
 
-import io.herald.health.deadnodes.verdict.VerdictAction.Acquit;
 import io.herald.health.deadnodes.verdict.VerdictAction.AnnounceReturn;
 import io.herald.health.deadnodes.verdict.VerdictAction.AskVoters;
 import io.herald.health.deadnodes.verdict.VerdictAction.DeclareDead;
 import io.herald.health.deadnodes.verdict.VerdictAction.Probe;
 import io.herald.health.deadnodes.verdict.VerdictAction.ProbeForVote;
 import io.herald.health.deadnodes.verdict.VerdictAction.ProbeLan;
+import io.herald.health.deadnodes.verdict.VerdictAction.RevertMarks;
 import io.herald.health.deadnodes.verdict.VerdictAction.StartTimer;
 import io.herald.health.deadnodes.verdict.VerdictEvent.Handled;
 import io.herald.health.deadnodes.verdict.VerdictEvent.HandledElsewhere;
@@ -22,7 +22,7 @@ import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +77,8 @@ final class SimulatedCluster {
       sides.put(name, 0);
       entries.put(name, new NodeList.Entry(List.of(IpAddress.parse(name)), false));
       if (i < speakerCount) {
-        reports.put(name, new SpeakerReport(name, new Lane(name + ":7946#1"), List.of(), false, 1));
+        reports.put(
+            name, new SpeakerReport(name, new MemberId(name + ":7946#1"), List.of(), false, 1));
         speakers.add(new Speaker(name));
       } else {
         workers.put(name, IpAddress.parse(name));
@@ -228,8 +229,8 @@ final class SimulatedCluster {
         broadcast(new VoteCast(back.node(), name, true));
       } else if (action instanceof DeclareDead verdict) {
         act(verdict);
-      } else if (action instanceof Acquit acquit) {
-        marked.remove(acquit.node());
+      } else if (action instanceof RevertMarks revert) {
+        marked.remove(revert.node());
       }
     }
 

@@ -10,7 +10,7 @@ import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import java.util.HashMap;
 import java.util.List;
@@ -85,8 +85,8 @@ class VerdictsTest {
   private static Facts facts() {
     Map<String, SpeakerReport> reports = new HashMap<>();
     for (String node : List.of("a", "b", "c", "d", "e")) {
-      Lane lane = new Lane("192.0.2." + (reports.size() + 1) + ":7946#1");
-      reports.put(node, new SpeakerReport(node, lane, List.of(), false, 1));
+      MemberId memberId = new MemberId("192.0.2." + (reports.size() + 1) + ":7946#1");
+      reports.put(node, new SpeakerReport(node, memberId, List.of(), false, 1));
     }
     var silent =
         new NodeView.Entry(

@@ -6,7 +6,7 @@ import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.report.SpeakerReport;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,7 +47,7 @@ class VotersTest {
       String host = "10.0.0." + speaker.substring(2).replace("-", "");
       HeartbeatStatus heartbeat =
           speaker.endsWith("-") ? HeartbeatStatus.SILENT : HeartbeatStatus.HEARD;
-      reports.put(name, new SpeakerReport(name, new Lane(host + ":7946#1"), List.of(), false));
+      reports.put(name, new SpeakerReport(name, new MemberId(host + ":7946#1"), List.of(), false));
       entries.put(name, new NodeView.Entry(NodeStatus.UNKNOWN, 0, heartbeat, false, false, host));
       if (heartbeat.isMissed()) {
         missed.add(name);
@@ -89,9 +89,9 @@ class VotersTest {
   }
 
   @Test
-  void witnesses_areTheOtherLiveSpeakers() {
+  void votersToAsk_areTheOtherLiveSpeakers() {
     Voters voters = new Voters("a", List.of("a", "b", "c", "d"), Set.of("b", "d"));
-    assertThat(voters.witnesses("b")).containsExactly("c");
+    assertThat(voters.votersToAsk("b")).containsExactly("c");
   }
 
   @ParameterizedTest
@@ -106,7 +106,7 @@ class VotersTest {
         // In a large cluster a speaker detects the silence of only the few nodes that it watches.
         for (Set<String> silent : List.of(Set.of(node), unreachable)) {
           Voters voters = new Voters(self, ring, silent);
-          Set<String> asked = voters.witnesses(node);
+          Set<String> asked = voters.votersToAsk(node);
           int votes = 1 + (int) asked.stream().filter(one -> !unreachable.contains(one)).count();
 
           assertThat(asked.size()).isLessThan(Voters.MAX_VOTERS - 1);

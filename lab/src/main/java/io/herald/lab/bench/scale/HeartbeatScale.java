@@ -94,7 +94,7 @@ final class HeartbeatScale {
     var threads = ManagementFactory.getThreadMXBean();
     HeartbeatStats before = tested.stats();
     var thread = new CompletableFuture<Long>();
-    tested.show(peers -> thread.complete(Thread.currentThread().getId()));
+    tested.withPeers(peers -> thread.complete(Thread.currentThread().getId()));
     long threadId = thread.orTimeout(1, TimeUnit.MINUTES).join();
     long cpu = threads.getThreadCpuTime(threadId);
     long start = System.nanoTime();

@@ -13,7 +13,7 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.net.IpRange;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
-import io.herald.model.plan.Lane;
+import io.herald.model.plan.MemberId;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
@@ -55,7 +55,9 @@ final class PlacedServices {
     var link = new Link("eth0", 2, MacAddress.ZERO, true, true, List.of());
     var speakers =
         nodes.stream()
-            .map(node -> new SpeakerReport(node, new Lane(node + ":7946#1"), List.of(link), false))
+            .map(
+                node ->
+                    new SpeakerReport(node, new MemberId(node + ":7946#1"), List.of(link), false))
             .toList();
     var input =
         new PlacementInput(snapshot(nodes, held.keySet()), held, speakers, Plan.EMPTY, Set.of());

@@ -1,0 +1,28 @@
+package io.herald.actors.serialization;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.actors.serialization.proto.ServedPart;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.PlanVersion;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class NodeRulesAddressMappingTest {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void portOfRelease020_mayHaveAffinity_ifItIsSelective(boolean selective) {
+    var port = ServedPart.Port.newBuilder().setProtocol("TCP").setPort(80).setSelective(selective);
+    var part =
+        ServedPart.newBuilder()
+            .setVersion(ProtoMapping.toProto(new PlanVersion(1, 1)))
+            .addEntries(
+                ServedPart.Entry.newBuilder()
+                    .setAddress(ProtoMapping.toProto(IpAddress.parse("10.9.0.1")))
+                    .addPorts(port))
+            .build();
+
+    assertThat(NodeRulesAddressMapping.fromProto(part).entries().get(0).ports().get(0).affinity())
+        .isEqualTo(selective);
+  }
+}

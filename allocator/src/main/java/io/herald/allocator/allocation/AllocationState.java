@@ -1,0 +1,114 @@
+package io.herald.allocator.allocation;
+
+import io.herald.model.api.StatusResult;
+import io.herald.model.api.StatusUpdate;
+import io.herald.model.meta.ObjectRef;
+import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Plan;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.ServiceKey;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The state that the allocator carries from one allocation pass to the next. It adds what the watch
+ * does not show yet, and may be lost: {@link #EMPTY} is always a correct start, because the
+ * allocator recovers the addresses from the Services' statuses.
+ *
+ * @param allocations the addresses of each Service, including those that are still being written
+ * @param pendingWrites the status writes that the watch does not show yet
+ * @param publishedEvents the events that were already published for persistent problems, by Service
+ * @param foreignAddresses the addresses from other controllers or {@code externalIPs} that Herald
+ *     announces for each Service
+ */
+public record AllocationState(
+    Map<ServiceKey, AllocatedAddresses> allocations,
+    Map<ServiceKey, PendingWrite> pendingWrites,
+    Map<ObjectRef, Set<PublishedEvent>> publishedEvents,
+    Map<ServiceKey, List<IpAddress>> foreignAddresses) {
+
+  public static final AllocationState EMPTY =
+      new AllocationState(Map.of(), Map.of(), Map.of(), Map.of());
+
+  /**
+   * Returns the initial state of an allocator that takes over from another one. The state has only
+   * the addresses of the last plan, because nothing else records for which of several competing
+   * Services Herald announces an address that it did not allocate, such as an external IP.
+   */
+  public static AllocationState fromPlan(Plan plan) {
+    Map<ServiceKey, List<IpAddress>> planned = new HashMap<>();
+    plan.assignments()
+        .forEach(
+            (address, assignment) ->
+                assignment
+                    .services()
+                    .forEach(
+                        service ->
+                            planned
+                                .computeIfAbsent(service, unused -> new ArrayList<>())
+                                .add(address)));
+    return new AllocationState(Map.of(), Map.of(), Map.of(), planned);
+  }
+
+  /**
+   * Returns this state with a pending status write marked as done or failed. The state stays the
+   * same if the write is outdated, met a conflict, or found the Service deleted, since the watch
+   * will show what has happened.
+   */
+  public AllocationState withWriteResult(StatusUpdate update, StatusResult result) {
+    ServiceKey key = update.service().key();
+    PendingWrite pending = PendingWrite.of(update);
+    boolean written = result instanceof StatusResult.Written;
+    if (!pending.equals(pendingWrites.get(key))
+        || !(written || result instanceof StatusResult.Failed)) {
+      return this;
+    }
+    Map<ServiceKey, PendingWrite> changed = new HashMap<>(pendingWrites);
+    changed.put(
+        key, pending.withState(written ? PendingWrite.State.DONE : PendingWrite.State.FAILED));
+    return new AllocationState(allocations, changed, publishedEvents, foreignAddresses);
+  }
+
+  public Map<ServiceKey, List<IpAddress>> held() {
+    Map<ServiceKey, List<IpAddress>> held = new HashMap<>();
+    allocations.forEach((service, allocated) -> held.put(service, allocated.addresses()));
+    return held;
+  }
+
+  /**
+   * Returns those allocated addresses of each Service that its status shows, or that have been
+   * written successfully. Only these may be announced, since a pending write may still be rejected
+   * or conflict with another one.
+   */
+  public Map<ServiceKey, List<IpAddress>> addressesInStatus(ClusterSnapshot snapshot) {
+    Map<ServiceKey, List<IpAddress>> inStatus = held();
+    pendingWrites.forEach(
+        (key, pending) -> {
+          if (pending.state() != PendingWrite.State.DONE) {
+            List<IpAddress> statusAddresses = snapshot.services().get(key).ingress();
+            inStatus.computeIfPresent(
+                key, (same, all) -> all.stream().filter(statusAddresses::contains).toList());
+          }
+        });
+    return inStatus;
+  }
+
+  /**
+   * Returns a copy with only the addresses that have reached the Services' statuses, and without
+   * pending writes and published events.
+   */
+  public AllocationState withAddressesInStatus(ClusterSnapshot snapshot) {
+    Map<ServiceKey, AllocatedAddresses> kept = new HashMap<>();
+    addressesInStatus(snapshot)
+        .forEach(
+            (service, addresses) ->
+                kept.put(service, allocations.get(service).withAddresses(addresses)));
+    return new AllocationState(kept, Map.of(), Map.of(), foreignAddresses);
+  }
+
+  /** The reason and message of an event about a persistent problem. */
+  public record PublishedEvent(String reason, String message) {}
+}

@@ -1,0 +1,220 @@
+package io.herald.allocator.noderules;
+
+import io.herald.allocator.placement.AddressHolders;
+import io.herald.allocator.spread.SpreadInput;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.Hashes;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.ReadyPods;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.spread.Ports;
+import io.herald.model.table.Table;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Builds the table of addresses and pods that the node rules need. The table lists each announced
+ * address with its ports, ready pods, source ranges and gateway, and is replicated to all speakers
+ * beside the plan. The node rules use it to skip the pods of dead nodes, answer ping, use virtual
+ * MAC addresses, and send replies through a gateway. The table is built anew for each update.
+ */
+public final class NodeRulesAddressTable {
+  /**
+   * The most source ranges and combinations of a pod and a port in each of the 16 parts in which
+   * the table is replicated. The limit makes a part fit into one Akka message.
+   */
+  public static final int MAX_PER_PART = 3000;
+
+  /**
+   * The most combinations of a pod and a port that the table lists for one Service. A larger
+   * Service is listed without pods, so the node rules do not skip its dead pods.
+   */
+  public static final int MAX_PER_SERVICE = 1000;
+
+  private final ClusterSnapshot snapshot;
+  private final SortedMap<IpAddress, Set<ServiceKey>> users = new TreeMap<>();
+  private final Map<Long, String> nodeNames = new HashMap<>();
+  private final AddressHolders holders;
+  private final Set<IpAddress> virtual;
+
+  private NodeRulesAddressTable(SpreadInput input, Set<IpAddress> virtual) {
+    this.virtual = virtual;
+    snapshot = input.snapshot();
+    holders = new AddressHolders(snapshot.nodes(), input.speakers().values());
+    snapshot.nodes().keySet().forEach(node -> nodeNames.put(Hashes.name(node), node));
+    input
+        .plan()
+        .assignments()
+        .forEach((address, planned) -> users.put(address, new TreeSet<>(planned.services())));
+    input
+        .routed()
+        .forEach(
+            routed ->
+                users
+                    .computeIfAbsent(routed.address(), unused -> new TreeSet<>())
+                    .add(routed.service()));
+  }
+
+  /**
+   * Returns what the node rules need to know about each announced address, sorted by address.
+   *
+   * @param virtual the addresses that get a virtual MAC address
+   */
+  public static List<NodeRulesAddress> of(SpreadInput input, Set<IpAddress> virtual) {
+    return new NodeRulesAddressTable(input, virtual).entries();
+  }
+
+  /**
+   * Returns an entry for each announced address. If one of the table's replicated parts would
+   * exceed {@link #MAX_PER_PART}, its largest entries get no pods and no source ranges. Those
+   * addresses then neither skip dead pods nor answer ping.
+   */
+  private List<NodeRulesAddress> entries() {
+    Map<IpAddress, Integer> sizes = new HashMap<>();
+    users
+        .keySet()
+        .forEach(
+            address ->
+                sizes.put(
+                    address,
+                    services(address).stream()
+                        .mapToInt(service -> size(service, address.family()))
+                        .sum()));
+    int[] used = new int[Table.PARTS];
+    SortedMap<IpAddress, NodeRulesAddress> entries = new TreeMap<>();
+    for (IpAddress address :
+        users.keySet().stream().sorted(Comparator.comparing(sizes::get)).toList()) {
+      int part = Table.partOf(address);
+      used[part] += sizes.get(address);
+      List<Service> services = used[part] <= MAX_PER_PART ? services(address) : List.of();
+      entries.put(
+          address,
+          new NodeRulesAddress(
+              address,
+              virtual.contains(address),
+              pingSources(address, services),
+              ports(services, address.family()),
+              snapshot.configuration().flatMap(configuration -> configuration.gatewayOf(address))));
+    }
+    return List.copyOf(entries.values());
+  }
+
+  private List<Service> services(IpAddress address) {
+    return users.get(address).stream()
+        .map(snapshot.services()::get)
+        .filter(service -> service != null && service.ingress().contains(address))
+        .toList();
+  }
+
+  private int size(Service service, IpFamily family) {
+    return service.exposure().sourceRanges().size() + podPorts(service, slices(service, family));
+  }
+
+  private static int podPorts(Service service, List<ReadyPods> slices) {
+    return service.exposure().ports().size() * slices.stream().mapToInt(ReadyPods::size).sum();
+  }
+
+  /**
+   * Returns the Service's ready pods of one IP family, by EndpointSlice. Returns none if they
+   * exceed {@link #MAX_PER_SERVICE}, or with {@code externalTrafficPolicy: Local}, where a node
+   * uses only its own pods and so never has to skip those of a dead node.
+   */
+  private List<ReadyPods> slices(Service service, IpFamily family) {
+    List<ReadyPods> slices =
+        snapshot.endpointsOf(service.key()).readyPods().stream()
+            .filter(slice -> slice.family() == family)
+            .toList();
+    return service.localTrafficOnly() || podPorts(service, slices) > MAX_PER_SERVICE
+        ? List.of()
+        : slices;
+  }
+
+  /**
+   * Returns the client networks whose pings to the address are answered: all that may use one of
+   * the address's Services, without ranges that another one contains. Returns none for an address
+   * on a node's interface, since that node's kernel answers ping itself.
+   */
+  private List<Cidr> pingSources(IpAddress address, List<Service> services) {
+    if (!holders.of(address).isEmpty()) {
+      return List.of();
+    }
+    List<Cidr> disjoint = new ArrayList<>();
+    services.stream()
+        .map(Service::exposure)
+        .flatMap(
+            exposure ->
+                exposure.restricted()
+                    ? exposure.sourceRanges().stream()
+                    : Stream.of(Link.DEFAULT_ROUTES.get(address.family())))
+        .filter(range -> range.address().family() == address.family())
+        .sorted(Comparator.comparing(Cidr::address).thenComparingInt(Cidr::prefixLength))
+        .forEachOrdered(
+            range -> {
+              if (disjoint.isEmpty()
+                  || !disjoint.get(disjoint.size() - 1).contains(range.address())) {
+                disjoint.add(range);
+              }
+            });
+    return List.copyOf(disjoint);
+  }
+
+  private List<NodeRulesAddress.Port> ports(List<Service> services, IpFamily family) {
+    SortedMap<String, NodeRulesAddress.Port> ports = new TreeMap<>();
+    for (Service service : services) {
+      List<ReadyPods> slices = slices(service, family);
+      boolean selective =
+          excludesClients(service.exposure(), family)
+              || service.clientAffinity()
+              || slices.stream().anyMatch(ReadyPods::hinted);
+      service
+          .exposure()
+          .ports()
+          .forEach(
+              (name, port) -> {
+                List<NodeRulesAddress.Pod> pods =
+                    slices.stream()
+                        .flatMap(slice -> pods(slice, name))
+                        .distinct()
+                        .sorted(Comparator.comparing(NodeRulesAddress.Pod::address))
+                        .toList();
+                if (!pods.isEmpty() && Ports.isTcpOrUdp(port)) {
+                  ports.putIfAbsent(
+                      port.toString(),
+                      new NodeRulesAddress.Port(port, selective, service.clientAffinity(), pods));
+                }
+              });
+    }
+    return List.copyOf(ports.values());
+  }
+
+  private static boolean excludesClients(Exposure exposure, IpFamily family) {
+    return exposure.restricted()
+        && !exposure.sourceRanges().contains(Link.DEFAULT_ROUTES.get(family));
+  }
+
+  private Stream<NodeRulesAddress.Pod> pods(ReadyPods slice, long portName) {
+    return slice.port(portName).stream()
+        .flatMap(
+            port ->
+                slice
+                    .pods()
+                    .map(
+                        pod ->
+                            new NodeRulesAddress.Pod(
+                                pod.address(), port, nodeNames.getOrDefault(pod.node(), ""))));
+  }
+}

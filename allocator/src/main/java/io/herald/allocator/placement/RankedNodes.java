@@ -1,0 +1,163 @@
+package io.herald.allocator.placement;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The nodes that may announce an address, sorted by rank. Addresses whose Services have equal
+ * requirements share one instance.
+ */
+final class RankedNodes {
+
+  /**
+   * Orders the nodes that may announce an address, the best first. Each criterion only breaks the
+   * ties of those before it:
+   *
+   * <ol>
+   *   <li>The node lacks no route or subnet address that another eligible node has.
+   *   <li>It is not shutting down, its kubelet reports, and it is neither excluded nor retiring;
+   *       see {@link NodeRank}.
+   *   <li>Its kube-proxy runs, or it owns the address already.
+   *   <li>It has ready pods, and not only terminating ones, for Services with {@code
+   *       externalTrafficPolicy: Local}.
+   *   <li>It has ready pods for Services with {@code trafficDistribution: PreferSameNode}.
+   *   <li>It has the highest score from {@code preferredNodeSelectors}.
+   * </ol>
+   *
+   * <p>The number of addresses that a node owns is not part of its rank.
+   */
+  static final Comparator<EligibleNode> RANK =
+      Comparator.comparing(EligibleNode::hasBetterAlternative)
+          .thenComparing(EligibleNode::nodeRank, NodeRank.BEST_FIRST)
+          .thenComparing(EligibleNode::frozenRules)
+          .thenComparingInt(EligibleNode::terminatingServices)
+          .thenComparingInt(EligibleNode::servicesWithoutLocalPod)
+          .thenComparing(EligibleNode::score, Comparator.reverseOrder());
+
+  static final String NOT_READY = "whose Node is not Ready";
+
+  static final RankedNodes NONE = new RankedNodes(List.of());
+
+  private final List<EligibleNode> all;
+  private final List<EligibleNode> best = new ArrayList<>();
+  private final Map<String, EligibleNode> bestByNode = new HashMap<>();
+
+  RankedNodes(List<EligibleNode> nodes) {
+    all = nodes.stream().sorted(RANK.thenComparing(EligibleNode::node)).toList();
+    for (EligibleNode eligible : all) {
+      if (eligible.equalsInRank(all.get(0))) {
+        best.add(eligible);
+        bestByNode.put(eligible.node(), eligible);
+      }
+    }
+  }
+
+  /** Returns all nodes that may announce the address, the highest rank first. */
+  List<EligibleNode> all() {
+    return all;
+  }
+
+  /**
+   * Returns the nodes that share the highest rank. The address's owner is normally chosen from
+   * these.
+   */
+  List<EligibleNode> best() {
+    return best;
+  }
+
+  /** Returns the given nodes without the cordoned ones, or all of them if every one is cordoned. */
+  static List<EligibleNode> avoidingCordons(List<EligibleNode> nodes) {
+    List<EligibleNode> schedulable = nodes.stream().filter(node -> !node.cordoned()).toList();
+    return schedulable.isEmpty() ? nodes : schedulable;
+  }
+
+  /** Returns the entry of the named node if that node has the highest rank, and empty otherwise. */
+  Optional<EligibleNode> best(String node) {
+    return Optional.ofNullable(bestByNode.get(node));
+  }
+
+  /**
+   * Returns the entry of the named node if that node has the highest rank, or would have it without
+   * {@code trafficDistribution: PreferSameNode} and {@code preferredNodeSelectors}.
+   */
+  Optional<EligibleNode> bestExceptForPreferences(String node) {
+    return all.stream()
+        .filter(eligible -> eligible.node().equals(node))
+        .filter(eligible -> eligible.isAsFitAs(all.get(0)))
+        .findFirst();
+  }
+
+  /**
+   * Returns the entry of the named node if another node outranks it because that node has ready
+   * pods of a Service with {@code trafficDistribution: PreferSameNode}, and the named node has
+   * none. Returns empty if the named node also ranks lower for a more important reason, such as
+   * being excluded.
+   */
+  Optional<EligibleNode> lackingPods(String node) {
+    // Skip the search for a node of the highest rank. This method runs for each address, and nearly
+    // every owner has the highest rank.
+    return bestByNode.containsKey(node)
+        ? Optional.empty()
+        : bestExceptForPreferences(node)
+            .filter(
+                eligible ->
+                    eligible.servicesWithoutLocalPod() > all.get(0).servicesWithoutLocalPod());
+  }
+
+  /**
+   * Returns the entry of the named node if it has the label {@code herald.io/retiring} and a node
+   * of higher rank can take the address's new clients. Returns empty if the node also lacks routes
+   * that the best node has, or if its kubelet has stopped reporting while the best node's has not.
+   * Terminating pods do not disqualify the node, since they continue to serve its existing clients.
+   */
+  Optional<EligibleNode> retiring(String node) {
+    return bestByNode.containsKey(node)
+        ? Optional.empty()
+        : all.stream()
+            .filter(eligible -> eligible.node().equals(node))
+            .filter(eligible -> eligible.availability() == EligibleNode.Availability.RETIRING)
+            .filter(
+                eligible -> eligible.hasBetterAlternative() == all.get(0).hasBetterAlternative())
+            .filter(eligible -> !eligible.notReady() || all.get(0).notReady())
+            .findFirst();
+  }
+
+  /**
+   * Explains why a node is not among the best nodes for the address. The result is a clause that
+   * follows the node's name in a message, such as "which is leaving". The boolean argument tells
+   * whether the node has a live speaker.
+   */
+  String whyOutranked(String node, boolean hasLiveSpeaker) {
+    Optional<EligibleNode> found =
+        all.stream().filter(eligible -> eligible.node().equals(node)).findFirst();
+    if (found.isEmpty()) {
+      return hasLiveSpeaker ? "which may not announce it any more" : "which has no live speaker";
+    }
+    EligibleNode eligible = found.get();
+    if (eligible.hasBetterAlternative()) {
+      return "which lacks a route or an address in the subnet that another node has";
+    } else if (eligible.availability().isLeaving()) {
+      return "which is leaving";
+    } else if (eligible.notReady()) {
+      return NOT_READY;
+    } else if (eligible.availability() == EligibleNode.Availability.RETIRING) {
+      return "which is retiring";
+    } else if (eligible.availability().isExcluded()) {
+      return "which is excluded by herald drain or by its label";
+    }
+    if (eligible.terminatingServices() > 0) {
+      return "whose pods are terminating";
+    }
+    return lackingPods(node).isPresent()
+        ? "which has no ready pod, while trafficDistribution prefers a node with one"
+        : "which the L2Advertisements prefer less";
+  }
+
+  boolean isEmpty() {
+    return all.isEmpty();
+  }
+}

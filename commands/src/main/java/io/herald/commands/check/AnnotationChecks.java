@@ -1,0 +1,100 @@
+package io.herald.commands.check;
+
+import io.herald.allocator.allocation.Annotations;
+import io.herald.commands.preview.AllocatorDecisions;
+import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
+import io.herald.model.snapshot.Service;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Finds mistakes in the Service annotations {@code herald.io/spread} and {@code
+ * herald.io/virtual-mac}.
+ */
+final class AnnotationChecks {
+
+  private AnnotationChecks() {}
+
+  /**
+   * Warns about each annotation for spreading or a virtual MAC address whose value is neither
+   * "true" nor "false".
+   */
+  static List<ConfigurationProblem> ofValues(ClusterSnapshot snapshot) {
+    List<ConfigurationProblem> problems = new ArrayList<>();
+    for (Service service : services(snapshot)) {
+      checkFlag(service, Annotations.SPREAD, "is not spread").ifPresent(problems::add);
+      checkFlag(service, Annotations.VIRTUAL_MAC, "gets no virtual MAC address")
+          .ifPresent(problems::add);
+    }
+    return problems;
+  }
+
+  private static Optional<ConfigurationProblem> checkFlag(
+      Service service, String annotation, String effect) {
+    return Optional.of(service.annotations().getOrDefault(annotation, "false").strip())
+        .filter(value -> !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false"))
+        .map(
+            value ->
+                warning(
+                    service,
+                    annotation,
+                    "is \"" + value + "\", so the Service " + effect,
+                    "write \"true\" or \"false\""));
+  }
+
+  /**
+   * Warns about each Service that asks for spreading, but shares its address with a Service that
+   * does not. An address is spread only if all its Services ask for it.
+   */
+  static List<ConfigurationProblem> ofSharing(AllocatorDecisions decisions) {
+    Collection<Service> services = services(decisions.facts().snapshot());
+    Map<IpAddress, Service> unwilling = new HashMap<>();
+    for (Service service : services) {
+      if (!Annotations.wantsSpreading(service)) {
+        decisions
+            .allocated(service.key())
+            .forEach(address -> unwilling.putIfAbsent(address, service));
+      }
+    }
+    List<ConfigurationProblem> problems = new ArrayList<>();
+    for (Service service : services) {
+      if (Annotations.wantsSpreading(service)) {
+        decisions.allocated(service.key()).stream()
+            .flatMap(
+                address ->
+                    Stream.ofNullable(unwilling.get(address))
+                        .map(other -> shared(service, address, other)))
+            .findFirst()
+            .ifPresent(problems::add);
+      }
+    }
+    return problems;
+  }
+
+  private static ConfigurationProblem shared(Service service, IpAddress address, Service other) {
+    return warning(
+        service,
+        Annotations.SPREAD,
+        "has no effect, because %s shares %s and does not ask for spreading"
+            .formatted(other.key(), address),
+        "set %s: \"true\" on every Service of this address".formatted(Annotations.SPREAD));
+  }
+
+  private static Collection<Service> services(ClusterSnapshot snapshot) {
+    return new TreeMap<>(snapshot.services()).values();
+  }
+
+  private static ConfigurationProblem warning(
+      Service service, String annotation, String message, String fix) {
+    return ConfigurationProblem.warning(
+        service.ref(), "metadata.annotations." + annotation, message, fix);
+  }
+}

@@ -1,0 +1,67 @@
+package io.herald.commands.doctor;
+
+import io.herald.commands.cli.ProgressLine;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.model.problem.Problem;
+import java.util.List;
+
+/**
+ * Checks whether Cilium assigns addresses to Services too. Cilium starts to do so for every
+ * LoadBalancer Service as soon as one CiliumLoadBalancerIPPool exists.
+ */
+final class CiliumPoolsCheck {
+  private static final String GROUP = "/apis/cilium.io";
+  private static final List<String> VERSIONS = List.of("v2", "v2alpha1");
+
+  private CiliumPoolsCheck() {}
+
+  /**
+   * Returns one warning if a CiliumLoadBalancerIPPool exists, and none if there is no such pool or
+   * its CRD is not installed. If the user may not list the pools, it prints a note instead.
+   */
+  static List<Problem> findings(ClusterAccess cluster, ProgressLine progress)
+      throws AccessException {
+    for (String version : VERSIONS) {
+      try {
+        return cluster.list(GROUP + "/" + version + "/ciliumloadbalancerippools").stream()
+            .limit(1)
+            .map(pool -> warning(pool.at("metadata").text("name")))
+            .toList();
+      } catch (AccessException e) {
+        if (e.isUnauthorizedOrForbidden()) {
+          if (mayBeInstalled(cluster)) {
+            progress.note(
+                "skipped the check of whether Cilium assigns addresses; it needs the permission to list CiliumLoadBalancerIPPools");
+          }
+          return List.of();
+        } else if (!e.isNotFound()) {
+          throw e;
+        }
+      }
+    }
+    return List.of();
+  }
+
+  /**
+   * Returns false if the API group cilium.io does not exist. A 403 for a list of Cilium's pools
+   * cannot show that, because the API server checks permissions before existence. This method uses
+   * API discovery, which every user may read.
+   */
+  private static boolean mayBeInstalled(ClusterAccess cluster) {
+    try {
+      cluster.get(GROUP);
+      return true;
+    } catch (AccessException e) {
+      return !e.isNotFound();
+    }
+  }
+
+  private static Problem warning(String pool) {
+    return Problem.warning(
+        "OtherLoadBalancer",
+        "CiliumLoadBalancerIPPool " + pool,
+        "Cilium assigns addresses as well: both would overwrite the status of the same Services",
+        "delete Cilium's pools and put their ranges in an IPAddressPool, or let one of the two serve a spec.loadBalancerClass of its own");
+  }
+}

@@ -1,0 +1,110 @@
+package io.herald.commands.report;
+
+import io.herald.model.json.Records;
+import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.state.StateDocument;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Describes the effects of the node rules in sentences for {@code explain} and {@code doctor}:
+ * skipping the pods of dead nodes, virtual MAC addresses, answering ping, and keeping connections
+ * when an address moves.
+ */
+public final class NodeRulesNotes {
+  private static final String RULES_ARE_OFF =
+      "Note: the node rules are off, so every move of an address cuts its connections, even if its node was only briefly unreachable."
+          + " Turn them on with bin/install --node-rules, or the Helm value speaker.nodeRules.enabled.";
+
+  private NodeRulesNotes() {}
+
+  /**
+   * Returns sentences that say whether a Service has a virtual MAC address, how many of its pods
+   * are skipped because their nodes are dead, and whether its addresses answer ping.
+   */
+  public static List<String> explain(Service service, Speakers speakers) {
+    List<String> lines = new ArrayList<>(withoutKubeProxy(speakers));
+    ServiceCondition mac = service.conditions().get(ServiceCondition.VIRTUAL_MAC);
+    if (mac != null) {
+      lines.add(
+          (mac.holds()
+                  ? "Its MAC address moves with it: "
+                  : "Its MAC address may change in a failover: ")
+              + mac.message());
+    }
+    List<String> addresses = Records.texts(service.ingress());
+    for (SpeakerView view : speakers.answering()) {
+      view.document().rules().skipped().stream()
+          .filter(skipped -> addresses.contains(skipped.address()))
+          .mapToLong(StateDocument.Skipped::pods)
+          .max()
+          .ifPresent(
+              pods ->
+                  lines.add(
+                      "%s skips %d of its pods, which are on dead nodes."
+                          .formatted(view.node(), pods)));
+    }
+    if (!addresses.isEmpty()
+        && speakers.answering().stream().anyMatch(view -> view.document().rules().pinged() > 0)) {
+      lines.add(
+          "While it is announced, it answers ping"
+              + (service.exposure().restricted() ? " from its source ranges" : "")
+              + ", except from the announcing node and its pods.");
+    }
+    return lines;
+  }
+
+  /**
+   * Returns a note that moving an address breaks its connections, if the node rules are turned off
+   * or do not work on a node.
+   */
+  public static Optional<String> note(Speakers speakers) {
+    return speakers.answering().stream()
+        .filter(NodeRulesNotes::lacksOptionalRules)
+        .findFirst()
+        .map(
+            view ->
+                "Note: moving an address cuts its connections, because the node rules do not work on %s: %s."
+                    .formatted(view.node(), view.document().rings().problem()))
+        .or(() -> areOff(speakers) ? Optional.of(RULES_ARE_OFF) : Optional.empty());
+  }
+
+  /**
+   * Returns whether several speakers respond, and none of them uses the node rules. Speakers before
+   * 0.4.0 do not report that directly. They load the rules only for spreading, so their report on
+   * spreading counts too.
+   */
+  private static boolean areOff(Speakers speakers) {
+    return speakers.answering().size() > 1
+        && speakers.answering().stream()
+            .noneMatch(
+                view -> view.document().rings().enabled() || view.document().spread().isPresent());
+  }
+
+  /**
+   * Returns whether the node rules do not work on a speaker's node, and spreading does not depend
+   * on them. That deserves only a note. If the operator has asked for spreading, the speaker
+   * reports the failure as a problem instead.
+   */
+  private static boolean lacksOptionalRules(SpeakerView view) {
+    return !view.document().rings().problem().isEmpty()
+        && view.document().spreadProblem().isEmpty();
+  }
+
+  private static List<String> withoutKubeProxy(Speakers speakers) {
+    return speakers.answering().stream()
+            .filter(view -> !view.document().rules().failures().isEmpty())
+            .flatMap(view -> view.document().speakers().stream())
+            .anyMatch(report -> report.checks().kubeProxy() == KubeProxy.ABSENT)
+        ? List.of(
+            "Spreading, skipping dead pods, virtual MAC addresses and ping are unsupported, because "
+                + KubeProxy.REPLACED
+                + ".")
+        : List.of();
+  }
+}

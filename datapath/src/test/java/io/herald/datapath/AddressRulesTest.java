@@ -1,0 +1,133 @@
+package io.herald.datapath;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.herald.datapath.features.AddressRules;
+import io.herald.datapath.features.FakeNetwork;
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.Link;
+import io.herald.model.net.MacAddress;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.VirtualMacIo;
+import io.herald.model.noderules.VirtualMacUse;
+import io.herald.model.plan.LinkSelection;
+import io.herald.model.report.SpeakerReport;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Which tables the settings and the other speakers' versions allow. ServedRulesIT runs them in a
+ * kernel.
+ */
+@Tag("io")
+class AddressRulesTest {
+  private static final NodeRulesAddress WEB =
+      new NodeRulesAddress(
+          IpAddress.parse("10.9.0.1"),
+          true,
+          List.of(Cidr.parse("0.0.0.0/0")),
+          List.of(
+              new NodeRulesAddress.Port(
+                  ThreeNodes.WEB,
+                  false,
+                  false,
+                  List.of(
+                      new NodeRulesAddress.Pod(IpAddress.parse("10.244.1.2"), 80, "a"),
+                      new NodeRulesAddress.Pod(IpAddress.parse("10.244.2.2"), 80, "b")))));
+
+  private static final class IdleWire implements VirtualMacIo {
+    @Override
+    public Map<IpAddress, LinkSelection> announcing(Set<IpAddress> addresses) {
+      return Map.of();
+    }
+
+    @Override
+    public void use(VirtualMacUse use) {}
+
+    @Override
+    public void send(String link, byte[] frame) {}
+  }
+
+  /**
+   * nft refuses every rule, so that nothing reaches this machine's kernel and each part reports
+   * that it was attempted.
+   */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          true  | true  | true  | true  | [answer ping, skip dead pods, use virtual MAC addresses]
+          false | true  | true  | true  | [answer ping, use virtual MAC addresses]
+          true  | false | true  | true  | [skip dead pods, use virtual MAC addresses]
+          true  | true  | false | true  | [answer ping, skip dead pods]
+          true  | true  | true  | false | []
+          """)
+  void eachPart_isTriedOnItsOwn_unlessItIsOffOrASpeakerLacksTheOverlay(
+      boolean skip, boolean ping, boolean macs, boolean allHaveOverlay, String tried) {
+    Nft refusing =
+        new Nft(
+            (script, arguments) -> {
+              if (script.contains("add rule")) {
+                throw new IOException("refused");
+              }
+              return "";
+            });
+    var reports = ThreeNodes.reports();
+    if (!allHaveOverlay) {
+      reports.put("c", reports.get("c").withNodeRules(Optional.empty()));
+    }
+    try (var rules =
+        AddressRules.start(
+            "a",
+            new AddressRules.Options(skip, ping, macs, ThreeNodes.TIMEOUT),
+            refusing,
+            new IdleWire(),
+            new FakeNetwork())) {
+      var initial = rules.status();
+      rules.updateReports(reports);
+      rules.updateDeadNodes(Set.of("b"));
+      rules.updateTable(List.of(WEB));
+
+      await().untilAsserted(() -> assertThat(rules.status()).isNotSameAs(initial));
+
+      assertThat(new TreeSet<>(rules.status().problems().keySet())).hasToString(tried);
+      assertThat(rules.status().skippedPods()).isEmpty();
+      assertThat(rules.status().pingableAddresses()).isZero();
+    }
+  }
+
+  @Test
+  void speakerWithoutNodeRules_doesNotTurnOffTheGatewaysOfTheOthers() {
+    var reports = ThreeNodes.reports();
+    reports.put("c", reports.get("c").withNodeRules(Optional.empty()));
+    var loopback =
+        new Link("lo", 1, MacAddress.ZERO, true, true, List.of(Cidr.parse("10.9.0.11/24")));
+    reports.put(
+        "a",
+        new SpeakerReport("a", reports.get("a").memberId(), List.of(loopback), false)
+            .withNodeRules(reports.get("a").nodeRules()));
+    var options = new AddressRules.Options(false, false, false, ThreeNodes.TIMEOUT);
+    try (var rules =
+        AddressRules.start(
+            "a", options, new Nft((script, arguments) -> ""), new IdleWire(), new FakeNetwork())) {
+      rules.updateReports(reports);
+      rules.updateTable(
+          List.of(
+              new NodeRulesAddress(
+                  WEB.address(), false, List.of(), List.of(), IpAddress.tryParse("10.9.0.254"))));
+
+      await().untilAsserted(() -> assertThat(rules.status().gateways()).hasSize(1));
+    }
+  }
+}

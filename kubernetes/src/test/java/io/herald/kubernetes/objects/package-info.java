@@ -1,3 +1,0 @@
-/** Tests of the package. */
-@org.jspecify.annotations.NullUnmarked
-package io.herald.kubernetes.objects;

@@ -1,0 +1,56 @@
+package io.herald.model.noderules;
+
+import io.herald.model.net.Cidr;
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServicePort;
+import io.herald.model.table.AddressEntry;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The data that the node rules need about one announced address, so that they can skip the pods of
+ * dead nodes, answer ping, use a virtual MAC address and send replies to a gateway. The allocator
+ * replicates a table of these entries to every speaker.
+ *
+ * @param virtualMac whether the address should be announced with a virtual MAC address, which moves
+ *     with it from node to node
+ * @param pingSources the client networks whose pings are answered. None of them contains another
+ * @param ports the Service ports whose connections may go to pods on other nodes
+ * @param gateway the router to which replies from the address are sent; empty if they follow the
+ *     node's routing table
+ */
+public record NodeRulesAddress(
+    IpAddress address,
+    boolean virtualMac,
+    List<Cidr> pingSources,
+    List<Port> ports,
+    Optional<IpAddress> gateway)
+    implements AddressEntry {
+
+  /**
+   * Creates the entry for an address without a gateway, whose replies follow the node's routing
+   * table.
+   */
+  public NodeRulesAddress(
+      IpAddress address, boolean virtualMac, List<Cidr> pingSources, List<Port> ports) {
+    this(address, virtualMac, pingSources, ports, Optional.empty());
+  }
+
+  /**
+   * A Service port and its ready pods.
+   *
+   * @param selective whether kube-proxy does not treat all clients and pods alike, because the
+   *     Service has source ranges, session affinity or topology hints
+   * @param affinity whether the Service has session affinity, so that a client must stay with one
+   *     pod. Such a port is always selective
+   */
+  public record Port(ServicePort port, boolean selective, boolean affinity, List<Pod> pods) {}
+
+  /**
+   * A ready endpoint of a Service port.
+   *
+   * @param node the name of the endpoint's node, or an empty string if the endpoint is outside the
+   *     cluster
+   */
+  public record Pod(IpAddress address, int port, String node) {}
+}

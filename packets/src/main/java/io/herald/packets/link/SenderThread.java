@@ -1,0 +1,85 @@
+package io.herald.packets.link;
+
+import io.herald.model.threads.Loop;
+import io.herald.model.threads.Progress;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongUnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that sends announcements and probes. It runs queued commands in order, and after each
+ * batch of commands calls a function that sends the packets that are due. Replies to ARP and NDP
+ * requests are sent by the capture threads instead.
+ */
+public final class SenderThread implements Executor, AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(SenderThread.class);
+  private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
+  private final LongUnaryOperator pump;
+  private final Loop loop = new Loop("wire-announcer", this::round);
+
+  /**
+   * Creates the thread without starting it.
+   *
+   * @param pump receives the current {@link System#nanoTime}, sends the packets that are due, and
+   *     returns the time at which to call it again, or {@link Long#MAX_VALUE} if nothing is due
+   *     before the next command
+   */
+  public SenderThread(LongUnaryOperator pump) {
+    this.pump = pump;
+  }
+
+  public void start() {
+    loop.start();
+  }
+
+  public Loop loop() {
+    return loop;
+  }
+
+  /** Queues {@code command} to run on this thread, after the commands that were queued earlier. */
+  @Override
+  public void execute(Runnable command) {
+    commands.add(command);
+    loop.wake();
+  }
+
+  private void round(Progress progress) {
+    for (Runnable next = commands.poll(); next != null; next = commands.poll()) {
+      progress.markBusy();
+      runAndLogFailure(next);
+    }
+    long due = pump.applyAsLong(System.nanoTime());
+    progress.markIdle();
+    if (commands.isEmpty()) {
+      LockSupport.parkNanos(this, due == Long.MAX_VALUE ? due : due - System.nanoTime());
+    }
+  }
+
+  /**
+   * Runs a command and logs its exception instead of throwing it, so that one failed command does
+   * not delay the commands that are queued after it.
+   */
+  static void runAndLogFailure(Runnable command) {
+    try {
+      command.run();
+    } catch (RuntimeException e) {
+      log.error("a task of the packet I/O failed", e);
+    }
+  }
+
+  /**
+   * Stops the thread, and waits up to 2 s for it to end. Commands that are still queued may never
+   * run.
+   */
+  @Override
+  public void close() {
+    loop.close();
+    loop.join(Duration.ofSeconds(2));
+  }
+}
