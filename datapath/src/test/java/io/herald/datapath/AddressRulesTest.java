@@ -43,7 +43,8 @@ class AddressRulesTest {
                   false,
                   List.of(
                       new NodeRulesAddress.Pod(IpAddress.parse("10.244.1.2"), 80, "a"),
-                      new NodeRulesAddress.Pod(IpAddress.parse("10.244.2.2"), 80, "b")))));
+                      new NodeRulesAddress.Pod(IpAddress.parse("10.244.2.2"), 80, "b")))),
+          Optional.empty());
 
   private static final class IdleWire implements VirtualMacIo {
     @Override

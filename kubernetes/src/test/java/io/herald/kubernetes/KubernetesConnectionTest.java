@@ -14,6 +14,7 @@ import io.herald.model.api.StatusReport.PoolStatus;
 import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.Configuration;
+import io.herald.model.config.NetworkState;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
@@ -158,7 +159,8 @@ class KubernetesConnectionTest {
     contend(connection);
 
     connection.report(
-        new StatusReport(Set.of(), Set.of(), Map.of("pool", new PoolStatus(1, 0, 255, 0))));
+        new StatusReport(
+            Set.of(), Set.of(), Map.of("pool", new PoolStatus(1, 0, 255, 0, NetworkState.NONE))));
     connection.reportConfiguration(new ConfigurationReport(Set.of(), Set.of(), List.of()));
 
     Awaitility.await()

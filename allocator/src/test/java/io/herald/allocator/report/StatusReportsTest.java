@@ -93,7 +93,8 @@ class StatusReportsTest {
     assertThat(reports.update(Plan.EMPTY, RoutingActor.State.NONE, POOLS, 10 * SECOND)).isFalse();
 
     assertThat(reported).hasSize(1);
-    assertThat(reported.get(0).pools()).containsEntry("lan", new PoolStatus(1, 2, 3, 4));
+    assertThat(reported.get(0).pools())
+        .containsEntry("lan", new PoolStatus(1, 2, 3, 4, NetworkState.NONE));
   }
 
   @Test
@@ -109,6 +110,7 @@ class StatusReportsTest {
     List<PoolUsage> last = List.of(new PoolUsage("lan", 50, 0, 0, 0, NetworkState.NONE));
     assertThat(reports.update(Plan.EMPTY, RoutingActor.State.NONE, last, SECOND)).isFalse();
     assertThat(reported).hasSize(2);
-    assertThat(reported.get(1).pools()).containsEntry("lan", new PoolStatus(50, 0, 0, 0));
+    assertThat(reported.get(1).pools())
+        .containsEntry("lan", new PoolStatus(50, 0, 0, 0, NetworkState.NONE));
   }
 }

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,7 +104,8 @@ class ReleasedStateFolderTest {
                 IpAddress.parse("192.168.1.210"),
                 true,
                 List.of(Cidr.parse("10.0.0.0/8")),
-                List.of()));
+                List.of(),
+                Optional.empty()));
   }
 
   private static DurableStore.LoadData load(String release, Path folder) throws IOException {

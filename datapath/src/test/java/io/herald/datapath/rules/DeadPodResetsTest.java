@@ -11,6 +11,7 @@ import io.herald.model.snapshot.ServicePort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ class DeadPodResetsTest {
             .map(port -> new NodeRulesAddress.Port(port, false, false, List.of(pods)))
             .toList();
     return resets.due(
-        List.of(new NodeRulesAddress(ADDRESS, false, List.of(), ports)),
+        List.of(new NodeRulesAddress(ADDRESS, false, List.of(), ports, Optional.empty())),
         deadSince,
         nodes,
         seconds(second));

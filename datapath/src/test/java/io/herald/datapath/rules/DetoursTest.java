@@ -8,6 +8,7 @@ import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +21,9 @@ class DetoursTest {
   private List<Detours.Detour> update(int second, Set<String> dead, Pod... pods) {
     var port = new NodeRulesAddress.Port(ThreeNodes.WEB, false, false, List.of(pods));
     return detours.update(
-        List.of(new NodeRulesAddress(IpAddress.parse("10.9.0.1"), false, List.of(), List.of(port))),
+        List.of(
+            new NodeRulesAddress(
+                IpAddress.parse("10.9.0.1"), false, List.of(), List.of(port), Optional.empty())),
         dead,
         Duration.ofSeconds(second).toNanos());
   }

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.herald.kubernetes.watch.Stored;
 import io.herald.model.api.StatusReport.PoolStatus;
+import io.herald.model.config.NetworkState;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,7 +18,7 @@ class ObjectCacheTest {
   private final ObjectCache<PoolStatus> cache = new ObjectCache<>(changes::incrementAndGet);
 
   private static PoolStatus status(long assigned) {
-    return new PoolStatus(assigned, 0, 0, 0);
+    return new PoolStatus(assigned, 0, 0, 0, NetworkState.NONE);
   }
 
   private static JsonObject answer(int version, long assigned) {

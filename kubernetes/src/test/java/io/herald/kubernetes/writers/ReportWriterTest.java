@@ -15,6 +15,7 @@ import io.herald.model.api.BgpAnnouncement;
 import io.herald.model.api.L2Announcement;
 import io.herald.model.api.StatusReport;
 import io.herald.model.api.StatusReport.PoolStatus;
+import io.herald.model.config.NetworkState;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.snapshot.ServiceKey;
 import java.nio.file.Path;
@@ -85,7 +86,9 @@ class ReportWriterTest {
   private void report(L2Announcement... announcements) {
     writer.report(
         new StatusReport(
-            Set.of(announcements), Set.of(), Map.of("pool", new PoolStatus(1, 0, 255, 0))));
+            Set.of(announcements),
+            Set.of(),
+            Map.of("pool", new PoolStatus(1, 0, 255, 0, NetworkState.NONE))));
   }
 
   private boolean says(String name, String text) {

@@ -22,6 +22,7 @@ import io.herald.model.api.StatusReport.PoolStatus;
 import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.config.NetworkState;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.snapshot.ClusterSnapshot;
@@ -419,7 +420,9 @@ class KubernetesConnectionTest {
     L2Announcement announced = new L2Announcement(NGINX, "node-a", LinkSelection.ALL);
     connection.report(
         new StatusReport(
-            Set.of(announced), Set.of(), Map.of("pool", new PoolStatus(1, 0, 255, 0))));
+            Set.of(announced),
+            Set.of(),
+            Map.of("pool", new PoolStatus(1, 0, 255, 0, NetworkState.NONE))));
     await().until(() -> calls().contains("metallb.io/ipaddresspools/status patch"));
     await().until(() -> calls().contains("metallb.io/servicel2statuses/status patch"));
     connection.report(new StatusReport(Set.of(), Set.of(), Map.of()));

@@ -12,6 +12,7 @@ import io.herald.model.api.AllocatorLease;
 import io.herald.model.api.L2Announcement;
 import io.herald.model.api.StatusReport;
 import io.herald.model.api.StatusReport.PoolStatus;
+import io.herald.model.config.NetworkState;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.snapshot.ServiceKey;
 import java.nio.file.Files;
@@ -75,7 +76,9 @@ class StatusObjectsTest {
   private void report(L2Announcement... announcements) {
     connection.report(
         new StatusReport(
-            Set.of(announcements), Set.of(), Map.of("lan", new PoolStatus(1, 0, 255, 0))));
+            Set.of(announcements),
+            Set.of(),
+            Map.of("lan", new PoolStatus(1, 0, 255, 0, NetworkState.NONE))));
   }
 
   private List<ObjectNode> statuses() {

@@ -34,15 +34,5 @@ public record StatusReport(
       long assignedIpv6,
       long availableIpv4,
       long availableIpv6,
-      NetworkState network) {
-
-    /**
-     * Creates the status of a pool that has only fixed ranges, and so no DHCP leases or discovered
-     * IPv6 prefix.
-     */
-    public PoolStatus(
-        long assignedIpv4, long assignedIpv6, long availableIpv4, long availableIpv6) {
-      this(assignedIpv4, assignedIpv6, availableIpv4, availableIpv6, NetworkState.NONE);
-    }
-  }
+      NetworkState network) {}
 }

@@ -28,15 +28,6 @@ public record NodeRulesAddress(
     implements AddressEntry {
 
   /**
-   * Creates the entry for an address without a gateway, whose replies follow the node's routing
-   * table.
-   */
-  public NodeRulesAddress(
-      IpAddress address, boolean virtualMac, List<Cidr> pingSources, List<Port> ports) {
-    this(address, virtualMac, pingSources, ports, Optional.empty());
-  }
-
-  /**
    * A Service port and its ready pods.
    *
    * @param selective whether kube-proxy does not treat all clients and pods alike, because the
