@@ -52,8 +52,9 @@ final class HeldAddresses {
     configuration.pools().stream()
         .filter(pool -> invalid.contains(pool.name()) && !configuration.isAdvertised(pool))
         .forEach(pool -> held.unadvertised.add(pool.name()));
-    // Give each pool its ranges, starting with the invalid pools that have no advertisement. A
-    // later pool takes shared addresses from an earlier one, so those addresses stay announced.
+    // Record which pool each configured address belongs to. Where pools overlap, the pool that is
+    // recorded last gets the address. The invalid pools without an advertisement come first, so
+    // that an overlapping address goes to a pool that announces it.
     pools.values().stream()
         .sorted(Comparator.comparing(pool -> !held.unadvertised.contains(pool.name())))
         .forEach(pool -> pool.ranges().forEach(range -> held.assign(range, pool.name())));
