@@ -177,7 +177,7 @@ public record Diagnosis(String cause, String message, String fix) {
       return new Diagnosis(
           "NoAllocator",
           about
-              + "no speaker holds the Lease herald-allocator, so no addresses are allocated"
+              + "no speaker holds the allocator's Lease, so no addresses are allocated"
               + refusal.map(found -> "; " + found.message()).orElse(""),
           refusal
               .map(Problem::fix)
