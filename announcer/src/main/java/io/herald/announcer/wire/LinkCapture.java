@@ -7,6 +7,7 @@ import io.herald.model.net.Link;
 import io.herald.packets.capture.CaptureFilter;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -77,7 +78,7 @@ final class LinkCapture implements FramePort, AutoCloseable {
   private volatile OptionalLong lastFrameAt = OptionalLong.empty();
   private volatile UnaryOperator<byte[]> outgoing = UnaryOperator.identity();
   private volatile @Nullable LinkCapture primary;
-  private volatile @Nullable CaptureFilter newFilter;
+  private final AtomicReference<@Nullable CaptureFilter> newFilter = new AtomicReference<>();
   private volatile boolean closing;
   private volatile boolean ended;
 
@@ -99,7 +100,7 @@ final class LinkCapture implements FramePort, AutoCloseable {
     this.link = link;
     this.onFrame = onFrame;
     this.onDeath = onDeath;
-    this.newFilter = filter;
+    newFilter.set(filter);
     this.clients = new ClientCache(MAX_CLIENTS);
     handle =
         new PcapHandle.Builder(link.name())
@@ -167,9 +168,8 @@ final class LinkCapture implements FramePort, AutoCloseable {
   }
 
   private void installFilter() throws PcapNativeException, NotOpenException {
-    CaptureFilter filter = newFilter;
+    CaptureFilter filter = newFilter.getAndSet(null);
     if (filter != null) {
-      newFilter = null;
       try {
         handle.setFilter(filter.expression(), BpfCompileMode.OPTIMIZE);
       } catch (PcapNativeException e) {
@@ -189,7 +189,7 @@ final class LinkCapture implements FramePort, AutoCloseable {
    * installs the new filter itself.
    */
   void filter(CaptureFilter filter) {
-    newFilter = filter;
+    newFilter.set(filter);
     breakLoop();
   }
 

@@ -56,8 +56,9 @@ final class LinkSignal implements AutoCloseable {
    * routing rules. Returns its file descriptor, or -1 on failure, a value that poll(2) ignores.
    */
   private static int openNetlink() {
+    int fd = -1;
     try {
-      int fd = Libc.socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_ROUTE);
+      fd = Libc.socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_ROUTE);
       byte[] address = new byte[SOCKADDR_NL_LENGTH];
       ByteBuffer.wrap(address)
           .order(ByteOrder.nativeOrder())
@@ -66,6 +67,8 @@ final class LinkSignal implements AutoCloseable {
       Libc.bind(fd, address, address.length);
       return fd;
     } catch (LastErrorException e) {
+      // Closing -1 has no effect, so this also covers a socket that could not be created.
+      Libc.close(fd);
       return -1;
     }
   }
