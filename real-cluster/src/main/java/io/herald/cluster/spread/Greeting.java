@@ -12,7 +12,7 @@ import java.util.List;
  * @param client the client's address as the pod sees it
  */
 public record Greeting(String pod, String node, String client) {
-  static Greeting parse(String line) throws IOException {
+  public static Greeting parse(String line) throws IOException {
     String[] words = line.strip().split(" ", -1);
     if (words.length < 3) {
       throw new IOException("this is no greeting: " + line);

@@ -8,10 +8,10 @@ import java.util.Locale;
 
 /** One address of one of the Services under test. All of them have the same pods. */
 public record Target(Policy policy, boolean spread, boolean routed, boolean ipv6) {
-  static final int ECHO_PORT = 7;
+  public static final int ECHO_PORT = 7;
   static final int UPLOAD_PORT = 9;
   static final int DOWNLOAD_PORT = 19;
-  static final int WEB_PORT = 80;
+  public static final int WEB_PORT = 80;
 
   /** The addresses that are announced on layer 2. */
   public static final List<Target> ON_LAN = all(false);
@@ -48,7 +48,7 @@ public record Target(Policy policy, boolean spread, boolean routed, boolean ipv6
     return network + (210 + 2 * policy.ordinal() + (spread ? 1 : 0));
   }
 
-  InetSocketAddress port(int port) {
+  public InetSocketAddress port(int port) {
     return new InetSocketAddress(Addresses.parse(address()), port);
   }
 

@@ -264,7 +264,7 @@ public record Workload(RealCluster cluster, ClusterApi api) {
     return cluster.clientHost().namespace().call(task);
   }
 
-  void kubectl(String command) {
+  public void kubectl(String command) {
     cluster.kubectl(command.split(" ")).orThrow("kubectl " + command);
   }
 

@@ -47,6 +47,7 @@ import picocli.CommandLine.Command;
     footer = {
       "",
       "On a real Kubernetes:",
+      "  comparison     Herald's column of the comparison with MetalLB",
       "  updates        what connections notice when speakers update, crash or hang",
       "  node-failures  what clients lose when a node fails halfway; false alarms",
       "  control-plane  what clients lose when a control plane node loses power",

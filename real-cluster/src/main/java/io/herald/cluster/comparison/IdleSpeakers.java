@@ -1,0 +1,71 @@
+package io.herald.cluster.comparison;
+
+import io.herald.lab.bench.ProcessSample;
+import io.herald.lab.network.LabException;
+import io.herald.lab.network.Sleep;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+
+/** Measures the resident memory and the CPU use of speakers while there is no traffic. */
+final class IdleSpeakers {
+  private IdleSpeakers() {}
+
+  /**
+   * Measures the speakers that are still running.
+   *
+   * @param age how old the youngest of them must be at the end of the measurement
+   * @param window how long the CPU use is measured
+   */
+  static String measure(List<ProcessHandle> candidates, Duration age, Duration window) {
+    var speakers = candidates.stream().filter(ProcessHandle::isAlive).toList();
+    if (speakers.isEmpty()) {
+      throw new LabException("all speakers have restarted since the installation");
+    }
+    var youngest = Collections.min(speakers.stream().map(IdleSpeakers::age).toList());
+    Sleep.during(age.minus(window).minus(youngest));
+    var before = speakers.stream().map(speaker -> ProcessSample.of(speaker.pid())).toList();
+    Sleep.during(window);
+    var percent = new DoubleSummaryStatistics();
+    var memory = new DoubleSummaryStatistics();
+    var minutes = new DoubleSummaryStatistics();
+    for (int i = 0; i < speakers.size(); i++) {
+      var speaker = speakers.get(i);
+      percent.accept(100 * ProcessSample.of(speaker.pid()).cpuShareSince(before.get(i)));
+      memory.accept(residentMib(speaker));
+      minutes.accept(age(speaker).toSeconds() / 60.0);
+    }
+    return "%s MiB resident and %s of a core (%d speakers, %s minutes after their start)"
+        .formatted(
+            Summaries.range(memory, "%.0f"),
+            Summaries.range(percent, "%.1f%%"),
+            speakers.size(),
+            Summaries.range(minutes, "%.1f"));
+  }
+
+  private static Duration age(ProcessHandle speaker) {
+    var start = speaker.info().startInstant().orElseThrow(() -> ended(speaker));
+    return Duration.between(start, Instant.now());
+  }
+
+  private static double residentMib(ProcessHandle speaker) {
+    try {
+      return Files.readAllLines(Path.of("/proc", Long.toString(speaker.pid()), "status")).stream()
+          .filter(line -> line.startsWith("VmRSS:"))
+          .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024.0)
+          .findFirst()
+          .orElseThrow(() -> ended(speaker));
+    } catch (IOException e) {
+      throw new LabException("cannot read the memory of process " + speaker.pid(), e);
+    }
+  }
+
+  private static LabException ended(ProcessHandle speaker) {
+    return new LabException("the speaker with process ID " + speaker.pid() + " has ended");
+  }
+}
