@@ -5,6 +5,9 @@ file, so they are also comments above the DaemonSet.
 {{- define "herald.notes" -}}
 {{- $speaker := .Values.speaker }}
 {{- $container := include "herald.defaults" . | fromYaml }}
+{{- if not (or ($speaker.nodeRules).enabled ($speaker.spread).enabled) }}
+NOTE: The node rules are off, so every move of an address cuts its connections, even if its node was only briefly unreachable. Set speaker.nodeRules.enabled=true to turn them on, which gives the speakers the capability NET_ADMIN.
+{{- end }}
 {{- with ($speaker.resources).limits }}
 {{- if and .memory (include "herald.less" (list .memory "200Mi")) }}
 WARNING: speaker.resources.limits.memory is {{ .memory }}, but a speaker uses 170 to 200 MiB even in a small cluster, so expect it to stall or be killed. Set it to {{ $container.resources.limits.memory }} or more.

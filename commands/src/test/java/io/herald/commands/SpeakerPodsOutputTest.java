@@ -258,6 +258,19 @@ class SpeakerPodsOutputTest {
   }
 
   @Test
+  void doctor_nodeRulesAreOff_printsANoteThatIsNoProblem() throws IOException {
+    firstSpeaker(ALLOCATES);
+    pod("n2", "1", 9000, true, RUNNING);
+    states.put("n2", "");
+    assertNoProblem();
+    assertThat(out).contains("No problems found", "Note: the node rules are off");
+
+    states.put("n2", "\"rings\": {\"enabled\": true}");
+    assertNoProblem();
+    assertThat(out).doesNotContain("node rules");
+  }
+
+  @Test
   void status_addressesAreUneven_suggestsRebalance() throws IOException {
     String assignment =
         "{\"address\": \"10.0.0.%1$d\", \"epoch\": 1, \"services\": [\"a/s%1$d\"], \"candidates\": [{\"node\": \"n1\"}]}";

@@ -118,9 +118,11 @@ final class ChartTest {
     "spread, base, NET_RAW",
     "bgp-spread, overlays/bgp, NET_RAW",
     "bgp-frr-on-node-spread, overlays/bgp-frr-on-node, NET_RAW DAC_OVERRIDE",
-    "metallb-system-spread, overlays/metallb-system, NET_RAW"
+    "metallb-system-spread, overlays/metallb-system, NET_RAW",
+    "metallb-system-node-rules, overlays/metallb-system, NET_RAW",
+    "metallb-system-bgp-node-rules, overlays/metallb-system-bgp, NET_RAW"
   })
-  void spreadOverlay_addsOnlyNetAdminAndTheSetting(
+  void spreadOrNodeRulesOverlay_addsOnlyNetAdminAndTheSetting(
       String overlay, String base, String capabilities) {
     var expected = kustomize(Checkout.file("manifests/" + base).toString());
     var speaker = find(expected, "DaemonSet").at("/spec/template/spec/containers/0");
@@ -129,7 +131,9 @@ final class ChartTest {
     granted.add("NET_ADMIN");
     ((ArrayNode) speaker.get("env"))
         .addObject()
-        .put("name", "HERALD_SPREAD_ENABLED")
+        .put(
+            "name",
+            overlay.endsWith("spread") ? "HERALD_SPREAD_ENABLED" : "HERALD_NODE_RULES_ENABLED")
         .put("value", "true");
 
     assertThat(kustomize(Checkout.file("manifests/overlays/" + overlay).toString()))
@@ -450,6 +454,18 @@ final class ChartTest {
         .toIterable()
         .contains("startupProbe", "readinessProbe")
         .doesNotContain("livenessProbe");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "nodeRules.enabled=false, true",
+    "nodeRules.enabled=true, false",
+    "spread.enabled=true, false"
+  })
+  void nodeRules_whenOff_causeANote(String value, boolean off) {
+    var rendered = template("--set crds.enabled=false,speaker." + value).orThrow("helm template");
+
+    assertThat(rendered.contains("\n# NOTE: The node rules are off")).isEqualTo(off);
   }
 
   /** The notes as {@code helm template} prints them. */

@@ -505,7 +505,8 @@ class InstallIT {
         .contains("a second one");
 
     assertOnlyHerald("metallb-system").contains("NET_ADMIN", "herald-frr:4.5.6");
-    assertThat(fail(1, "bin/installed-overlay")).contains("use bin/install");
+    assertThat(succeed("bin/installed-overlay").strip())
+        .isEqualTo("overlays/metallb-system-bgp-node-rules");
 
     terminal.succeed(
         "mkdir previous && git -C '%s' archive cf43331a manifests | tar -xC previous"

@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class NodeRulesNotes {
   private static final String RULES_ARE_OFF =
       "Note: the node rules are off, so every move of an address cuts its connections, even if its node was only briefly unreachable."
-          + " Turn them on with bin/install --node-rules, or the Helm value speaker.nodeRules.enabled.";
+          + " Turn them on with bin/install --node-rules, the Helm value speaker.nodeRules.enabled, or an overlay (docs/upgrade.md#turn-on-the-node-rules).";
 
   private NodeRulesNotes() {}
 
