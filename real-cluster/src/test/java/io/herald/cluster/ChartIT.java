@@ -58,7 +58,7 @@ class ChartIT {
     rendered.add(
         terminal.succeed("helm template \"$(bin/chart --built)\" --set speaker.frr.enabled=true"));
     for (var page : List.of("docs/image.md", Manual.MIGRATION.toString())) {
-      var kustomization = new Manual(page).yaml().replace("/base]", "/overlays/bgp]");
+      var kustomization = new Manual(page).yaml().replace("/node-rules]", "/bgp-node-rules]");
       Files.writeString(folder.resolve("kustomization.yaml"), registry.adapt(kustomization));
       rendered.add(terminal.succeed("kubectl kustomize .."));
     }
@@ -123,6 +123,8 @@ class ChartIT {
     // The same release is now installed without Helm.
     terminal.succeed("cd target/release\n" + PAGE.script("Install with kubectl"));
     assertThat(speaker("{.spec.template.spec.containers[0].image}")).isEqualTo(image);
+    assertThat(speaker("{.spec.template.spec.containers[0].env[*].name}"))
+        .contains("HERALD_NODE_RULES_ENABLED");
     herald.service("second", "web");
     assertThat(herald.awaitPage(herald.awaitAddress("second"))).startsWith("web-");
     assertThat(herald.addresses("web")).containsExactly(address);

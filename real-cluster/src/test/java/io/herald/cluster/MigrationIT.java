@@ -44,6 +44,9 @@ class MigrationIT {
    */
   private static final int MANY = Integer.getInteger("herald.migration.services", 200);
 
+  private static final String HAS_NODE_RULES =
+      "kubectl -n metallb-system get daemonset speaker -o jsonpath={.spec} | grep HERALD_NODE_RULES_ENABLED";
+
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
 
   private static final String OTHER_SERVICES = "/api/v1/namespaces/many/services";
@@ -169,7 +172,7 @@ class MigrationIT {
   @Test
   @Tag("gate")
   void fromMetalLb_andBack_everyServiceKeepsItsAddresses() throws IOException {
-    migrateAndGoBack(steps(), false);
+    migrateAndGoBack(steps() + HAS_NODE_RULES, false);
   }
 
   @Test
@@ -212,7 +215,8 @@ class MigrationIT {
     // bin/load sends its images to this server.
     try (var orders = ControlServer.start(cluster.folder(), new ClusterOrders(cluster))) {
       migrateAndGoBack(
-          steps() + later.replaceAll("bin/load .*", "bin/load --built --cluster " + cluster.id()),
+          steps().replace("-node-rules", "")
+              + later.replaceAll("bin/load .*", "bin/load --built --cluster " + cluster.id()),
           false);
     }
   }
@@ -232,7 +236,7 @@ class MigrationIT {
             .replace(
                 PAGE.script("Start Herald"),
                 new Manual("docs/releases.md").script("Replace MetalLB"));
-    migrateAndGoBack("cd release\n" + steps, false);
+    migrateAndGoBack("cd release\n" + steps + HAS_NODE_RULES, false);
   }
 
   /** Returns the page's steps as a script, for a MetalLB that has no flags to carry over. */

@@ -91,7 +91,7 @@ class OlderKubernetesIT {
 
   /** The manual applies some of the folders only on 1.30 and later. */
   private static boolean isKnown(String command, String version) {
-    return !version.startsWith("1.29.") || command.contains(TestCluster.BASE);
+    return !version.startsWith("1.29.") || command.contains("target/manifests/");
   }
 
   private static void toHelmAndBack(
@@ -99,7 +99,12 @@ class OlderKubernetesIT {
     var folder = Checkout.file("real-cluster/target").toString();
     var chart = Chart.script("chart", "--built", "--to", folder).orThrow("bin/chart").strip();
     var built = image(cluster);
-    helm(helm, "install herald " + chart + " --take-ownership" + options);
+    helm(
+        helm,
+        "install herald "
+            + chart
+            + " --take-ownership --set speaker.nodeRules.enabled=true"
+            + options);
     assertThat(image(cluster)).isEqualTo(built);
     helm(
         helm,

@@ -135,7 +135,10 @@ public final class TestCluster implements AutoCloseable {
     return versions;
   }
 
-  /** Follows "With kubectl" in docs/install.md, but with a longer timeout for the rollout. */
+  /**
+   * Follows "With kubectl" in docs/install.md, but without the node rules, and with a longer
+   * timeout for the rollout.
+   */
   void install() {
     new Manual("docs/install.md")
         .kubectl("With kubectl").stream()
@@ -144,7 +147,7 @@ public final class TestCluster implements AutoCloseable {
                     command.startsWith("-n herald-system rollout") ? command + LIMIT : command)
             .forEach(
                 command -> {
-                  if (command.equals("apply -k " + BASE)) {
+                  if (command.startsWith("apply -k target/manifests/")) {
                     applyManifests(BASE);
                   } else {
                     kubectl(command);

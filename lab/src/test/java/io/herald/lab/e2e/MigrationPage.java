@@ -8,7 +8,9 @@ import java.util.List;
 
 /** The commands in MIGRATION.md, grouped by step. */
 final class MigrationPage {
+  /** The page's choice for kubectl 1.20, which the lab may have. */
   private static final String OVERLAY = "manifests/overlays/metallb-system";
+
   private static final String FILE = OVERLAY + "/MIGRATION.md";
   private static final String KUBECTL = "       kubectl ";
 
