@@ -85,7 +85,8 @@ class HandOverTest {
   }
 
   /**
-   * The announcer restarts as it would after a failure, and finds its previous state on the wire.
+   * The announcer restarts as it would after a failure, and finds its previous state in the packet
+   * I/O.
    */
   @Test
   void announcerRestarts_duringAHandOver_stopsWhenTheOtherNodeConfirms() {

@@ -108,8 +108,8 @@ public class SpeakerExpectations {
   }
 
   /**
-   * Waits until every speaker has a plan with all nodes for {@code address}, and receives hellos
-   * from and watches all other speakers. From then on any node may fail.
+   * Waits until every speaker has a plan with all nodes for {@code address}, and receives
+   * heartbeats from and watches all other speakers. From then on any node may fail.
    */
   public void awaitStandbys(String address) {
     awaitStandbys(List.of(address));
@@ -144,7 +144,7 @@ public class SpeakerExpectations {
   private static long alivePeers(JsonNode state) {
     long alive = 0;
     for (var peer : state.path("peers")) {
-      // A speaker that has just joined receives hellos from its peers before it starts to watch
+      // A speaker that has just joined receives heartbeats from its peers before it starts to watch
       // them.
       boolean watched = peer.path("watched").asBoolean();
       alive += watched && peer.path("status").asText().equalsIgnoreCase("alive") ? 1 : 0;

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests node "b" after its actor system was replaced. It followed plan 6.2, which gave it {@code
- * MINE} and gave "a" {@code ANOTHERS}, both with epoch 5; the wire has kept answering for {@code
- * MINE}.
+ * MINE} and gave "a" {@code ANOTHERS}, both with epoch 5; the packet I/O has kept answering for
+ * {@code MINE}.
  */
 class ResumeTest {
   private static final IpAddress MINE = IpAddress.parse("192.0.2.10");

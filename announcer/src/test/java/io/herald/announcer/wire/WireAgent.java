@@ -46,7 +46,7 @@ public final class WireAgent implements WireListener {
     return ProbeTurn.of("n" + rank, speakers, ProbeTurn.standbys(speakers, List.of()), false);
   }
 
-  /** Opens the wire, optionally with the excluded interfaces given. */
+  /** Opens the packet I/O, optionally with the excluded interfaces given. */
   public static void main(String[] arguments) throws IOException {
     WireSettings settings =
         new WireSettings(

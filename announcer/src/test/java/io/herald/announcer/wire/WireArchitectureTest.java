@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The wire outlives restarts of the actor system, so it must not depend on it. */
+/** The packet I/O outlives restarts of the actor system, so it must not depend on it. */
 @Tag("architecture")
 class WireArchitectureTest {
 

@@ -179,9 +179,9 @@ public final class HeartbeatService implements AutoCloseable {
 
   /**
    * Sends a signed, replay-protected message, which the peer's service reports as {@link
-   * Observation.Noted}. The message is dropped silently if no valid heartbeat has arrived from
-   * {@code peer} yet, and the network may lose it. A caller that needs an answer must therefore
-   * repeat it.
+   * Observation.MessageReceived}. The message is dropped silently if no valid heartbeat has arrived
+   * from {@code peer} yet, and the network may lose it. A caller that needs an answer must
+   * therefore repeat it.
    *
    * @param content at most {@link #MAX_MESSAGE_BYTES} bytes, which must not be changed afterwards
    */

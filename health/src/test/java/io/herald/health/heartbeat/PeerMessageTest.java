@@ -15,7 +15,9 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the encoding of notes, and their exchange between two tables that know each other. */
+/**
+ * Tests the encoding of peer messages, and their exchange between two tables that know each other.
+ */
 class PeerMessageTest {
   private static final InetSocketAddress A = at("192.168.1.1");
   private static final InetSocketAddress B = at("192.168.1.2");

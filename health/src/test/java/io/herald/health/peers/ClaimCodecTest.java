@@ -56,7 +56,7 @@ class ClaimCodecTest {
     byte[] note = ClaimCodec.write(List.of(claim("192.0.2.10", 1, false)), NOTE).get(0);
     for (int length = 0; length < note.length; length++) {
       byte[] cut = Arrays.copyOf(note, length);
-      // A note that ends after the name is valid and has no claims.
+      // A message that ends after the name is valid and has no claims.
       if (length != 8) {
         assertThatIllegalArgumentException().isThrownBy(() -> ClaimCodec.read(cut));
       }

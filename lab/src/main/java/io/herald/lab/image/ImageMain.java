@@ -7,7 +7,7 @@ import java.io.IOException;
 public final class ImageMain {
   private ImageMain() {}
 
-  /** Takes no arguments. */
+  /** Runs the test, and ignores any arguments. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     try {
       var address = ImageTrial.run();

@@ -125,7 +125,10 @@ final class ModuleRules {
           .dependOnClassesThat()
           .resideInAPackage("org.pcap4j..");
 
-  /** Frame handling, the wire and peer liveness keep running while actor systems stop and start. */
+  /**
+   * Frame handling, the packet I/O and peer liveness keep running while actor systems stop and
+   * start.
+   */
   @ArchTest
   static final ArchRule whatOutlivesActorSystems_knowsNoAkka =
       noClasses()

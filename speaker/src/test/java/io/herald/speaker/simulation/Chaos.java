@@ -145,7 +145,7 @@ final class Chaos {
     }
   }
 
-  /** Partitions the hellos and the cluster, while the LAN stays intact. */
+  /** Partitions the heartbeats and the cluster, while the LAN stays intact. */
   void splitMesh() {
     split();
     happens(null, "the LAN is whole", world::mendLan);

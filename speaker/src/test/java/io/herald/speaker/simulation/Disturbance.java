@@ -10,21 +10,21 @@ import java.time.Duration;
  * healthy and stable cluster: the time that other nodes need to detect it and then to take over.
  */
 enum Disturbance {
-  /** The next hello reaches a closed port, and a second hello confirms it. */
+  /** The next heartbeat reaches a closed port, and a second heartbeat confirms it. */
   KILLED(DEFAULTS.interval().plus(HeartbeatSettings.CONFIRM_TIMEOUT)),
-  /** The first hello of the new process reveals the restart. */
+  /** The first heartbeat of the new process reveals the restart. */
   RESTARTED(Duration.ZERO),
-  /** Detected by missing hellos. */
+  /** Detected by missing heartbeats. */
   POWER_OFF(DEFAULTS.deadline()),
-  /** Detected by missing hellos, on both sides. */
+  /** Detected by missing heartbeats, on both sides. */
   LINK(DEFAULTS.deadline()),
-  /** Detected by missing hellos, on one side. */
+  /** Detected by missing heartbeats, on one side. */
   ONE_WAY(DEFAULTS.deadline()),
-  /** Detected by missing hellos, on both sides. */
+  /** Detected by missing heartbeats, on both sides. */
   PARTITION(DEFAULTS.deadline()),
-  /** Hellos are missing, but the owners are found on the LAN. */
+  /** Heartbeats are missing, but the owners are found on the LAN. */
   MESH(Duration.ZERO),
-  /** Hellos are missing, but the node's kernel answers for the process. */
+  /** Heartbeats are missing, but the node's kernel answers for the process. */
   PAUSED(DEFAULTS.stalledDeadline()),
   /** The node reports the change immediately. */
   CARRIER(Duration.ZERO),
@@ -35,9 +35,9 @@ enum Disturbance {
   LEAVES(Duration.ZERO),
   /** The new owner answers before the old one stops. */
   MOVES(Duration.ZERO),
-  /** The wire keeps answering while the actor system is replaced. */
+  /** The packet I/O keeps answering while the actor system is replaced. */
   REJOINS(Duration.ZERO),
-  /** Too few hellos are lost for any node to be suspected. */
+  /** Too few heartbeats are lost for any node to be suspected. */
   LOSS(Duration.ZERO),
   /** Answering needs no API server. */
   API(Duration.ZERO),

@@ -19,14 +19,16 @@ final class Machine {
   final MacAddress mac;
   boolean powered = true;
 
-  /** The carrier of the interface that addresses are announced on. Hellos use another interface. */
+  /**
+   * The carrier of the interface that addresses are announced on. Heartbeats use another interface.
+   */
   boolean carrier = true;
 
   boolean running;
   long incarnation;
   Speaker speaker;
 
-  /** The process's hello, which outlives an actor system. */
+  /** The process's heartbeat service, which outlives an actor system. */
   SimulatedHeartbeat peers;
 
   /** The process's wire, which also outlives an actor system. */
@@ -102,8 +104,8 @@ final class Machine {
   }
 
   /**
-   * Replaces the actor system. Until the new one reads a plan, the hello reports that the node is
-   * leaving.
+   * Replaces the actor system. Until the new one reads a plan, the heartbeats report that the node
+   * is leaving.
    */
   void rejoin() {
     if (awake() && !speaker.leaving) {

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A process's hello: the real {@link PeerTable} on the simulated network. */
+/** A process's heartbeat service: the real {@link PeerTable} on the simulated network. */
 final class SimulatedHeartbeat implements PeerTable.Output {
-  /** A peer that neither hello nor the cluster ever reached counts as dead after this. */
+  /** A peer that neither heartbeats nor the cluster ever reached counts as dead after this. */
   private static final long NEVER_HEARD = 5000 * World.MS;
 
   private final Machine machine;
@@ -103,7 +103,7 @@ final class SimulatedHeartbeat implements PeerTable.Output {
     machine.speaker.heartbeatChanged(peer);
   }
 
-  /** Forwards the hello's latest observation of a node that has a report. */
+  /** Forwards the heartbeat service's latest observation of a node that has a report. */
   void tell(HealthTracker health, String node) {
     Observation observation = latest.get(node);
     if (observation instanceof Observation.Alive alive) {

@@ -148,7 +148,7 @@ final class Speaker implements KubeletProbes {
     later(0, () -> health.record(evidence));
   }
 
-  /** Forwards the hello's observation of a peer, once a report identifies that peer. */
+  /** Forwards the heartbeat service's observation of a peer, once a report identifies that peer. */
   void heartbeatChanged(Machine peer) {
     if (known.containsKey(peer.name)) {
       machine.peers.tell(health, peer.name);
@@ -295,7 +295,7 @@ final class Speaker implements KubeletProbes {
 
   // ---- pauses and shutdowns
 
-  /** Does what the wire's stall guard does after a long pause. */
+  /** Does what the packet I/O's stall guard does after a long pause. */
   void silence() {
     if (world.bug != Bug.ANSWERS_AFTER_A_PAUSE) {
       Set<IpAddress> addresses = new TreeSet<>(machine.wire.announced.keySet());

@@ -23,7 +23,7 @@ final class World {
   /** A partition that lasts longer than this leaves two separate clusters. */
   static final long REMOVED = 8_000 * MS;
 
-  /** The time that two clusters need to merge. Until then they exchange only hellos. */
+  /** The time that two clusters need to merge. Until then they exchange only heartbeats. */
   private static final long MERGE = 6_000 * MS;
 
   final Random random;
@@ -38,8 +38,8 @@ final class World {
   final boolean[][] cut;
 
   /**
-   * The cut links of the LAN that addresses are answered on. Hellos and the cluster may use another
-   * network.
+   * The cut links of the LAN that addresses are answered on. Heartbeats and the cluster may use
+   * another network.
    */
   final boolean[][] lanCut;
 
@@ -79,7 +79,7 @@ final class World {
       machines.add(new Machine(this, i, socketAddress(i)));
     }
     services = new Services(machines, addresses);
-    // The machines start at different times, so that their hellos are staggered.
+    // The machines start at different times, so that their heartbeats are staggered.
     machines.forEach(machine -> after(random.nextInt((int) (500 * MS)), machine::start));
   }
 
@@ -227,7 +227,10 @@ final class World {
         && now >= connectedFrom[other.index][one.index];
   }
 
-  /** Sends a note alongside the hellos. A note may be lost, and does not need the cluster. */
+  /**
+   * Sends a message over the heartbeat sockets. The message may be lost, and does not need the
+   * cluster.
+   */
   void note(Machine from, Machine to, Consumer<Speaker> message) {
     if (!lost(from, to) && to.running) {
       long incarnation = to.incarnation;

@@ -1,7 +1,7 @@
 /**
- * Runs several speakers in one thread and in virtual time. The hello, the node states, the
- * announcement core, the announcers and placement are the real classes. The actor system, the wire,
- * the network and the Lease are models.
+ * Runs several speakers in one thread and in virtual time. The heartbeats, the node states, the
+ * announcement core, the announcers and placement are the real classes. The actor system, the
+ * packet I/O, the network and the Lease are models.
  *
  * <p>A seed decides which messages are lost or delayed, which links are cut, and which processes
  * crash, pause or restart. {@link io.herald.speaker.simulation.Checks}, {@link

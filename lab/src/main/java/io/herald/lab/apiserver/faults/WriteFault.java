@@ -13,11 +13,11 @@ public record WriteFault(Duration delay, Outcome outcome) {
   /** What becomes of the write after the delay. */
   public enum Outcome {
     APPLIED,
-    /** It is answered with status 500, as when an admission webhook is down. */
+    /** The write is answered with status 500, as when an admission webhook is down. */
     REFUSED,
-    /** It is neither applied nor answered. */
+    /** The write is neither applied nor answered. */
     REQUEST_LOST,
-    /** It is applied, but not answered. */
+    /** The write is applied, but not answered. */
     RESPONSE_LOST
   }
 }

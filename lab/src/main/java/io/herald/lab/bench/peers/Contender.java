@@ -7,7 +7,7 @@ interface Contender {
   /** The contender's name in the table. */
   String name();
 
-  /** Its current address. */
+  /** Returns the address that the contender currently keeps. */
   String address();
 
   /**

@@ -35,7 +35,7 @@ final class Herald implements Contender {
     return address;
   }
 
-  /** Its current Service. */
+  /** Returns the name of the Service that is currently measured. */
   String service() {
     return service;
   }

@@ -1,7 +1,7 @@
 package io.herald.lab.bench.scale;
 
 /**
- * The cost of hellos for the node with the most links in a cluster.
+ * The cost of heartbeats for the node with the most links in a cluster.
  *
  * @param nodes the number of nodes
  * @param everyone whether the node and all others watch each other; otherwise the plan's standby

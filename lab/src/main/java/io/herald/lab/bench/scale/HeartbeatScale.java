@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Runs many hello instances in one process, on the loopback interface of a namespace. The node with
- * the most links is measured, using the processor time of its thread. The other nodes send hellos
- * only to that node, so that they do not compete with it for the processor.
+ * Runs many heartbeat services in one process, on the loopback interface of a namespace. The node
+ * with the most links is measured, using the processor time of its thread. The other nodes send
+ * heartbeats only to that node, so that they do not compete with it for the processor.
  */
 final class HeartbeatScale {
   private static final int PORT = 7946;

@@ -52,7 +52,7 @@ record WatchGraph(Map<InetSocketAddress, PeerSet> peers) {
     return new WatchGraph(peers);
   }
 
-  /** Whether hellos flow between the two: one watches the other. */
+  /** Whether heartbeats flow between the two: one watches the other. */
   private boolean areLinked(InetSocketAddress one, InetSocketAddress other) {
     return watches(one, other) || watches(other, one);
   }
@@ -62,7 +62,7 @@ record WatchGraph(Map<InetSocketAddress, PeerSet> peers) {
     return peers.get(node).watched().contains(other);
   }
 
-  /** The number of nodes with which a node exchanges hellos. */
+  /** The number of nodes with which a node exchanges heartbeats. */
   long links(InetSocketAddress node) {
     return peers.keySet().stream().filter(other -> areLinked(node, other)).count();
   }
