@@ -33,7 +33,7 @@ public final class AnnouncementController implements SpeakerOutput {
    * The destinations of the controller's messages, other than announcers and other controllers.
    *
    * @param allocator reaches the allocator, on whichever node it runs
-   * @param health passes evidence that another node is alive to this speaker's health monitor
+   * @param health passes evidence that another node is alive to this speaker's failure detector
    * @param claimSender sends the named node a list of the addresses that this node announces. It
    *     uses the heartbeat sockets, and so reaches nodes that the Akka cluster does not
    */
@@ -118,7 +118,7 @@ public final class AnnouncementController implements SpeakerOutput {
   }
 
   @Override
-  public void toHealthMonitor(NodeEvidence evidence) {
+  public void toNodeFailureDetector(NodeEvidence evidence) {
     receivers.health().accept(evidence);
   }
 

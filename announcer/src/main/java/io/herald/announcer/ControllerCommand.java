@@ -98,7 +98,7 @@ public sealed interface ControllerCommand {
   record HandOverRequested(HandOverRequest request, Optional<ActorRef<AnnouncerCommand>> waiting)
       implements ControllerCommand {}
 
-  /** The health monitor's view of the nodes has changed, for example because one is now dead. */
+  /** The failure detector's view of the nodes has changed, for example because one is now dead. */
   record HealthChanged(NodeHealthView health) implements ControllerCommand {}
 
   /**

@@ -91,7 +91,7 @@ final class PeerChanges {
   }
 
   /**
-   * Tells the health monitor that the nodes named in these messages are up, since a message that
+   * Tells the failure detector that the nodes named in these messages are up, since a message that
    * they announce an address has just arrived.
    */
   void confirmClaimants(List<Claim> received) {
@@ -99,11 +99,11 @@ final class PeerChanges {
         .map(Claim::node)
         .filter(node -> !node.equals(context.node()))
         .distinct()
-        .forEach(node -> context.out().toHealthMonitor(new NodeEvidence.ConfirmedUp(node)));
+        .forEach(node -> context.out().toNodeFailureDetector(new NodeEvidence.ConfirmedUp(node)));
   }
 
   /**
-   * Stores the health monitor's new view, and decides again about the addresses that this node
+   * Stores the failure detector's new view, and decides again about the addresses that this node
    * shares with each node whose status has changed.
    */
   void applyHealth(NodeHealthView health) {

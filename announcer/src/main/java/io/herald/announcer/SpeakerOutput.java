@@ -35,7 +35,7 @@ public interface SpeakerOutput {
 
   void toAllocator(AllocatorCommand message);
 
-  void toHealthMonitor(NodeEvidence evidence);
+  void toNodeFailureDetector(NodeEvidence evidence);
 
   /**
    * Tells every speaker that the Akka cluster reaches, including this one, that the addresses in

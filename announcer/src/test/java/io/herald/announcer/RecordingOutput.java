@@ -41,7 +41,7 @@ final class RecordingOutput implements SpeakerOutput {
   public void toAllocator(AllocatorCommand message) {}
 
   @Override
-  public void toHealthMonitor(NodeEvidence evidence) {}
+  public void toNodeFailureDetector(NodeEvidence evidence) {}
 
   @Override
   public void toCluster(List<Claim> claims) {}

@@ -8,7 +8,7 @@ import io.herald.health.liveness.NodeStates;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** A health monitor without heartbeats: the test supplies the evidence. Thread-safe. */
+/** A failure detector without heartbeats: the test supplies the evidence. Thread-safe. */
 final class TestHealth {
 
   private final HealthTracker tracker;

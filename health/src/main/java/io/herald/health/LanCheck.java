@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * Checks whether this node still has a network after the heartbeats of all other speakers have
  * stopped. If it has none, it must not take their addresses over.
  *
- * <p>The check probes the router by ARP or NDP, and {@link HealthMonitor} repeats it twice a
+ * <p>The check probes the router by ARP or NDP, and {@link NodeFailureDetector} repeats it twice a
  * second. The router may have failed together with the other nodes, so any captured frame, such as
  * a client's ARP request, and any heartbeat also count as success. Thread-safe.
  *

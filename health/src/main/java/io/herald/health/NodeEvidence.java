@@ -13,13 +13,13 @@ import java.util.Set;
 
 /**
  * A fact that bears on the health of other nodes, such as a probe result. Any part of the speaker
- * can send one to the {@link HealthMonitor}.
+ * can send one to the {@link NodeFailureDetector}.
  */
 public sealed interface NodeEvidence {
 
   /**
    * Records this evidence in {@code nodes}. The method runs on the thread of the {@link
-   * HealthMonitor}.
+   * NodeFailureDetector}.
    */
   void addTo(NodeStates nodes);
 

@@ -5,7 +5,7 @@ import io.herald.model.nodes.NodeView;
 import java.util.Map;
 
 /**
- * The health of the other nodes, as the {@link HealthMonitor} publishes it to its listener.
+ * The health of the other nodes, as the {@link NodeFailureDetector} publishes it to its listener.
  *
  * @param view the summary that all parts of the speaker read
  * @param states the detailed state of each node by name, which also says whether this speaker may

@@ -22,9 +22,9 @@ import io.herald.bootstrap.merge.ClusterMerge;
 import io.herald.bootstrap.merge.NonMemberWatch;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.dynamicpools.PoolAgent;
-import io.herald.health.HealthMonitor;
 import io.herald.health.NodeChecks;
 import io.herald.health.NodeEvidence;
+import io.herald.health.NodeFailureDetector;
 import io.herald.health.deadnodes.DeadNodes;
 import io.herald.health.deadnodes.verdict.Verdicts;
 import io.herald.health.neighbor.LanProbes;
@@ -66,7 +66,7 @@ import java.util.function.Consumer;
  * <pre>
  *   allocator ──plan──▶ replicated data ──plan, reports──▶ controller ──▶ one announcer per address
  *       ▲                                                    │   ▲
- *       └───────── announced addresses, conflicts ───────────┘   └── health monitor ◀── heartbeats
+ *       └───────── announced addresses, conflicts ───────────┘   └── failure detector ◀── heartbeats
  * </pre>
  */
 public final class SpeakerGuardian {
@@ -125,7 +125,7 @@ public final class SpeakerGuardian {
         new StandbyReadiness(components.clusterState, node, () -> OwnReport.memberId(system));
     readiness.register(speaker.state());
     var claimSender = new ClaimSender(components.heartbeat());
-    var health = startHealthMonitor(claimSender);
+    var health = startNodeFailureDetector(claimSender);
     startAnnouncing(startAllocator(), health, claimSender, readiness);
     children.spawn(deadNodes(health), "dead-nodes", URGENT);
     children.spawn(
@@ -156,7 +156,7 @@ public final class SpeakerGuardian {
 
   private void startAnnouncing(
       ActorRef<AllocatorCommand> allocator,
-      ActorRef<HealthMonitor.Command> health,
+      ActorRef<NodeFailureDetector.Command> health,
       ClaimSender claimSender,
       StandbyReadiness readiness) {
     var takeover = takeoverGate();
@@ -169,7 +169,7 @@ public final class SpeakerGuardian {
         new AnnouncementController.Receivers(allocator, evidenceTo(health), claimSender::tell);
     var controller = startController(receivers, takeover, ownReport);
     health.tell(
-        new HealthMonitor.Listen(
+        new NodeFailureDetector.Listen(
             next -> {
               controller.tell(new ControllerCommand.HealthChanged(next));
               components.updateNodes(next.view());
@@ -220,7 +220,7 @@ public final class SpeakerGuardian {
   }
 
   private ActorRef<NodeChecks.Command> startChecks(
-      ActorRef<HealthMonitor.Command> health, ActorRef<OwnReport.Command> ownReport) {
+      ActorRef<NodeFailureDetector.Command> health, ActorRef<OwnReport.Command> ownReport) {
     if (components.wire().isEmpty() || !settings.liveness().checkForwarding()) {
       return system.ignoreRef();
     }
@@ -235,9 +235,9 @@ public final class SpeakerGuardian {
         "node-checks");
   }
 
-  private ActorRef<HealthMonitor.Command> startHealthMonitor(ClaimSender claimSender) {
+  private ActorRef<NodeFailureDetector.Command> startNodeFailureDetector(ClaimSender claimSender) {
     var setup =
-        new HealthMonitor.Setup(
+        new NodeFailureDetector.Setup(
             components.heartbeat(),
             claimSender,
             new HeartbeatKeys(speaker.keys()::heartbeatKeys),
@@ -246,14 +246,14 @@ public final class SpeakerGuardian {
             speaker.cluster()::addForeignHost);
     var health =
         children.spawn(
-            HealthMonitor.create(
+            NodeFailureDetector.create(
                 node,
                 components.addresses().canStandIn(),
                 settings.liveness().takeoverDelay(),
                 setup),
             "health",
             URGENT);
-    speaker.keys().listen(() -> health.tell(new HealthMonitor.KeysChanged()));
+    speaker.keys().listen(() -> health.tell(new NodeFailureDetector.KeysChanged()));
     return health;
   }
 
@@ -261,8 +261,8 @@ public final class SpeakerGuardian {
     return components.wire().map(LanProbes.class::cast).orElse(LanProbes.NONE);
   }
 
-  private static Consumer<NodeEvidence> evidenceTo(ActorRef<HealthMonitor.Command> health) {
-    return evidence -> health.tell(new HealthMonitor.Evidence(evidence));
+  private static Consumer<NodeEvidence> evidenceTo(ActorRef<NodeFailureDetector.Command> health) {
+    return evidence -> health.tell(new NodeFailureDetector.Evidence(evidence));
   }
 
   private void connectWire(WireRelay relay) {
@@ -271,7 +271,9 @@ public final class SpeakerGuardian {
   }
 
   private void startReplication(
-      StandbyReadiness readiness, TakeoverGate takeover, ActorRef<HealthMonitor.Command> health) {
+      StandbyReadiness readiness,
+      TakeoverGate takeover,
+      ActorRef<NodeFailureDetector.Command> health) {
     children.spawn(ReplicationActors.flushOnNotice(), "plan-notices");
     children.spawn(
         ReplicatedReports.SPEAKERS.follow(components.clusterState::updateSpeakers), "reports");
@@ -300,7 +302,7 @@ public final class SpeakerGuardian {
         .prepare();
   }
 
-  private Behavior<DeadNodeCommand> deadNodes(ActorRef<HealthMonitor.Command> health) {
+  private Behavior<DeadNodeCommand> deadNodes(ActorRef<NodeFailureDetector.Command> health) {
     boolean marks =
         settings.kubernetes().enabled() && settings.kubernetes().withdrawDeadEndpoints();
     boolean skips = settings.nodeRules().enabled() && settings.spread().skipDeadPods();

@@ -48,8 +48,8 @@ public final class NodeFeed implements Extension {
   }
 
   /**
-   * Sends a new view of the other nodes to all subscribers. Only the actor {@code HealthMonitor}
-   * calls this method.
+   * Sends a new view of the other nodes to all subscribers. Only the actor {@code
+   * NodeFailureDetector} calls this method.
    */
   public synchronized void publish(NodeView next) {
     current = next;

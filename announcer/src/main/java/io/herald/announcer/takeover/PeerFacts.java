@@ -92,8 +92,8 @@ public final class PeerFacts {
   }
 
   /**
-   * Stores the health monitor's new view, and returns the nodes whose status or failed health check
-   * has changed. The result may include this node.
+   * Stores the failure detector's new view, and returns the nodes whose status or failed health
+   * check has changed. The result may include this node.
    */
   Set<String> updateNodes(NodeView next) {
     NodeView before = nodes;

@@ -111,8 +111,8 @@ public final class SituationTracker {
   }
 
   /**
-   * Stores the health monitor's new view of the nodes, and discards what it makes obsolete, such as
-   * the messages of speakers that have died.
+   * Stores the failure detector's new view of the nodes, and discards what it makes obsolete, such
+   * as the messages of speakers that have died.
    *
    * @return the nodes whose status or failed health check has changed, which may include this node
    */

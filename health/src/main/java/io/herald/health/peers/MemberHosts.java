@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Reads the IP addresses and the reachability of the Akka cluster's members. The health monitor
+ * Reads the IP addresses and the reachability of the Akka cluster's members. The failure detector
  * falls back on these for speakers from which it has never received a heartbeat.
  */
 public final class MemberHosts {

@@ -181,7 +181,7 @@ class DeadNodesTest {
             api));
   }
 
-  /** This method and the next one replace the health monitor. */
+  /** This method and the next one replace the failure detector. */
   private synchronized void record(NodeEvidence evidence) {
     if (evidence instanceof NodeEvidence.Speakerless found) {
       NodeFeed feed = NodeFeed.of(kit.system());

@@ -12,7 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.herald.actors.nodes.NodeFeed;
-import io.herald.health.HealthMonitor;
+import io.herald.health.NodeFailureDetector;
 import io.herald.model.nodes.NodeView;
 
 /**
@@ -181,7 +181,7 @@ final class ModuleRules {
   static final ArchRule nodeView_hasOneWriter =
       noClasses()
           .that()
-          .doNotBelongToAnyOf(HealthMonitor.class)
+          .doNotBelongToAnyOf(NodeFailureDetector.class)
           .should()
           .callMethod(NodeFeed.class, "publish", NodeView.class);
 

@@ -6,8 +6,8 @@ import io.herald.announcer.ControllerCommand;
 import io.herald.bootstrap.forming.KnownSpeakers;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.datapath.features.NodeRules;
-import io.herald.health.HealthMonitor;
 import io.herald.health.NodeChecks;
+import io.herald.health.NodeFailureDetector;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.state.ClusterState;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  */
 public record ReplicaRelay(
     ActorRef<ControllerCommand> controller,
-    ActorRef<HealthMonitor.Command> health,
+    ActorRef<NodeFailureDetector.Command> health,
     ActorRef<NodeChecks.Command> checks,
     ActorRef<ReplicationActors.ReporterCommand> reporter,
     ClusterView cluster,
@@ -40,7 +40,7 @@ public record ReplicaRelay(
 
   private void onPlan(Plan newest) {
     controller.tell(new ControllerCommand.PlanChanged(newest));
-    health.tell(new HealthMonitor.PlanChanged(newest));
+    health.tell(new NodeFailureDetector.PlanChanged(newest));
     checks.tell(new NodeChecks.PlanChanged(newest));
     nodeRules.ifPresent(rules -> rules.connectionRules().updatePlan(newest));
   }
@@ -52,7 +52,7 @@ public record ReplicaRelay(
     knownSpeakers.add(reports.values().stream().map(report -> report.memberId().host()).toList());
     reporter.tell(new ReplicationActors.Stored(reports));
     controller.tell(new ControllerCommand.ReportsChanged(reports));
-    health.tell(new HealthMonitor.ReportsChanged(reports));
+    health.tell(new NodeFailureDetector.ReportsChanged(reports));
     checks.tell(new NodeChecks.ReportsChanged(reports));
     nodeRules.ifPresent(rules -> rules.updateReports(reports));
   }

@@ -21,7 +21,7 @@ import io.herald.bgp.node.NodeBgp;
 import io.herald.bgp.node.RoutingFollower;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.datapath.features.NodeRules;
-import io.herald.health.HealthMonitor;
+import io.herald.health.NodeFailureDetector;
 import io.herald.health.peers.SecretAgreement;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
@@ -57,7 +57,7 @@ public final class ReplicaStartup {
       ClusterState state,
       StandbyReadiness readiness,
       TakeoverGate takeover,
-      ActorRef<HealthMonitor.Command> health,
+      ActorRef<NodeFailureDetector.Command> health,
       Optional<NodeBgp> bgp,
       Optional<NodeRules> nodeRules) {
 
@@ -126,7 +126,7 @@ public final class ReplicaStartup {
   private void agreeOnSecret() {
     children.spawn(
         SecretAgreement.create(
-            secret -> receivers.health().tell(new HealthMonitor.SecretChanged(secret))),
+            secret -> receivers.health().tell(new NodeFailureDetector.SecretChanged(secret))),
         "secret");
     context.spawn(
         MajorityRead.create(this::readSecret, secret -> receivers.readiness().markSecretKnown()),
@@ -160,7 +160,7 @@ public final class ReplicaStartup {
         TableReplica.SPREAD.followRefreshed(
             table -> {
               rules.connectionRules().updateTable(table.entries());
-              receivers.health().tell(new HealthMonitor.SpreadChanged(table.entries()));
+              receivers.health().tell(new NodeFailureDetector.SpreadChanged(table.entries()));
             }),
         "spread");
     children.spawn(

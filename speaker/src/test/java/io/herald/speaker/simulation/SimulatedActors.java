@@ -177,7 +177,7 @@ final class SimulatedActors implements SpeakerOutput {
   }
 
   @Override
-  public void toHealthMonitor(NodeEvidence evidence) {
+  public void toNodeFailureDetector(NodeEvidence evidence) {
     speaker.record(evidence);
   }
 

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ScalingFailureDetectorTest {
+class MemberFailureDetectorTest {
   /** A substitute for Akka's detector, with a timeout of 3 s. */
   private record ThreeSeconds(AtomicLong seconds) implements FailureDetector {
     @Override
@@ -30,7 +30,7 @@ class ScalingFailureDetectorTest {
   void timeout(int members, long expected) {
     var seconds = new AtomicLong();
     var detector =
-        new ScalingFailureDetector(
+        new MemberFailureDetector(
             new ThreeSeconds(seconds),
             () -> members,
             () -> TimeUnit.SECONDS.toNanos(seconds.get()));

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  *
  * <p>{@code herald-akka.conf} refers to this class by name. Thread-safe.
  */
-public final class ScalingFailureDetector implements FailureDetector {
+public final class MemberFailureDetector implements FailureDetector {
   /**
    * Clusters with up to this many members use only the configured timeout, without a minimum that
    * depends on their size.
@@ -33,14 +33,14 @@ public final class ScalingFailureDetector implements FailureDetector {
   private volatile long lastHeartbeat;
 
   /** Akka calls this constructor for each member that it monitors. */
-  public ScalingFailureDetector(Config config, EventStream system) {
+  public MemberFailureDetector(Config config, EventStream system) {
     this(
         new PhiAccrualFailureDetector(config, system),
         ClusterSize.of(system)::get,
         System::nanoTime);
   }
 
-  ScalingFailureDetector(FailureDetector accrual, IntSupplier members, LongSupplier nanoTime) {
+  MemberFailureDetector(FailureDetector accrual, IntSupplier members, LongSupplier nanoTime) {
     this.accrual = accrual;
     this.members = members;
     this.nanoTime = nanoTime;

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 /** Tests a single cluster member that has reports from other speakers that are not running. */
 @Tag("actors")
 @Tag("slow")
-class HealthMonitorTest {
+class NodeFailureDetectorTest {
   private static final String CONFIG =
       """
       akka.actor.provider = cluster
@@ -80,7 +80,8 @@ class HealthMonitorTest {
 
   @Test
   void reportsChanged_viewHasTheWatchedNodes() {
-    monitor(kit, "1", heartbeat).tell(new HealthMonitor.ReportsChanged(reports("1", "2", "3")));
+    monitor(kit, "1", heartbeat)
+        .tell(new NodeFailureDetector.ReportsChanged(reports("1", "2", "3")));
 
     await().untilAsserted(() -> assertThat(view().watched()).containsOnly("2", "3"));
   }
@@ -88,22 +89,23 @@ class HealthMonitorTest {
   @Test
   void heartbeatAndOtherEvidence_endUpInOneView_whichTheListenerAndTheFeedShare()
       throws IOException {
-    ActorRef<HealthMonitor.Command> monitor = monitor(kit, "1", heartbeat);
+    ActorRef<NodeFailureDetector.Command> monitor = monitor(kit, "1", heartbeat);
     AtomicReference<NodeHealthView> heard = new AtomicReference<>(NodeHealthView.EMPTY);
-    monitor.tell(new HealthMonitor.Listen(heard::set, claims -> {}));
+    monitor.tell(new NodeFailureDetector.Listen(heard::set, claims -> {}));
     ActorTestKit otherKit = ActorTestKit.create(kit.system().settings().config());
     try (HeartbeatPort second =
         HeartbeatPort.open(
             new InetSocketAddress("127.0.0.2", heartbeat.local().getPort()), PATIENT)) {
       MeshKey secret = MeshKey.derive(new byte[MeshKey.MINIMUM_SECRET_BYTES]);
       for (var each : List.of(monitor, monitor(otherKit, "2", second))) {
-        each.tell(new HealthMonitor.SecretChanged(secret));
-        each.tell(new HealthMonitor.ReportsChanged(reports("1", "2")));
+        each.tell(new NodeFailureDetector.SecretChanged(secret));
+        each.tell(new NodeFailureDetector.ReportsChanged(reports("1", "2")));
       }
       var worker =
           new SpeakerlessNode(
               IpAddress.parse("127.0.0.3"), SpeakerlessNode.Status.UNTRIED, 0, true);
-      monitor.tell(new HealthMonitor.Evidence(new NodeEvidence.Speakerless(Map.of("3", worker))));
+      monitor.tell(
+          new NodeFailureDetector.Evidence(new NodeEvidence.Speakerless(Map.of("3", worker))));
 
       await()
           .untilAsserted(
@@ -150,17 +152,17 @@ class HealthMonitorTest {
     }
   }
 
-  private static ActorRef<HealthMonitor.Command> monitor(
+  private static ActorRef<NodeFailureDetector.Command> monitor(
       ActorTestKit kit, String node, HeartbeatPort heartbeat) {
     var setup =
-        new HealthMonitor.Setup(
+        new NodeFailureDetector.Setup(
             heartbeat,
             new ClaimSender(heartbeat),
             new HeartbeatKeys(List::of),
             new NoKubelets(),
             LanProbes.NONE,
             host -> {});
-    return kit.spawn(HealthMonitor.create(node, true, Duration.ZERO, setup));
+    return kit.spawn(NodeFailureDetector.create(node, true, Duration.ZERO, setup));
   }
 
   private static final class NoKubelets implements KubeletProbes {

@@ -65,13 +65,13 @@ import org.slf4j.LoggerFactory;
  * <p>This class only connects these sources. It passes all evidence to {@link HealthTracker}, and
  * publishes the view that {@link NodeStates} derives from it.
  */
-public final class HealthMonitor {
-  private static final Logger log = LoggerFactory.getLogger(HealthMonitor.class);
+public final class NodeFailureDetector {
+  private static final Logger log = LoggerFactory.getLogger(NodeFailureDetector.class);
 
   public sealed interface Command {}
 
   /**
-   * The services that the health monitor uses. The caller owns them, so the heartbeat port stays
+   * The services that the failure detector uses. The caller owns them, so the heartbeat port stays
    * open when the actor stops.
    *
    * @param onForeignHost receives the IP address of each speaker whose heartbeats show that it
@@ -86,8 +86,8 @@ public final class HealthMonitor {
       Consumer<String> onForeignHost) {}
 
   /**
-   * Registers the health monitor's only listener, replacing the previous one. Both callbacks run on
-   * the actor's thread and must not block.
+   * Registers the failure detector's only listener, replacing the previous one. Both callbacks run
+   * on the actor's thread and must not block.
    *
    * @param onView receives the current health of the other nodes at once, and after each change
    * @param onClaims receives the messages in which other nodes say that they announce an address.
@@ -112,7 +112,7 @@ public final class HealthMonitor {
    */
   public record SecretChanged(MeshKey secret) implements Command {}
 
-  /** Tells the monitor to reread the configured keys that sign heartbeats, as after a rotation. */
+  /** Tells this actor to reread the configured keys that sign heartbeats, as after a rotation. */
   public record KeysChanged() implements Command {}
 
   private record Observed(Observation observation) implements Command {}
@@ -146,7 +146,7 @@ public final class HealthMonitor {
   private Optional<MeshKeys> signingKeys = Optional.empty();
 
   /**
-   * Creates the health monitor of the speaker on {@code node}.
+   * Creates the failure detector of the speaker on {@code node}.
    *
    * @param canStandIn whether this speaker can act as a stand-in. If not, a node whose speaker is
    *     down counts as down itself
@@ -158,11 +158,11 @@ public final class HealthMonitor {
         context -> {
           var states = new NodeStates(node, canStandIn, takeoverDelay, System::nanoTime);
           return Behaviors.withTimers(
-              timers -> new HealthMonitor(context, states, setup).receive(context, timers));
+              timers -> new NodeFailureDetector(context, states, setup).receive(context, timers));
         });
   }
 
-  private HealthMonitor(ActorContext<Command> context, NodeStates states, Setup setup) {
+  private NodeFailureDetector(ActorContext<Command> context, NodeStates states, Setup setup) {
     this.setup = setup;
     self = context.getSelf();
     heartbeats = setup.heartbeat().service();
