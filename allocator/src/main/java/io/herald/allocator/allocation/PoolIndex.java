@@ -181,8 +181,7 @@ public final class PoolIndex {
   }
 
   private boolean matches(ServiceAllocation rule, Service service) {
-    return matchesNamespace(rule, service)
-        && (rule.serviceSelectors().isEmpty() || service.isSelectedBy(rule.serviceSelectors()));
+    return matchesNamespace(rule, service) && service.isSelectedBy(rule.serviceSelectors());
   }
 
   /**

@@ -185,7 +185,7 @@ final class Eligibility {
     Endpoints endpoints = snapshot.endpointsOf(service.key());
     List<SelectedNodes> matching =
         pool.map(this::covering).orElse(List.of()).stream()
-            .filter(nodes -> isFor(nodes.advertisement(), service))
+            .filter(nodes -> service.isSelectedBy(nodes.advertisement().serviceSelectors()))
             .toList();
     boolean local = service.localTrafficOnly();
     Requirements requirements =
@@ -269,11 +269,6 @@ final class Eligibility {
         pool.name(),
         unused ->
             advertisements.stream().filter(nodes -> nodes.advertisement().covers(pool)).toList());
-  }
-
-  private static boolean isFor(L2Advertisement advertisement, Service service) {
-    return advertisement.serviceSelectors().isEmpty()
-        || service.isSelectedBy(advertisement.serviceSelectors());
   }
 
   private EvaluatedAddress noEligibleNode(

@@ -1,5 +1,6 @@
 package io.herald.allocator.placement;
 
+import io.herald.model.net.Hashes;
 import io.herald.model.net.IpAddress;
 
 /**
@@ -12,19 +13,11 @@ final class StableHash {
   private StableHash() {}
 
   static long of(String node, IpAddress address) {
-    return mix(mix(fnv(node) ^ address.high()) ^ address.low());
+    return mix(mix(Hashes.name(node) ^ address.high()) ^ address.low());
   }
 
   static long of(String node, String other) {
-    return mix(mix(fnv(node)) ^ fnv(other));
-  }
-
-  private static long fnv(String text) {
-    long hash = 0xcbf29ce484222325L;
-    for (int i = 0; i < text.length(); i++) {
-      hash = (hash ^ text.charAt(i)) * 0x100000001b3L;
-    }
-    return hash;
+    return mix(mix(Hashes.name(node)) ^ Hashes.name(other));
   }
 
   /**

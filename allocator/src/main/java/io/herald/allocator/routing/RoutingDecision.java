@@ -115,7 +115,7 @@ public final class RoutingDecision {
   private void decide(Service service, IpAddress address) {
     List<BgpAdvertisement> matching =
         pools.covering(address).map(this::covering).orElse(List.of()).stream()
-            .filter(ad -> isFor(ad, service))
+            .filter(ad -> service.isSelectedBy(ad.serviceSelectors()))
             .toList();
     if (matching.isEmpty()) {
       return;
@@ -184,11 +184,6 @@ public final class RoutingDecision {
   private List<BgpAdvertisement> covering(AddressPool pool) {
     return byPool.computeIfAbsent(
         pool.name(), unused -> advertisements.stream().filter(ad -> ad.covers(pool)).toList());
-  }
-
-  private static boolean isFor(BgpAdvertisement advertisement, Service service) {
-    return advertisement.serviceSelectors().isEmpty()
-        || service.isSelectedBy(advertisement.serviceSelectors());
   }
 
   /**

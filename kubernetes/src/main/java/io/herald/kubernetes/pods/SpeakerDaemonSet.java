@@ -171,7 +171,7 @@ public record SpeakerDaemonSet(
         list("/apis/apps/v1/namespaces/" + namespace + "/daemonsets");
     return REFUSED.contains(sets.status())
         ? Optional.empty()
-        : Optional.of(items(sets).stream().filter(set -> !isTerminating(set)).toList());
+        : Optional.of(items(sets).stream().filter(set -> !SpeakerPods.isTerminating(set)).toList());
   }
 
   /**
@@ -182,11 +182,7 @@ public record SpeakerDaemonSet(
     String name = URLEncoder.encode("metadata.name=" + namespace, StandardCharsets.UTF_8);
     ServiceAccountClient.Answer answer = account.get("/api/v1/namespaces?fieldSelector=" + name);
     return answer.status() == HttpURLConnection.HTTP_OK
-        && items(answer).stream().anyMatch(SpeakerDaemonSet::isTerminating);
-  }
-
-  private static boolean isTerminating(JsonObject object) {
-    return Json.child(object, "metadata").has("deletionTimestamp");
+        && items(answer).stream().anyMatch(SpeakerPods::isTerminating);
   }
 
   /**

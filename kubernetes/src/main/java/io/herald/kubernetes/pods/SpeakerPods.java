@@ -67,8 +67,8 @@ public record SpeakerPods(ServiceAccountClient account, String namespace, String
     return PodUpdate.of(node, pods);
   }
 
-  private static boolean isTerminating(JsonObject pod) {
-    return Json.child(pod, "metadata").has("deletionTimestamp");
+  static boolean isTerminating(JsonObject object) {
+    return Json.child(object, "metadata").has("deletionTimestamp");
   }
 
   /**

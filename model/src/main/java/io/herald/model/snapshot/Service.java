@@ -138,14 +138,15 @@ public record Service(
   }
 
   /**
-   * Returns whether one of these selectors matches the Service's labels. If the Service has too
-   * many labels for Herald to keep, the result preserves its current state: it counts as selected
-   * if it has an address, and as not selected otherwise.
+   * Returns whether the list is empty, or one of its selectors matches the Service's labels. If the
+   * Service has too many labels for Herald to keep, the result preserves its current state: it
+   * counts as selected if it has an address, and as not selected otherwise.
    */
   public boolean isSelectedBy(List<LabelSelector> selectors) {
-    return Labels.areUnread(labels)
-        ? !ingress.isEmpty()
-        : LabelSelector.anyMatches(selectors, labels);
+    return selectors.isEmpty()
+        || (Labels.areUnread(labels)
+            ? !ingress.isEmpty()
+            : LabelSelector.anyMatches(selectors, labels));
   }
 
   public ObjectRef ref() {
