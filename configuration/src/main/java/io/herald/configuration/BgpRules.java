@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -215,7 +214,7 @@ final class BgpRules {
   private boolean conflict(BgpAdvertisement a, BgpAdvertisement b, AddressPool pool) {
     return a.localPref() != b.localPref()
         && announceTheSame(a, b, pool)
-        && sharePeer(a.peers(), b.peers())
+        && a.sharesPeerWith(b)
         && shareNode(a.nodeSelectors(), b.nodeSelectors());
   }
 
@@ -224,10 +223,6 @@ final class BgpRules {
         .anyMatch(
             family ->
                 pool.has(family) && a.aggregationLength(family) == b.aggregationLength(family));
-  }
-
-  private static boolean sharePeer(Set<String> one, Set<String> other) {
-    return one.isEmpty() || other.isEmpty() || !Collections.disjoint(one, other);
   }
 
   /**

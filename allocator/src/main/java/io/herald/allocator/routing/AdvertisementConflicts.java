@@ -2,10 +2,8 @@ package io.herald.allocator.routing;
 
 import io.herald.model.config.BgpAdvertisement;
 import io.herald.model.net.IpFamily;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Finds BGPAdvertisements that would send one neighbor different values of {@code localPref} for
@@ -38,10 +36,6 @@ final class AdvertisementConflicts {
   private static boolean contradict(BgpAdvertisement a, BgpAdvertisement b, IpFamily family) {
     return a.localPref() != b.localPref()
         && a.aggregationLength(family) == b.aggregationLength(family)
-        && overlap(a.peers(), b.peers());
-  }
-
-  private static boolean overlap(Set<String> one, Set<String> other) {
-    return one.isEmpty() || other.isEmpty() || !Collections.disjoint(one, other);
+        && a.sharesPeerWith(b);
   }
 }

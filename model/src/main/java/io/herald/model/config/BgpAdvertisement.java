@@ -2,6 +2,7 @@ package io.herald.model.config;
 
 import io.herald.model.meta.LabelSelector;
 import io.herald.model.net.IpFamily;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
@@ -44,5 +45,10 @@ public record BgpAdvertisement(
 
   public int aggregationLength(IpFamily family) {
     return family == IpFamily.IPV4 ? aggregationLength : aggregationLengthV6;
+  }
+
+  /** Returns whether both advertisements go to some peer. One that names no peers goes to all. */
+  public boolean sharesPeerWith(BgpAdvertisement other) {
+    return peers.isEmpty() || other.peers.isEmpty() || !Collections.disjoint(peers, other.peers);
   }
 }

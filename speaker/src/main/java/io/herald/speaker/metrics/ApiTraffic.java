@@ -43,7 +43,7 @@ public final class ApiTraffic {
   public ApiTraffic() {
     RESULTS.forEach(result -> writes.put(result, new LongAdder()));
     for (Event.Type type : Event.Type.values()) {
-      events.put(label(type), new LongAdder());
+      events.put(Metric.label(type), new LongAdder());
     }
   }
 
@@ -93,10 +93,6 @@ public final class ApiTraffic {
 
   public List<Problem> problems() {
     return openConnection.get().map(observed -> observed.api.accessProblems()).orElse(List.of());
-  }
-
-  private static String label(Event.Type type) {
-    return type.name().toLowerCase(Locale.ROOT);
   }
 
   private void count(StatusResult result) {
@@ -161,7 +157,7 @@ public final class ApiTraffic {
 
     @Override
     public void publish(Event event) {
-      Optional.ofNullable(events.get(label(event.type()))).ifPresent(LongAdder::increment);
+      Optional.ofNullable(events.get(Metric.label(event.type()))).ifPresent(LongAdder::increment);
       api.publish(event);
     }
 

@@ -4,7 +4,6 @@ import io.herald.health.heartbeat.HeartbeatStats;
 import io.herald.health.heartbeat.PeerStatus;
 import io.herald.health.heartbeat.PeerView;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -34,10 +33,6 @@ public final class HeartbeatMetrics {
         Catalogue.HEARTBEAT_REJECTED,
         () -> stats.get().rejected().entrySet(),
         Map.Entry::getValue,
-        entry -> label(entry.getKey()));
-  }
-
-  private static String label(Enum<?> value) {
-    return value.name().toLowerCase(Locale.ROOT);
+        entry -> Metric.label(entry.getKey()));
   }
 }

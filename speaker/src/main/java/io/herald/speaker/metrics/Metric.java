@@ -36,4 +36,9 @@ public record Metric(String name, Type type, List<String> labels, String help) {
     }
     return name.endsWith("_total") ? Type.COUNTER : Type.GAUGE;
   }
+
+  /** Returns the label value for an enum constant, which is its name in lower case. */
+  static String label(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT);
+  }
 }
