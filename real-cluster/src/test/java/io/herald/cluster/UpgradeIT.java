@@ -42,7 +42,8 @@ class UpgradeIT {
 
   private static final Release RELEASE_0_1 = new Release("0.1.0", "91a824d9");
   private static final Release RELEASE_0_2 = new Release("0.2.0", "c4d2f7ad");
-  private static final Release LAST_RELEASE = new Release("0.3.0", "cf43331a");
+  private static final Release RELEASE_0_3 = new Release("0.3.0", "cf43331a");
+  private static final Release LAST_RELEASE = new Release("0.4.0", "1d0770fe");
 
   /** Version 0.2.0 cannot keep its Lease with this delay. */
   private static final Duration WRITE_DELAY = Duration.ofMillis(1200);
@@ -113,7 +114,7 @@ class UpgradeIT {
   }
 
   @Test
-  @Order(3)
+  @Order(5)
   @Tag("gate")
   void lastRelease_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
       throws Exception {
@@ -121,11 +122,18 @@ class UpgradeIT {
   }
 
   @Test
-  @Order(4)
-  void lastReleaseWithoutAnOverlay_isUpgraded_getsTheNodeRules_andIsRestored(@TempDir Path folder)
+  @Order(3)
+  void version03_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
       throws Exception {
-    herald.cluster().load(earlierImage(LAST_RELEASE.commit()));
-    var release = releaseManifests(LAST_RELEASE, folder);
+    upgradeAndGoBack(RELEASE_0_3, folder);
+  }
+
+  @Test
+  @Order(4)
+  void releaseWithoutTheNodeRules_isUpgraded_getsTheNodeRules_andIsRestored(@TempDir Path folder)
+      throws Exception {
+    herald.cluster().load(earlierImage(RELEASE_0_3.commit()));
+    var release = releaseManifests(RELEASE_0_3, folder);
     var targets = Target.ON_LAN.stream().filter(target -> !target.spread()).toList();
     use(release, "base");
     var workload = new Workload(herald.cluster(), herald.api());

@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
           + " Exit status 0 when none broke, 1 when one did."
     })
 public final class TroubleCommand implements Callable<Integer> {
-  /** The commit of version 0.3.0, the last release. */
+  /** The commit of version 0.3.0, to which the speakers go back in a rollback. */
   private static final String RELEASE = "cf43331a";
 
   private static final Pattern RANGE = Pattern.compile("(\\d{1,6})(?:-(\\d{1,6}))?");
