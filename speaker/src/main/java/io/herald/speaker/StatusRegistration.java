@@ -160,6 +160,7 @@ final class StatusRegistration {
     speakerState.routed(bgp::announced);
     BgpMetrics.register(registrar, bgp);
     state.section("bgp", () -> BgpFormat.write(bgp));
-    state.problems("bgp", new RouterProblems(bgp, node, settings.node().namespace()));
+    state.problems(
+        "bgp", new RouterProblems(bgp, node, settings.node().namespace(), System::nanoTime));
   }
 }

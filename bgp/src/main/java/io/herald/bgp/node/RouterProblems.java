@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -16,24 +17,34 @@ import java.util.function.Supplier;
 public final class RouterProblems implements Supplier<List<Problem>> {
 
   /**
-   * The time after the speaker's start during which BGP problems are only warnings. FRR starts
-   * together with the speaker, and its sessions need a while to come up.
+   * The time after the speaker's start during which no BGP problem is reported. FRR starts together
+   * with the speaker, so its sessions are down for some seconds in every update.
    */
+  private static final Duration NORMAL_START = Duration.ofSeconds(20);
+
+  /** The time after the start during which BGP problems are only warnings, for slow routers. */
   private static final Duration START_GRACE = Duration.ofSeconds(45);
 
   private final NodeBgp bgp;
   private final String node;
   private final String namespace;
-  private final long started = System.nanoTime();
+  private final LongSupplier nanoTime;
+  private final long started;
 
-  public RouterProblems(NodeBgp bgp, String node, String namespace) {
+  public RouterProblems(NodeBgp bgp, String node, String namespace, LongSupplier nanoTime) {
     this.bgp = bgp;
     this.node = node;
     this.namespace = namespace;
+    this.nanoTime = nanoTime;
+    started = nanoTime.getAsLong();
   }
 
   @Override
   public List<Problem> get() {
+    long age = nanoTime.getAsLong() - started;
+    if (age < NORMAL_START.toNanos()) {
+      return List.of();
+    }
     List<Problem> problems = new ArrayList<>(routerFailed(node, bgp.problem()).stream().toList());
     for (Session session : bgp.sessions()) {
       if (!session.established()) {
@@ -50,7 +61,7 @@ public final class RouterProblems implements Supplier<List<Problem>> {
                     .formatted(node, BgpPeer.DEFAULT_PORT)));
       }
     }
-    boolean starting = System.nanoTime() - started < START_GRACE.toNanos();
+    boolean starting = age < START_GRACE.toNanos();
     return problems.stream().map(problem -> problem.warningIf(starting)).toList();
   }
 

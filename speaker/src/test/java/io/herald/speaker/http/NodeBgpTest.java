@@ -6,6 +6,7 @@ import io.herald.bgp.Router;
 import io.herald.bgp.RouterListener;
 import io.herald.bgp.Session;
 import io.herald.bgp.node.NodeBgp;
+import io.herald.bgp.node.RouterProblems;
 import io.herald.model.config.BgpPeer;
 import io.herald.model.net.IpAddress;
 import io.herald.model.routing.Neighbors;
@@ -20,6 +21,7 @@ import io.herald.speaker.metrics.Exposition;
 import io.herald.speaker.metrics.Registrar;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -144,5 +147,19 @@ class NodeBgpTest {
     bgp.apply(routing(offered.split(" ", -1)));
 
     assertThat(orders).extracting(order -> order.routes().size()).containsExactly(1, kept, kept);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, ''", "19, ''", "20, warning", "44, warning", "45, error"})
+  void sessionThatIsDown_isNoProblem_whileFrrStarts(int seconds, String severity) {
+    AtomicLong nanoTime = new AtomicLong(7);
+    var problems = new RouterProblems(bgp, "n1", "herald-system", nanoTime::get);
+    router.sessions(
+        List.of(new Session("tor", "fd00::1", "", false, "Active", "", 0, Optional.empty())));
+
+    nanoTime.addAndGet(Duration.ofSeconds(seconds).toNanos());
+
+    assertThat(problems.get().stream().map(problem -> problem.code() + " " + problem.severity()))
+        .isEqualTo(severity.isEmpty() ? List.of() : List.of("SessionDown " + severity));
   }
 }
