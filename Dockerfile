@@ -1,6 +1,7 @@
 # Builds the speaker's image: docker build -t herald .
 #
-# BASE is only the build environment, and has to be Debian 12. The image has no base; docs/image.md says what is in it.
+# BASE is only the build environment, and has to be Debian 12. The resulting image has no base image; docs/image.md lists
+# its contents.
 ARG BASE=debian:12
 
 FROM $BASE AS tools
@@ -8,26 +9,27 @@ WORKDIR /herald
 COPY bin/.setup bin/
 RUN bash -c 'source bin/.setup && need_image_tools'
 
-# bin/demo and bin/test run in this stage on machines that lack their tools.
+# bin/demo and bin/test run in a container of this stage if the machine lacks the tools that they need.
 FROM tools AS source
 COPY . .
 
 FROM source AS build
-# bin/image passes its arguments here. To build the last stage for another architecture, use --platform instead.
+# bin/image passes its arguments in IMAGE_OPTIONS. To build the last stage for another architecture, use --platform instead.
 ARG IMAGE_OPTIONS=
 RUN bin/image --untried $IMAGE_OPTIONS
 
-# bin/image copies this file out.
+# This stage packs the build's results into /built.tar, which bin/image copies from the container to the checkout.
 FROM build AS archives
 RUN tar --ignore-failed-read -cf /built.tar cluster-bootstrap/target/*.tar target/manifests \
     commands/target/herald.jar commands/target/lib commands/target/bom.json
 
-# The last stage is labelled with the engine's platform, whatever its files are built for.
+# This stage fails if the files were built for another architecture than the container engine's platform, because the engine
+# labels the final image with its platform regardless of the contents.
 FROM build AS checked
 RUN bash -c 'source bin/.images && [ "$(architecture_of "$ARCHIVES/herald-image.tar")" = "$(own_architecture)" ]' || \
     { echo "IMAGE_OPTIONS names another architecture; use --platform, or run bin/image --arch" >&2; exit 64; }
 
-# The same layers and settings as in the image profile of commands/pom.xml.
+# The final image must have the same layers and settings as the one that the profile "image" in commands/pom.xml builds.
 FROM scratch
 COPY --from=checked /herald/commands/target/image/system /
 COPY --from=checked /herald/commands/target/image/libraries /

@@ -34,34 +34,35 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The version that Herald says it is; bin/release gives its own. -->
+    <!-- The version that Herald reports. bin/image and bin/release override it. -->
     <release.version>${project.version}</release.version>
 
     <!-- Further options of Error Prone. -->
     <error-prone.options></error-prone.options>
-    <!-- Error Prone's warnings are off, because they double its run time. These find real faults, and fail the build. -->
+    <!-- Error Prone's warnings are off, because they double its run time. The checks listed here find real bugs, and fail
+         the build. -->
     <error-prone.checks>-XepDisableAllWarnings -Xep:DefaultCharset:ERROR -Xep:IntLongMath:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StreamResourceLeak:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR</error-prone.checks>
 
     <!-- The versions of all dependencies and plugins are set here. -->
     <scala.binary.version>2.13</scala.binary.version>
-    <!-- The newest releases whose Business Source License has reached its change date: see CONTRIBUTING.md. -->
+    <!-- These are the newest Akka releases whose Business Source License has reached its change date; see CONTRIBUTING.md. -->
     <akka.version>2.8.5</akka.version>
     <akka-http.version>10.5.3</akka-http.version>
     <akka-management.version>1.4.0</akka-management.version>
     <archunit.version>1.4.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <!-- The version that client-java brings. -->
+    <!-- This is the version that client-java depends on. -->
     <bouncycastle.version>1.84</bouncycastle.version>
     <cel.version>0.14.0</cel.version>
     <client-java.version>27.0.0</client-java.version>
-    <!-- The versions that client-java brings. -->
+    <!-- These are the versions of Gson and OkHttp that client-java depends on. -->
     <gson.version>2.14.0</gson.version>
     <okhttp.version>5.4.0</okhttp.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <!-- Error Prone 2.43 and later need JDK 21 to run. -->
     <error-prone.version>2.42.0</error-prone.version>
-    <!-- 1.29 and later need JDK 21 to run. -->
+    <!-- google-java-format 1.29 and later need JDK 21 to run. -->
     <google-java-format.version>1.28.0</google-java-format.version>
     <jackson.version>2.22.4</jackson.version>
     <jna.version>5.18.1</jna.version>
@@ -73,7 +74,7 @@
     <pcap4j.version>1.8.2</pcap4j.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.4.3</prometheus.version>
-    <!-- The version client-java-proto is built against, so that the lab can hold both. -->
+    <!-- client-java-proto is built against this version, so the lab can use it and Herald's messages with one runtime. -->
     <protobuf.version>4.35.1</protobuf.version>
     <selenium.version>4.39.0</selenium.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -97,22 +98,24 @@
     <protobuf-plugin.version>3.10.2</protobuf-plugin.version>
     <spotless-plugin.version>3.0.0</spotless-plugin.version>
 
-    <!-- Tests are short: a better compiler, more threads for collecting and a second look at what javac has
-         just written never pay off. -->
+    <!-- Test JVMs are short-lived, so they run faster without the optimizing compiler, parallel garbage collection and
+         bytecode verification. -->
     <test.jvm>
       -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
     </test.jvm>
     <test.skip-compiling>${maven.test.skip}</test.skip-compiling>
     <maven.test.skip>false</maven.test.skip>
-    <!-- Each costs seconds to warm up: a module sets more only if its tests mostly wait. -->
+    <!-- The number of JVMs for unit tests. Each takes seconds to warm up, so a module sets more only if its tests mostly
+         wait. -->
     <test.forks>3</test.forks>
-    <!-- The same for the integration tests that measure no time. -->
+    <!-- The number of JVMs for the integration tests that do not measure time. -->
     <test.it-forks>3</test.it-forks>
-    <!-- A module's longest class must not come last, when the other processor has nothing left. -->
+    <!-- The order of the unit test classes. A module changes it if its slowest class would run last, with a processor idle. -->
     <test.order>alphabetical</test.order>
-    <!-- Only integration tests are rerun, and bin/test lists each rerun at its end. -->
+    <!-- How often a failed integration test is rerun. Unit tests are never rerun. bin/test lists the reruns at the end. -->
     <test.reruns>2</test.reruns>
-    <!-- No test waits for ever, not even for something that cannot be interrupted. -->
+    <!-- Every test times out after 20 minutes. It runs in a separate thread, so this works even if it cannot be
+         interrupted. -->
     <test.junit>
       junit.jupiter.execution.timeout.default = 20 m
       junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
@@ -264,7 +267,8 @@
         <artifactId>akka-distributed-data_${scala.binary.version}</artifactId>
         <version>${akka.version}</version>
         <exclusions>
-          <!-- LMDB serves durable distributed data only; every value of ours is rebuilt from the API. -->
+          <!-- Akka needs LMDB only for durable distributed data. Herald rebuilds its replicated values from the Kubernetes
+               API. -->
           <exclusion>
             <groupId>org.lmdbjava</groupId>
             <artifactId>lmdbjava</artifactId>
@@ -339,7 +343,7 @@
         <version>${client-java.version}</version>
       </dependency>
 
-      <!-- What only the lab's API server needs -->
+      <!-- Libraries that only the lab's API server needs -->
       <dependency>
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
@@ -361,7 +365,7 @@
         <version>${zjsonpatch.version}</version>
       </dependency>
 
-      <!-- The wire -->
+      <!-- Packet I/O -->
       <dependency>
         <groupId>org.pcap4j</groupId>
         <artifactId>pcap4j-core</artifactId>
@@ -558,7 +562,8 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${maven-compiler-plugin.version}</version>
           <configuration>
-            <!-- This skips only the tests. maven.test.skip would omit a jar that Maven then looks for. -->
+            <!-- This property skips only the compilation of tests. maven.test.skip would also omit a test jar that other
+                 modules depend on. -->
             <skip>${test.skip-compiling}</skip>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -587,12 +592,13 @@
             </execution>
           </executions>
         </plugin>
-        <!-- *Test: units and several actor systems in one JVM. *IT: real frames in network namespaces. -->
+        <!-- Surefire runs the *Test classes: unit tests, and tests of several actor systems in one JVM. Failsafe runs the
+             *IT classes, which send real frames in network namespaces. -->
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
-            <!-- Tests of clusters mostly wait for timers: many at a time, each with a JVM for itself. -->
+            <!-- Several test classes run at once in separate JVMs, because tests of Akka clusters mostly wait for timers. -->
             <forkCount>${test.forks}</forkCount>
             <runOrder>${test.order}</runOrder>
             <argLine>${test.jvm}</argLine>
@@ -605,7 +611,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-failsafe-plugin.version}</version>
           <configuration>
-            <!-- In this order the lab's longest classes do not come last, when one process has nothing left. -->
+            <!-- In alphabetical order, the lab's slowest classes do not run last, when the other JVMs would be idle. -->
             <runOrder>alphabetical</runOrder>
             <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
             <argLine>${test.jvm}</argLine>
@@ -624,7 +630,8 @@
                 <forkCount>${test.it-forks}</forkCount>
               </configuration>
             </execution>
-            <!-- What reads a stopwatch does so when little else runs. -->
+            <!-- Tests that measure time run in a separate execution with fewer JVMs, so that other tests do not slow them
+                 down. -->
             <execution>
               <id>timed</id>
               <goals>
@@ -633,7 +640,8 @@
               </goals>
               <configuration>
                 <groups>timed</groups>
-                <!-- A class can have tests of both kinds, and each execution writes a report for it. -->
+                <!-- These reports have their own directory, because a class with timed and untimed tests gets one from each
+                     execution. -->
                 <reportsDirectory>${project.build.directory}/failsafe-reports/timed</reportsDirectory>
                 <forkCount>2</forkCount>
               </configuration>
@@ -689,7 +697,7 @@
                   </requireMavenVersion>
                   <bannedDependencies>
                     <excludes>
-                      <!-- Newer releases are not under an open licence, or want a licence key. -->
+                      <!-- Newer Akka releases are not under an open source licence, or require a licence key. -->
                       <exclude>com.typesafe.akka:*:(2.8.5,)</exclude>
                       <exclude>com.lightbend.akka.management:*:(1.4.0,)</exclude>
                     </excludes>
@@ -760,7 +768,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Uses the classes of the last build and writes none, so that two runs of Maven can test them at once. -->
+    <!-- Reuses the classes of the last build and compiles nothing, so that two Maven processes can test them at once. -->
     <profile>
       <id>built</id>
       <properties>

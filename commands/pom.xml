@@ -39,7 +39,7 @@
 
   <build>
     <plugins>
-      <!-- The class path that bin/herald and the image run: this jar, and its libraries beside it. -->
+      <!-- Builds herald.jar, which bin/herald and the image run. Its manifest puts the libraries in lib/ on the class path. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -51,7 +51,7 @@
               <mainClass>io.herald.commands.Main</mainClass>
             </manifest>
             <manifestEntries>
-              <!-- JNA's and pcap4j's calls into C libraries; read by Java 22 and later, which warn otherwise. -->
+              <!-- Allows JNA and pcap4j to call C libraries. Java 22 and later print a warning without this entry. -->
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
             </manifestEntries>
           </archive>
@@ -73,8 +73,8 @@
           </execution>
         </executions>
       </plugin>
-      <!-- A digest of each class stands in the manifest of Scala's library; the JVM would keep them
-           all, twice, 1.5 MB of every speaker's heap. -->
+      <!-- Removes the digest of each class from the manifest of the Scala library. The JVM would keep two copies of these
+           digests, which take 1.5 MB of every speaker's heap. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -92,7 +92,7 @@
                   <zipfileset src="${scala.jar}"/>
                 </jar>
                 <move file="${project.build.directory}/short-manifest.jar" tofile="${scala.jar}" overwrite="true"/>
-                <!-- The archive of preloaded classes remembers the time stamp. -->
+                <!-- Sets a fixed timestamp, because the class data archive is valid only while the jar's is unchanged. -->
                 <touch file="${scala.jar}" datetime="2026-11-23 00:00:00" pattern="yyyy-MM-dd HH:mm:ss"/>
               </target>
             </configuration>
@@ -103,7 +103,7 @@
   </build>
 
   <profiles>
-    <!-- The container image, cluster-bootstrap/target/herald-image.tar: bin/image builds it, bin/test as well. -->
+    <!-- Builds the container image, cluster-bootstrap/target/herald-image.tar. bin/image and bin/test use this profile. -->
     <profile>
       <id>image</id>
       <properties>
@@ -111,7 +111,7 @@
       </properties>
       <build>
         <plugins>
-          <!-- target/bom.json, from which bin/release makes the image's bill of materials. -->
+          <!-- Writes target/bom.json, from which bin/release makes the image's bill of materials. -->
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
@@ -184,7 +184,7 @@
                 </platforms>
               </from>
               <to>
-                <!-- As manifests/ calls it; each build has a name of its own besides. -->
+                <!-- The image gets the name that manifests/ uses, and a second tag with this build's version. -->
                 <image>herald:0.5.0</image>
                 <tags>
                   <tag>${release.version}</tag>
@@ -193,7 +193,7 @@
               <outputPaths>
                 <tar>${maven.multiModuleProjectDirectory}/cluster-bootstrap/target/${image.tar}</tar>
               </outputPaths>
-              <!-- One layer each: what changes with the machine, with a dependency, with us. -->
+              <!-- Each directory becomes a layer: the system with Java, the dependencies, and Herald's own code. -->
               <extraDirectories>
                 <paths>
                   <path>${project.build.directory}/image/system</path>
@@ -223,7 +223,8 @@
                   </permission>
                 </permissions>
               </extraDirectories>
-              <!-- Jib's own layout of jars is left out: the archive of classes fits ours only. -->
+              <!-- Drops the jars that Jib adds itself, because the class data archive is valid only for the layout of
+                   image/assemble. -->
               <pluginExtensions>
                 <pluginExtension>
                   <implementation>com.google.cloud.tools.jib.maven.extension.layerfilter.JibLayerFilterExtension</implementation>

@@ -24,7 +24,7 @@
     <dependency>
       <groupId>io.kubernetes</groupId>
       <artifactId>client-java</artifactId>
-      <!-- What remains serves JSON over HTTPS with tokens and client certificates: see DESIGN.md. -->
+      <!-- Herald uses only JSON over HTTPS, with tokens or client certificates, which needs none of these libraries. -->
       <exclusions>
         <exclusion>
           <groupId>io.kubernetes</groupId>
@@ -78,7 +78,7 @@
       <artifactId>config</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Speaks HTTP/2, as API servers do. -->
+    <!-- The tests use this mock server because it supports HTTP/2, as API servers do. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>mockwebserver3</artifactId>

@@ -18,7 +18,8 @@
   </properties>
 
   <dependencies>
-    <!-- First: packaged, the speaker's jar names the lite runtime of the same packages as its own library. -->
+    <!-- protobuf-java must come first on the class path. The manifest of herald.jar adds protobuf-javalite, which has the
+         same packages. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
@@ -27,7 +28,7 @@
       <groupId>io.herald</groupId>
       <artifactId>herald-commands</artifactId>
       <exclusions>
-        <!-- The lite runtime holds the same packages as protobuf-java, which client-java-proto needs. -->
+        <!-- protobuf-javalite has the same packages as protobuf-java, which client-java-proto needs. -->
         <exclusion>
           <groupId>com.google.protobuf</groupId>
           <artifactId>protobuf-javalite</artifactId>
@@ -90,7 +91,7 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- The client's capture, and the system calls that stand a thread in a namespace. -->
+    <!-- pcap4j captures packets on the lab's client, and JNA makes the system calls that move a thread into a namespace. -->
     <dependency>
       <groupId>org.pcap4j</groupId>
       <artifactId>pcap4j-core</artifactId>
@@ -114,7 +115,8 @@
 
   <build>
     <plugins>
-      <!-- The class path of bin/lab, bin/demo and bin/bench: this jar, and its libraries beside it. -->
+      <!-- Builds the jar that bin/lab, bin/demo and bin/bench run. Its manifest puts the libraries in lib/ on the class
+           path. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -143,7 +145,8 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The network tests start a hundred speakers; with this each takes two thirds of the CPU. -->
+      <!-- Creates the speakers' class data archive. The network tests start about a hundred speakers, and the archive saves
+           a third of the CPU time of each. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>

@@ -53,11 +53,11 @@
 
   <build>
     <plugins>
-      <!-- The suites run side by side, each with clusters of its own. -->
+      <!-- Runs the test suites in parallel. Each suite starts its own clusters. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Kubernetes' programs then collect their garbage less often: memory for processor time. -->
+          <!-- GOGC makes Kubernetes' programs collect garbage less often, which costs memory and saves CPU time. -->
           <environmentVariables>
             <GOGC>300</GOGC>
           </environmentVariables>
@@ -74,7 +74,8 @@
           <execution>
             <id>gate</id>
             <configuration>
-              <!-- bin/test ci skips the other modules' tests here, because a second Maven runs them. -->
+              <!-- Overrides -DskipITs, with which bin/test ci skips the other modules' tests while a second Maven process
+                   runs them. -->
               <skipITs>false</skipITs>
               <includes>
                 <include>**/Gate.java</include>
@@ -87,7 +88,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The class path of bin/cluster: this jar, and its libraries beside it. -->
+      <!-- Builds the jar that bin/cluster runs. Its manifest puts the libraries in lib/ on the class path. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

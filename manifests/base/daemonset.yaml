@@ -11,8 +11,8 @@ spec:
     matchLabels:
       app.kubernetes.io/name: herald
       app.kubernetes.io/component: speaker
-  # Speakers are replaced one at a time. An updated speaker reports that it is ready only after it has worked for 40 s,
-  # so a bad update stops at the first node. minReadySeconds would also delay a first installation.
+  # Speakers are replaced one at a time. An updated speaker reports that it is ready only after it has worked for 40 s, so a
+  # bad update stops at the first node. minReadySeconds is not used, because it would also delay a first installation.
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:
@@ -28,14 +28,14 @@ spec:
     spec:
       serviceAccountName: speaker
       priorityClassName: system-node-critical
-      # ARP and NDP are spoken on the node's own interfaces.
+      # The speaker sends and receives ARP and NDP on the node's own interfaces.
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
-      # Variables of a Service named herald-something would be taken for settings.
+      # Service links are off, because the speaker would read the variables for a Service named herald-* as settings.
       enableServiceLinks: false
       nodeSelector:
         kubernetes.io/os: linux
-      # There is no image for other machines.
+      # The image exists only for these architectures.
       affinity:
         nodeAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -51,15 +51,15 @@ spec:
         - key: node-role.kubernetes.io/master
           operator: Exists
           effect: NoSchedule
-        # A node that Kubernetes has lost sight of goes on announcing for as long as its speaker lives.
+        # The speaker is not evicted from a node that is not ready or unreachable, so it keeps announcing while it runs.
         - key: node.kubernetes.io/not-ready
           operator: Exists
           effect: NoExecute
         - key: node.kubernetes.io/unreachable
           operator: Exists
           effect: NoExecute
-      # When all speakers stop at once, the last answers for all nodes until another is back. On busy nodes, or with an
-      # image to pull, that takes more than a minute; otherwise a speaker stops within seconds.
+      # A speaker normally stops within seconds. But if all speakers stop at once, the last one answers ARP and NDP for all
+      # nodes until another is back. That can take over a minute on busy nodes, or if an image has to be pulled.
       terminationGracePeriodSeconds: 180
       containers:
         - name: speaker
@@ -77,7 +77,7 @@ spec:
                 fieldRef:
                   apiVersion: v1
                   fieldPath: metadata.namespace
-            # The address that the other speakers reach. With host networking it is the pod's address too.
+            # The other speakers connect to this address. With host networking it is the pod's address too.
             - name: HERALD_NETWORK_HOST
               valueFrom:
                 fieldRef:
@@ -87,28 +87,28 @@ spec:
               value: app.kubernetes.io/name=herald,app.kubernetes.io/component=speaker
             - name: HERALD_CLUSTER_STATE_FOLDER
               value: /run/herald
-            # With the key by which the speakers encrypt what they tell each other. The first of them makes it.
+            # This Secret holds the key that encrypts the traffic between speakers. The first speaker creates it.
             - name: HERALD_ENCRYPTION_SECRET
               value: herald-speakers
-          # This cluster's settings (docs/settings.md), each under its variable's name. Read at the start:
-          # kubectl rollout restart daemonset/speaker after a change.
+          # This ConfigMap holds the cluster's settings (docs/settings.md) under their variable names. Speakers read them
+          # only at startup, so run "kubectl rollout restart daemonset/speaker" after a change.
           envFrom:
             - configMapRef:
                 name: herald-settings
                 optional: true
           ports:
-            # Akka Management and metrics.
+            # This port serves Akka Management and the metrics.
             - name: management
               containerPort: 8558
               protocol: TCP
-            # Between speakers: Akka remoting, and the hello by which they see each other live.
+            # Speakers use these ports among themselves: TCP for Akka remoting, and UDP for heartbeats.
             - name: remoting
               containerPort: 7946
               protocol: TCP
             - name: hello
               containerPort: 7946
               protocol: UDP
-          # The probes go to the pod's address, which is the node's: nothing need listen on 127.0.0.1.
+          # The kubelet probes the pod's address, which is the node's, so the speaker need not listen on 127.0.0.1.
           startupProbe:
             httpGet:
               path: /alive
@@ -121,11 +121,11 @@ spec:
             httpGet:
               path: /ready
               port: management
-            # Every two seconds, probes would be a fifth of all that a speaker at rest does.
+            # With a period of 2 s, the probes would cause a fifth of an idle speaker's work.
             periodSeconds: 4
             timeoutSeconds: 5
             failureThreshold: 4
-          # Slow on purpose: restarting a speaker that is merely starved of CPU makes things worse.
+          # The liveness probe is slow on purpose, because restarting a speaker that is only short of CPU makes things worse.
           livenessProbe:
             httpGet:
               path: /alive
@@ -133,20 +133,20 @@ spec:
             periodSeconds: 20
             timeoutSeconds: 10
             failureThreshold: 6
-            # One that hangs waits for nobody.
+            # A speaker that hangs cannot answer for other nodes, so it does not need the pod's long grace period.
             terminationGracePeriodSeconds: 30
           resources:
             requests:
-              # Also its share of a node that is out of processor time, where its hello must go on.
+              # The request also sets the speaker's CPU share on an overloaded node, where it must keep sending heartbeats.
               cpu: 200m
               memory: 160Mi
             limits:
-              # The heap ends at 160 MB; with 5,000 addresses Java needs another 80 MB, and the rest is room.
+              # The heap is limited to 160 MB. With 5,000 addresses the JVM needs another 80 MB, and the rest is headroom.
               memory: 320Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
-            # Capabilities added to a container reach a process of root only. NET_RAW is the only one left.
+            # The speaker runs as root, because added capabilities take effect only for root. All but NET_RAW are dropped.
             runAsUser: 0
             capabilities:
               drop: [ALL]
@@ -162,18 +162,18 @@ spec:
               mountPath: /run/herald-settings
               readOnly: true
       volumes:
-        # For the JVM's temporary files. Nothing is executed from here.
+        # This volume holds the JVM's temporary files. Nothing is executed from it.
         - name: tmp
           emptyDir:
             sizeLimit: 32Mi
-        # With this a container that restarts while the API server is down announces again. In memory, for it
-        # holds a key, and is out of date after a reboot.
+        # The speaker saves its state here, so that it can announce again if its container restarts while the API server is
+        # down. The volume is in memory, because the state includes a key and is outdated after a reboot.
         - name: state
           emptyDir:
             medium: Memory
             sizeLimit: 4Mi
-        # Nobody reads it here. But the kubelet keeps its copy of a ConfigMap only where that is a volume, too;
-        # without one it cannot restart a container that takes variables from it while the API server is down.
+        # The speaker does not read this volume. It makes the kubelet keep a copy of the ConfigMap, which the kubelet needs
+        # for envFrom when it restarts the container while the API server is down.
         - name: settings
           configMap:
             name: herald-settings

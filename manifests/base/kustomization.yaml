@@ -1,5 +1,5 @@
-# Herald in a namespace of its own. kubectl apply -k installs it; kubectl kustomize shows it.
-# Nothing here needs a newer kubectl than 1.20, which is Debian 12's.
+# Installs Herald in the namespace herald-system. Apply it with "kubectl apply -k", or view it with "kubectl kustomize".
+# This kustomization must work with kubectl 1.20, which is the version in Debian 12.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

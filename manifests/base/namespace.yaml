@@ -1,10 +1,10 @@
-# The speakers use the node's network and open raw sockets, which only the privileged level allows.
+# The speakers use the host network and raw sockets, which only the Pod Security level "privileged" allows.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: herald-system
   annotations:
-    # Argo CD and Flux delete what their source no longer has: never this, since pools would go with it.
+    # These annotations keep Argo CD and Flux from pruning the namespace, which would delete the pools in it.
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     kustomize.toolkit.fluxcd.io/prune: disabled
   labels:

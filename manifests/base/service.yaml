@@ -1,5 +1,5 @@
-# The speakers by name, for Akka Management and metrics. No cluster IP: one record per speaker, started
-# or not, since a cluster that is yet to form has no ready member.
+# This headless Service gives each speaker a DNS record, for Akka Management and metrics. It includes speakers that are not
+# ready, because none is ready until the speakers have formed their cluster.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,5 +1,5 @@
-# Values of MetalLB's chart that are accepted and have no effect, by the reason that the notes give.
-# Each must also be allowed in values.schema.json.
+# The values of MetalLB's chart that this chart accepts and ignores. Each key is the reason that the installation notes
+# print for the values under it. Every value must also be allowed in values.schema.json.
 Herald's objects have fixed names:
   - nameOverride
   - fullnameOverride

@@ -11,13 +11,13 @@ flags:
   - HERALD_SPREAD_ANSWER_PING
   - HERALD_SPREAD_SKIP_DEAD_PODS
   - HERALD_SPREAD_VIRTUAL_MACS
-# A regular expression, and what it means.
+# Each setting has a regular expression that its value must match, and a description for the error message.
 texts:
   HERALD_ALLOCATOR_LEASE_NAME: ["(?i)[a-z0-9]([-a-z0-9.]*[a-z0-9])?", the name of a Lease]
   HERALD_DISCOVERY_METHOD: [kubernetes|list, kubernetes or list]
   HERALD_LOG_LEVEL: [all|debug|info|warn|error|none, "all, debug, info, warn, error or none"]
   HERALD_SERVICES_CONFIG_MAP: ["(?i)[a-z0-9]([-a-z0-9.]*[a-z0-9])?", the name of a ConfigMap]
-# With "zero", 0 is allowed too.
+# Numbers and durations must be between min and max. With "zero: true", 0 is allowed too.
 numbers:
   HERALD_ANNOUNCING_PACKETS_PER_SECOND: {min: "10", max: "2147483647", zero: true}
   HERALD_METRICS_PORT: {min: "0", max: "65535"}

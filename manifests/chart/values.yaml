@@ -4,7 +4,7 @@
 # Only Services with this spec.loadBalancerClass are served; empty means only Services without a class.
 loadBalancerClass: ""
 
-# For both images.
+# The pull secrets for Herald's image and FRR's.
 imagePullSecrets: []
 
 # Any other setting, by its variable name (docs/settings.md), such as
@@ -17,7 +17,7 @@ withdrawDeadEndpoints: true
 speaker:
   image:
     repository: herald
-    # Empty: the chart's appVersion.
+    # An empty tag means the chart's appVersion.
     tag: ""
     pullPolicy: IfNotPresent
   # all, debug, info, warn, error or none
@@ -26,29 +26,29 @@ speaker:
   ignoreExcludeLB: false
   # Whether speakers run on control plane nodes.
   tolerateMaster: true
-  # These are merged into the manifests, and your values take precedence.
+  # These four values are merged into the manifests, and take precedence over them.
   resources: {}
   nodeSelector: {}
   tolerations: []
   affinity: {}
-  # Each accepts a probe's numeric fields, and enabled.
+  # Each probe accepts Kubernetes' numeric fields, such as periodSeconds, and "enabled: false" to remove it.
   startupProbe: {}
   livenessProbe: {}
   readinessProbe: {}
   # By default one speaker is updated at a time. For more: {rollingUpdate: {maxUnavailable: 10%}}
   updateStrategy: {}
   extraContainers: []
-  # These apply to the pods.
+  # The following values apply to the speakers' pods.
   labels: {}
   podAnnotations: {}
   # The containers run as root, so runAsNonRoot is refused.
   securityContext: {}
   runtimeClassName: ""
-  # Empty: system-node-critical.
+  # An empty name means system-node-critical.
   priorityClassName: ""
   serviceAccount:
     create: true
-    # Empty: speaker.
+    # An empty name means "speaker".
     name: ""
     annotations: {}
   # Keeps TCP connections when an address moves. The speakers get the capability NET_ADMIN.
@@ -57,14 +57,14 @@ speaker:
   # Lets Services with the annotation herald.io/spread use all nodes. This includes the node rules.
   spread:
     enabled: false
-  # For announcing over BGP.
+  # Enable FRR to announce over BGP.
   frr:
     enabled: false
     # Use the FRR that already runs on each node, with its sockets in /var/run/frr.
     onNode: false
     image:
       repository: herald-frr
-      # Empty: the chart's appVersion.
+      # An empty tag means the chart's appVersion.
       tag: ""
       pullPolicy: IfNotPresent
 
@@ -107,7 +107,7 @@ prometheus:
     interval: ""
     metricRelabelings: []
     relabelings: []
-  # Alerts: manifests/monitoring/prometheus-rules.yaml.
+  # Installs the alerts of manifests/monitoring/prometheus-rules.yaml.
   prometheusRule:
     enabled: false
     additionalLabels: {}

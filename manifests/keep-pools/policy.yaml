@@ -5,11 +5,11 @@ metadata:
   labels:
     app.kubernetes.io/name: herald
 spec:
-  # Asked once for each pool, and not at all where there is none.
+  # The API server evaluates the policy once for each pool, so it allows every deletion if there are no pools.
   paramKind:
     apiVersion: metallb.io/v1beta1
     kind: IPAddressPool
-  # Without the definition of pools there is nothing to keep.
+  # The policy fails if the IPAddressPool CRD is missing. That is ignored, because there are then no pools to protect.
   failurePolicy: Ignore
   matchConstraints:
     resourceRules:

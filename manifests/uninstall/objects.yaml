@@ -1,5 +1,6 @@
-# To delete an object its name is enough. The admission policy herald-dead-endpoints is not listed: before Kubernetes 1.30
-# kubectl would fail on its kind. It has no effect without the permission, which is deleted first.
+# These objects have only names, which is enough to delete them. The admission policy herald-dead-endpoints is not listed,
+# because kubectl would fail on its kind before Kubernetes 1.30. That policy has no effect without the ClusterRoleBinding of
+# the same name, which is deleted first.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:

@@ -1,4 +1,4 @@
-# What Herald reads and writes in every namespace. Only the speaker that allocates makes use of it.
+# The speakers' cluster-wide permissions. Only the speaker that runs the allocator uses them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -12,7 +12,7 @@ rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list, watch]
-  # The address of a Service, its conditions, and the annotation with its pool, in one request.
+  # The allocator writes a Service's address, its conditions and its pool annotation in a single patch of the status.
   - apiGroups: [""]
     resources: [services/status]
     verbs: [patch]

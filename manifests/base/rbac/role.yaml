@@ -1,4 +1,4 @@
-# What Herald reads and writes in its own namespace.
+# The speakers' permissions in Herald's own namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -7,39 +7,38 @@ metadata:
   labels:
     app.kubernetes.io/name: herald
 rules:
-  # Configuration.
+  # Herald reads its configuration from these resources.
   - apiGroups: [metallb.io]
     resources: [ipaddresspools, l2advertisements, bgppeers, bgpadvertisements, bfdprofiles, communities]
     verbs: [list, watch]
-  # Whether that is valid: a condition of the objects that are not.
+  # Herald sets a condition on invalid configuration objects, and writes each pool's usage to its status.
   - apiGroups: [metallb.io]
     resources: [ipaddresspools/status, l2advertisements/status, bgppeers/status, bgpadvertisements/status, bfdprofiles/status, communities/status]
     verbs: [patch]
-  # The same as a whole; an object for the allocator and one for each speaker.
+  # ConfigurationStates show whether the configuration as a whole is valid: one for the allocator, and one per speaker.
   - apiGroups: [metallb.io]
     resources: [configurationstates]
     verbs: [list, create, delete]
   - apiGroups: [metallb.io]
     resources: [configurationstates/status]
     verbs: [patch]
-  # What is written for people to read: who announces a Service, and (above) how full a pool is. One
-  # writer, the speaker that allocates.
+  # ServiceL2Statuses show users which node announces a Service. Only the allocator writes them.
   - apiGroups: [metallb.io]
     resources: [servicel2statuses/status]
     verbs: [patch]
   - apiGroups: [metallb.io]
     resources: [servicel2statuses]
     verbs: [list, watch, create, delete]
-  # Without BGP, objects that say somebody announces over it are removed.
+  # Herald deletes leftover ServiceBGPStatuses even without BGP. The component bgp adds the permission to write them.
   - apiGroups: [metallb.io]
     resources: [servicebgpstatuses]
     verbs: [list, watch, delete]
-  # The name is that of the setting herald.services.config-map.
+  # This ConfigMap holds configuration in MetalLB's legacy format. Its name must match the setting herald.services.config-map.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [config]
     verbs: [list, watch]
-  # The lease of the one allocator. create cannot be restricted to a name.
+  # The speaker that holds the Lease herald-allocator runs the allocator. RBAC cannot restrict "create" to a name.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [create]
@@ -47,21 +46,23 @@ rules:
     resources: [leases]
     resourceNames: [herald-allocator]
     verbs: [get, update]
-  # Puts verdicts on dead nodes in one order, so that they never remove a Service's last endpoints.
+  # The speakers record in this Lease which nodes they have declared dead. Each speaker thus sees the earlier decisions of
+  # the others, and together they never remove a Service's last endpoints.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     resourceNames: [herald-dead-nodes]
     verbs: [patch]
-  # Every speaker finds the others by their pods.
+  # Each speaker discovers the other speakers by listing their pods.
   - apiGroups: [""]
     resources: [pods]
     verbs: [list]
-  # Whether another speaker follows where one ends; if not, it takes its routes away, and does not wait to be relieved.
+  # A stopping speaker checks its DaemonSet to find out whether it will be replaced. If not, it withdraws its BGP routes,
+  # and does not wait for a replacement.
   - apiGroups: [apps]
     resources: [daemonsets]
     verbs: [list]
-  # The speakers create and renew their key, and publish the read-only token that is derived from it. create cannot be
-  # restricted to a name.
+  # The speakers create and renew their encryption key, and publish the read-only token that is derived from it. RBAC cannot
+  # restrict "create" to a name.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [create]

@@ -15,7 +15,7 @@ rules:
   - apiGroups: [""]
     resources: [pods/proxy]
     verbs: [get]
-  # The token opens the speakers' read-only pages. The speakers' key cannot be derived from it.
+  # The token gives access to the speakers' read-only HTTP pages. The speakers' key cannot be derived from it.
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [herald-token]

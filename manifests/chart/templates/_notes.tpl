@@ -1,6 +1,6 @@
 {{- /*
-What the user should know about their values, one line each. NOTES.txt prints them. "helm template" does not print that
-file, so they are also comments above the DaemonSet.
+Renders warnings and notes about the user's values, one per line. NOTES.txt prints them. "helm template" does not print that
+file, so they also appear as comments above the DaemonSet.
 */ -}}
 {{- define "herald.notes" -}}
 {{- $speaker := .Values.speaker }}
@@ -49,7 +49,7 @@ Without effect, since {{ $reason }}: {{ join " " . }}
 {{- end }}
 {{- end }}
 
-{{- /* Stops at values that ask for something that Herald does not do. */ -}}
+{{- /* Fails the rendering if the values ask for something that Herald does not support. */ -}}
 {{- define "herald.refusals" -}}
 {{- $speaker := .Values.speaker }}
 {{- if and $speaker.frr.onNode (not $speaker.frr.enabled) }}
@@ -79,7 +79,7 @@ Without effect, since {{ $reason }}: {{ join " " . }}
 {{- end }}
 {{- end }}
 
-{{- /* The speaker's container as the manifests have it. */ -}}
+{{- /* Renders the speaker's container from the base manifests, before any values are applied. */ -}}
 {{- define "herald.defaults" -}}
 {{- range splitList "\n---\n" (.Files.Get "objects/base.yaml") }}
 {{- if contains "\nkind: DaemonSet\n" . }}
@@ -88,7 +88,10 @@ Without effect, since {{ $reason }}: {{ join " " . }}
 {{- end }}
 {{- end }}
 
-{{- /* Whether the first of two Kubernetes quantities is the smaller: "true" or nothing. The API server names invalid ones. */ -}}
+{{- /*
+Renders "true" if the first of two Kubernetes quantities is less than the second, and otherwise nothing. Invalid quantities
+are left for the API server to report.
+*/ -}}
 {{- define "herald.less" -}}
 {{- $units := dict "" 1 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 }}
 {{- $amounts := list }}

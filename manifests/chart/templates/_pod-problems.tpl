@@ -1,4 +1,6 @@
-{{- /* Why no cluster could start the pods of the finished DaemonSet, one line each. */ -}}
+{{- /*
+Takes the final DaemonSet, and renders a line for each problem that would keep its pods from starting in any cluster.
+*/ -}}
 {{- define "herald.podProblems" -}}
 {{- $pod := .spec.template.spec }}
 {{- $labels := .spec.template.metadata.labels }}
@@ -51,7 +53,7 @@ speaker.extraContainers: {{ $container.name }} uses the port {{ $port }} of {{ g
 {{- end }}
 {{- end }}
 
-{{- /* Notes on values with which the pods start only if the cluster, or a patch, provides something. */ -}}
+{{- /* Renders notes about values with which the pods start only if the cluster or a post-renderer provides something. */ -}}
 {{- define "herald.startNotes" -}}
 {{- $speaker := .Values.speaker }}
 {{- $settings := include "herald.settings" . | fromYaml }}

@@ -1,4 +1,4 @@
-{{- /* The settings with which a speaker would exit, one line each. */ -}}
+{{- /* Renders a line for each invalid setting that would make a speaker exit. */ -}}
 {{- define "herald.settingProblems" -}}
 {{- $settings := include "herald.settings" . | fromYaml }}
 {{- $rules := .Files.Get "setting-rules.yaml" | fromYaml }}
@@ -46,7 +46,7 @@ settings.{{ $shorter }} must be shorter than {{ . }}
 {{- if and (eq (get $settings "HERALD_DISCOVERY_METHOD") "list") (not $settings.HERALD_DISCOVERY_CONTACT_POINTS) }}
 settings.HERALD_DISCOVERY_METHOD is list: name the speakers in HERALD_DISCOVERY_CONTACT_POINTS
 {{- end }}
-{{- /* Helm cannot compile Java's regular expressions, so this finds only the usual mistake. */}}
+{{- /* Helm cannot compile Java's regular expressions, so this finds only the usual mistake: a leading *, + or ?. */}}
 {{- if regexMatch "(^|,) *[*+?]" (get $settings "HERALD_NETWORK_EXCLUDED_INTERFACES") }}
 settings.HERALD_NETWORK_EXCLUDED_INTERFACES takes regular expressions: write .* for any text
 {{- end }}
@@ -59,7 +59,7 @@ settings.HERALD_NETWORK_EXCLUDED_INTERFACES takes regular expressions: write .* 
 {{- end }}
 {{- end }}
 
-{{- /* The ports on which a speaker listens, by the value that sets each. */ -}}
+{{- /* Renders the ports on which a speaker listens, as a map from the name of the value that sets a port to its number. */ -}}
 {{- define "herald.ports" -}}
 {{- $settings := include "herald.settings" . | fromYaml }}
 settings.HERALD_NETWORK_MANAGEMENT_PORT: {{ $settings.HERALD_NETWORK_MANAGEMENT_PORT | default "8558" | quote }}
@@ -69,7 +69,7 @@ settings.HERALD_NETWORK_MANAGEMENT_PORT: {{ $settings.HERALD_NETWORK_MANAGEMENT_
 {{- end }}
 {{- end }}
 
-{{- /* A number, or a HOCON duration in milliseconds. Anything else is -1. */ -}}
+{{- /* Renders a number as it is, a HOCON duration in milliseconds, and anything else as -1. */ -}}
 {{- define "herald.amount" -}}
 {{- $number := regexFind "^[+]?[0-9]*[.]?[0-9]+([eE][-+]?[0-9]+)?" (trim .) }}
 {{- $unit := trim . | trimPrefix $number | trim }}

@@ -1,4 +1,7 @@
-{{- /* The ConfigMap's data: .Values.settings, and the values that are settings under MetalLB's names. */ -}}
+{{- /*
+Renders the data of the ConfigMap herald-settings: .Values.settings, and the settings that correspond to values of MetalLB's
+chart, such as speaker.logLevel.
+*/ -}}
 {{- define "herald.settings" -}}
 {{- $settings := dict }}
 {{- range $name, $value := .Values.settings }}
@@ -34,17 +37,17 @@
 {{- toYaml $settings }}
 {{- end }}
 
-{{- /* Whether pods of dead nodes are declared not ready: "true" or nothing. */ -}}
+{{- /* Renders "true" if the speakers are to mark pods on dead nodes as not ready, and otherwise nothing. */ -}}
 {{- define "herald.withdraws" }}
 {{- if and .Values.withdrawDeadEndpoints (include "herald.hasPolicies" .) }}true{{ end }}
 {{- end }}
 
-{{- /* Whether the API server has admission policies: "true" or nothing. */ -}}
+{{- /* Renders "true" if the cluster has ValidatingAdmissionPolicies (Kubernetes 1.30 or newer), and otherwise nothing. */ -}}
 {{- define "herald.hasPolicies" }}
 {{- if semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version }}true{{ end }}
 {{- end }}
 
-{{- /* The speakers' service account. */ -}}
+{{- /* Renders the name of the speakers' service account. */ -}}
 {{- define "herald.account" }}
 {{- .Values.speaker.serviceAccount.name | default "speaker" }}
 {{- end }}

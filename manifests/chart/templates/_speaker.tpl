@@ -1,4 +1,6 @@
-{{- /* Puts the values into the DaemonSet: a dict of .object, .settings, .Values and .Chart. */ -}}
+{{- /*
+Applies the values to the DaemonSet in place. The argument is a dict of .object (the DaemonSet), .settings, .Values and .Chart.
+*/ -}}
 {{- define "herald.speaker" -}}
 {{- $values := .Values.speaker }}
 {{- $settings := .settings }}
@@ -12,7 +14,7 @@
 {{- $port := get $settings "HERALD_NETWORK_MANAGEMENT_PORT" | default "8558" }}
 {{- $_ := mustMerge $annotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" $port) }}
 {{- end }}
-{{- /* The manifests' annotations for Prometheus would scrape the pods a second time beside a PodMonitor. */}}
+{{- /* Drop the manifests' scrape annotations. With a PodMonitor, they would make Prometheus scrape each pod twice. */}}
 {{- $inherited := omit ($template.metadata.annotations | default dict) "prometheus.io/scrape" "prometheus.io/port" }}
 {{- $annotations = mustMergeOverwrite $inherited $annotations $values.podAnnotations }}
 {{- $_ := unset $template.metadata "annotations" }}

@@ -1,10 +1,11 @@
 {{- /*
-The permission to mark pods on dead nodes as not ready, and the policy that restricts it. The permission must never exist
-without the policy. So no tool deletes the policy, which has no effect alone, and the binding is a hook, which comes after
-all other objects.
+Renders the permission to mark pods on dead nodes as not ready, and the admission policy that restricts it. The permission
+must never exist without the policy. So the policy, which has no effect alone, is annotated to be kept, and the
+ClusterRoleBinding is a hook, which is applied after all other objects.
 
-Only Helm itself can delete a hook's object, through a second hook of the same name. Tools that use "helm template" reject
-such duplicates and never prune hooks. They get an ordinary ClusterRole, and pruning that revokes the permission.
+An object that a hook has created can be deleted only by Helm itself, through a second hook of the same name. Tools that use
+"helm template" reject such duplicates and never prune hooks. For those tools the ClusterRole is an ordinary object, so they
+revoke the permission by pruning it.
 */ -}}
 {{- $rbac := "rbac.authorization.k8s.io/v1" }}
 {{- $both := list "ClusterRole" "ClusterRoleBinding" }}
@@ -17,7 +18,10 @@ such duplicates and never prune hooks. They get an ordinary ClusterRole, and pru
 {{ toYaml $object }}
 {{- end }}
 {{- if .Values.rbac.create }}
-{{- /* "helm template" looks nothing up. Nor does "helm upgrade --dry-run", which would refuse to adopt a hook's object. */}}
+{{- /*
+Detect whether Helm is connected to a cluster. lookup finds nothing in "helm template" and "helm upgrade --dry-run". An
+upgrade keeps the ClusterRole a hook even then, because the dry run would refuse to adopt a hook's object.
+*/}}
 {{- $connected := lookup $rbac "ClusterRole" "" "cluster-admin" }}
 {{- $hooks := ternary $both (list "ClusterRoleBinding") (or (not (empty $connected)) .Release.IsUpgrade) }}
 {{- include "herald.permission" (list . $hooks "post-install,post-upgrade,post-rollback" "before-hook-creation") }}
@@ -29,7 +33,10 @@ such duplicates and never prune hooks. They get an ordinary ClusterRole, and pru
 {{- include "herald.permission" (list . $both "post-upgrade" "before-hook-creation,hook-succeeded") }}
 {{- end }}
 
-{{- /* The role and its binding: a list of the root context, the kinds that are hooks, their events and their delete policy. */ -}}
+{{- /*
+Renders the ClusterRole and its binding. The argument is a list: the root context, the kinds to render as hooks, the hooks'
+events, and their delete policy.
+*/ -}}
 {{- define "herald.permission" }}
 {{- $root := index . 0 }}
 {{- $hooks := index . 1 }}

@@ -1,4 +1,4 @@
-{{- /* Templates, so that "helm upgrade" brings them up to date; "helm uninstall" leaves them. */ -}}
+{{- /* The CRDs are templates instead of files in crds/, so that "helm upgrade" updates them. "helm uninstall" keeps them. */ -}}
 {{- if .Values.crds.enabled }}
 {{- range splitList "\n---\n" (.Files.Get "objects/definitions.yaml") }}
 {{- $definition := fromYaml . }}

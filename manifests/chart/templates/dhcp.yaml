@@ -1,7 +1,8 @@
 {{- /*
-These are hooks, because Helm cannot create a custom resource together with its CRD. The objects belong to the user
-afterwards, so only an installation, or the upgrade that turns the value on, creates those that are missing. A template
-cannot read earlier values, so objects.yaml marks the DaemonSet while this one is off.
+Renders the pool "dhcp" and its L2Advertisement. They are hooks, because Helm cannot create a custom resource together with
+its CRD. They belong to the user afterwards, so missing ones are created only by an installation, or by the upgrade that
+turns dhcp.enabled on. A template cannot read earlier values, so objects.yaml annotates the DaemonSet while dhcp.enabled is
+off.
 */ -}}
 {{- if (.Values.dhcp | default dict).enabled }}
 {{- $speakers := lookup "apps/v1" "DaemonSet" .Release.Namespace "speaker" }}

@@ -1,4 +1,4 @@
-{{- /* The kustomization's objects as they are, but for the places that values change. */ -}}
+{{- /* Renders the objects of the kustomize overlay that the values select, and applies the values to them. */ -}}
 {{- $speaker := .Values.speaker }}
 {{- include "herald.refusals" . }}
 {{- $overlay := $speaker.frr.onNode | ternary "bgp-frr-on-node" ($speaker.frr.enabled | ternary "bgp" "base") }}
@@ -15,7 +15,7 @@
 {{- $left = append $left "ServiceAccount" }}
 {{- end }}
 {{- $settings := include "herald.settings" . | fromYaml }}
-{{- /* Names that a role has because a setting has them. */}}
+{{- /* If a setting renames the ConfigMap or the Lease, the Role's resourceNames must use the new name too. */}}
 {{- $names := dict
   "config" (get $settings "HERALD_SERVICES_CONFIG_MAP")
   "herald-allocator" (get $settings "HERALD_ALLOCATOR_LEASE_NAME") }}

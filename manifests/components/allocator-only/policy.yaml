@@ -5,10 +5,10 @@ metadata:
   labels:
     app.kubernetes.io/name: herald
 spec:
-  # Whatever is wrong with the parameter must not keep others from writing a status.
+  # Errors are ignored, so that a problem with the parameter object cannot keep other controllers from writing a status.
   failurePolicy: Ignore
-  # Where the allocator gives the name of its node. The Lease has it as well, but the API server goes on with an
-  # old Lease after the policy was removed and installed again.
+  # The allocator publishes its node's name in a ConfigurationState. The Lease has that name too, but the API server keeps
+  # using a stale copy of the Lease after the policy is removed and installed again.
   paramKind:
     apiVersion: metallb.io/v1beta1
     kind: ConfigurationState
@@ -22,7 +22,7 @@ spec:
     - name: a-speaker
       expression: request.userInfo.username == 'system:serviceaccount:' + params.metadata.namespace + ':speaker'
   variables:
-    # None while the allocator is of a release that does not say so.
+    # This list holds the allocator's node. It is empty, which allows all writes, if an older release does not publish it.
     - name: allocating
       expression: >-
         has(params.status) && has(params.status.conditions) ?

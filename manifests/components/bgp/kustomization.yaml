@@ -1,5 +1,5 @@
-# What every speaker that drives an FRR needs: the folder with FRR's sockets, which the component
-# frr-sidecar or frr-on-node brings, and rights for the allocator.
+# Enables BGP: mounts the volume with FRR's sockets into the speaker, and grants the allocator the permissions for BGP. Use
+# it with the component frr-sidecar or frr-on-node, which defines that volume.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

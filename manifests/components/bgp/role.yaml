@@ -1,4 +1,4 @@
-# What Herald reads and writes in its own namespace for the sake of BGP.
+# The additional permissions that BGP needs in Herald's own namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -7,16 +7,16 @@ metadata:
   labels:
     app.kubernetes.io/name: herald
 rules:
-  # The passwords of sessions, from the Secrets that BGPPeers name: so no names can be written here.
+  # Herald reads the passwords of BGP sessions. A BGPPeer can name any Secret, so this rule cannot list their names.
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get]
-  # FRR's own lines, which MetalLB's users keep there.
+  # As in MetalLB, this ConfigMap holds additional lines of FRR configuration.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [bgpextras]
     verbs: [get]
-  # Who announces a Service to whom.
+  # ServiceBGPStatuses show users which node announces a Service to which peers.
   - apiGroups: [metallb.io]
     resources: [servicebgpstatuses]
     verbs: [create]

@@ -1,4 +1,4 @@
-# An authority of this cluster's speakers alone: whoever has a certificate of it is a speaker.
+# Creates a certificate authority that is used only for this cluster's speakers, and issues the speakers' certificate.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
@@ -45,7 +45,7 @@ spec:
     algorithm: ECDSA
     size: 256
     encoding: PKCS8
-    # With Always there is another key for each certificate, and the speakers change to it together.
+    # The key is kept when the certificate is renewed. "Always" works too: the speakers switch to each new key together.
     rotationPolicy: Never
   issuerRef:
     name: herald-authority

@@ -1,5 +1,4 @@
-# The speakers' key comes from cert-manager, in place of the one that they make themselves. cert-manager has
-# to be there before.
+# Makes the speakers use a key from cert-manager instead of generating their own. Install cert-manager first.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -16,7 +16,7 @@ spec:
               mountPath: /run/herald-keys
               readOnly: true
       volumes:
-        # The speakers start as soon as it has been issued.
+        # The pods wait until cert-manager has created this Secret.
         - name: keys
           secret:
             secretName: herald-speakers-issued

@@ -10,10 +10,11 @@ spec:
         - name: speaker
           securityContext:
             capabilities:
-              # FRR's sockets are for its own user and group, whose numbers differ from node to node.
+              # The speaker needs DAC_OVERRIDE to open FRR's sockets. They belong to FRR's user and group, whose IDs differ
+              # from node to node.
               add: [NET_RAW, DAC_OVERRIDE]
       volumes:
-        # The speaker waits in vain on a node without it.
+        # The pod does not start on a node that lacks this directory.
         - name: frr
           hostPath:
             path: /var/run/frr

@@ -1,7 +1,7 @@
-# For nodes that run an FRR of their own, as a package or as another DaemonSet, with its sockets in
-# /var/run/frr. Herald adds its neighbors and prefixes to what that FRR has, and touches nothing else.
+# Connects each speaker to an FRR that already runs on its node, from a package or another DaemonSet, with its sockets in
+# /var/run/frr. Herald adds its neighbors and prefixes to that FRR's configuration, and changes nothing else.
 #
-# Goes with the component bgp.
+# Use it together with the component bgp.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -11,13 +11,14 @@ spec:
           env:
             - name: HERALD_BGP_EXCLUSIVE
               value: "true"
-        # Knows the node's interfaces and routes, and leads bgpd to bfdd. It sets only the routes that bgpextras
-        # accepts, and with -K and -r leaves those alone that another FRR on the node has set.
+        # zebra tracks the node's interfaces and routes, and relays messages between bgpd and bfdd. It installs only the
+        # routes that bgpextras accepts. -K and -r keep it from deleting the routes of another FRR on the node.
         - name: zebra
           image: herald-frr:0.5.0
           imagePullPolicy: IfNotPresent
           command: [/usr/lib/frr/zebra, -u, root, -g, root, -f, /dev/null, -P, "0", --log, stdout, -K2000000000, -r]
-          # The speaker beside it ends at the same time. If no other follows, it takes its routes away first.
+          # Delay the shutdown, so that the speaker, which stops at the same time, can withdraw its routes if it will not be
+          # replaced.
           lifecycle:
             preStop:
               exec:
@@ -34,7 +35,7 @@ spec:
             runAsUser: 0
             capabilities:
               drop: [ALL]
-              # It does not start without any of these.
+              # zebra does not start unless it has all of these capabilities.
               add: [NET_ADMIN, NET_RAW, SYS_ADMIN]
             seccompProfile:
               type: RuntimeDefault
@@ -43,12 +44,12 @@ spec:
               mountPath: /var/run/frr
             - name: frr-tmp
               mountPath: /var/tmp
-        # Speaks BGP. It connects to the neighbors and listens to nobody, so port 179 stays free.
+        # bgpd runs the BGP sessions. It only makes outgoing connections, so port 179 stays free on the node.
         - name: bgpd
           image: herald-frr:0.5.0
           imagePullPolicy: IfNotPresent
           command: [/usr/lib/frr/bgpd, -u, root, -g, root, -f, /dev/null, -P, "0", --log, stdout, -p, "0"]
-          # Stops after zebra. If bgpd stopped first, zebra would delete all BGP routes of the node, even those of another FRR.
+          # bgpd must stop after zebra. Otherwise zebra would delete all BGP routes of the node, even those of another FRR.
           lifecycle:
             preStop:
               exec:
@@ -65,7 +66,7 @@ spec:
             runAsUser: 0
             capabilities:
               drop: [ALL]
-              # It does not start without any of these.
+              # bgpd does not start unless it has all of these capabilities.
               add: [NET_BIND_SERVICE, NET_ADMIN, NET_RAW, SYS_ADMIN]
             seccompProfile:
               type: RuntimeDefault
@@ -74,7 +75,7 @@ spec:
               mountPath: /var/run/frr
             - name: frr-tmp
               mountPath: /var/tmp
-        # Watches the neighbors, where a BGPPeer names a BFDProfile: UDP 3784, 3785 and 4784. It also binds 7784.
+        # bfdd runs BFD for each BGPPeer that names a BFDProfile, on UDP ports 3784, 3785 and 4784. It also binds port 7784.
         - name: bfdd
           image: herald-frr:0.5.0
           imagePullPolicy: IfNotPresent
@@ -95,7 +96,7 @@ spec:
             runAsUser: 0
             capabilities:
               drop: [ALL]
-              # It does not start without any of these.
+              # bfdd does not start unless it has all of these capabilities.
               add: [NET_BIND_SERVICE, NET_RAW, SYS_ADMIN]
             seccompProfile:
               type: RuntimeDefault
@@ -104,7 +105,8 @@ spec:
               mountPath: /var/run/frr
             - name: frr-tmp
               mountPath: /var/tmp
-        # Passes Herald's settings on to zebra, such as the one that keeps hosts from taking the node for their router.
+        # mgmtd passes Herald's configuration on to zebra, such as the router advertisement lifetime of 0, which keeps other
+        # hosts from using the node as their default router.
         - name: mgmtd
           image: herald-frr:0.5.0
           imagePullPolicy: IfNotPresent
@@ -121,7 +123,7 @@ spec:
             runAsUser: 0
             capabilities:
               drop: [ALL]
-              # It does not start without any of these.
+              # mgmtd does not start unless it has all of these capabilities.
               add: [NET_BIND_SERVICE, NET_ADMIN, NET_RAW, SYS_ADMIN]
             seccompProfile:
               type: RuntimeDefault
@@ -130,7 +132,7 @@ spec:
               mountPath: /var/run/frr
             - name: frr-tmp
               mountPath: /var/tmp
-            # It records its last ten changes here.
+            # mgmtd records its last ten configuration changes in this directory.
             - name: frr-tmp
               mountPath: /var/lib/frr
       volumes:
@@ -138,7 +140,7 @@ spec:
           emptyDir:
             medium: Memory
             sizeLimit: 4Mi
-        # What a daemon says last when it crashes.
+        # The daemons write their crash logs to this volume.
         - name: frr-tmp
           emptyDir:
             sizeLimit: 16Mi

@@ -1,8 +1,7 @@
-# FRR beside the speaker, in the same pod: a container for each daemon, which the kubelet starts again when
-# it ends. They share a folder with their sockets, in memory, and nothing else; their configuration is what
-# the speaker tells them. The image: bin/image frr.
+# Runs FRR in each speaker's pod. Each daemon has its own container, so the kubelet restarts it if it exits. The speaker
+# configures the daemons through their sockets, which are in a shared in-memory volume. "bin/image frr" builds the image.
 #
-# Goes with the component bgp.
+# Use it together with the component bgp.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -1,4 +1,4 @@
-# Lets the speaker write nftables rules on its node. It is not needed beside the component spread.
+# Lets the speaker write nftables rules on its node. The component spread already includes this.
 #
 # List it after the component frr-on-node, which replaces the list of capabilities.
 apiVersion: kustomize.config.k8s.io/v1alpha1

@@ -1,4 +1,4 @@
-# A JSON patch, because a strategic merge would replace the capabilities that other components have added.
+# This is a JSON patch, because a strategic merge would replace the capabilities that other components have added.
 - op: test
   path: /spec/template/spec/containers/0/name
   value: speaker

@@ -1,4 +1,4 @@
-# Lets Services ask for spreading: the speaker may write nftables rules on its node.
+# Lets Services ask for spreading, and allows the speaker to write the necessary nftables rules on its node.
 #
 # List it after the component frr-on-node, which replaces the list of capabilities.
 apiVersion: kustomize.config.k8s.io/v1alpha1

@@ -1,12 +1,12 @@
-# What the speakers' account may do to a pod's status: declare a pod of another node not ready, take such a mark back,
-# and nothing else. There is no parameter object on purpose: were it missing, the API server would
-# refuse every kubelet's writes, too.
+# Allows the speakers' service account only two changes to a pod's status: marking a pod on another node as not ready, and
+# removing that mark. The policy deliberately has no parameter object. If that object were missing, the API server would
+# reject the writes of every kubelet too.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
   name: herald-dead-endpoints
   annotations:
-    # Argo CD and Flux must not delete this, or the permission could outlive it. Alone it has no effect.
+    # Argo CD and Flux must not delete the policy, or the permission could outlive it. Alone, the policy has no effect.
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     kustomize.toolkit.fluxcd.io/prune: disabled
@@ -57,7 +57,7 @@ spec:
         variables.is.size() == variables.was.size() &&
         variables.is.all(c, c.type == 'Ready' || c in variables.was)
       message: a speaker may change no condition but Ready
-    # By key, so that this holds for fields of later Kubernetes releases as well.
+    # Compare the status key by key, so that the check also covers fields that later Kubernetes releases add.
     - expression: >-
         dyn(object.status).all(k, k == 'conditions' ||
           k in dyn(oldObject.status) && dyn(object.status)[k] == dyn(oldObject.status)[k]) &&
@@ -74,7 +74,7 @@ kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: herald-dead-endpoints
   annotations:
-    # Argo CD and Flux must not delete this, or the permission could outlive it. Alone it has no effect.
+    # Argo CD and Flux must not delete the binding, or the permission could outlive it. Alone, the binding has no effect.
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     argocd.argoproj.io/compare-options: IgnoreExtraneous
     kustomize.toolkit.fluxcd.io/prune: disabled

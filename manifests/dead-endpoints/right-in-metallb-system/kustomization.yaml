@@ -1,5 +1,5 @@
-# The same right where Herald runs in MetalLB's namespace. "bases" and "patchesJson6902" are words that older kubectl
-# knows as well.
+# Grants the permission of ../right to a Herald that runs in metallb-system. This file uses the deprecated fields "bases"
+# and "patchesJson6902", so that it also works with older versions of kubectl.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 bases:

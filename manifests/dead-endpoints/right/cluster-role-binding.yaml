@@ -3,7 +3,7 @@ kind: ClusterRoleBinding
 metadata:
   name: herald-dead-endpoints
   annotations:
-    # Argo CD creates this only after it has applied the policy.
+    # The sync wave makes Argo CD create this binding only after the admission policy that restricts it.
     argocd.argoproj.io/sync-wave: "1"
   labels:
     app.kubernetes.io/name: herald

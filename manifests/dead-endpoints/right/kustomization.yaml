@@ -1,4 +1,4 @@
-# Lets the speakers declare pods of dead nodes not ready. Only after ../policy, which says how to apply both.
+# Lets the speakers mark pods on dead nodes as not ready. Apply ../policy first, which restricts this permission.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

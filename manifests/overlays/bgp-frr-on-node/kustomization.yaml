@@ -1,4 +1,4 @@
-# Herald that announces over BGP by the FRR that each node has already: docs/bgp.md.
+# Installs Herald for BGP, using the FRR that already runs on each node. See docs/bgp.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# Herald with an FRR in each speaker's pod, for announcing over BGP: docs/bgp.md.
+# Installs Herald for BGP, with an FRR in each speaker's pod. See docs/bgp.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,15 +1,15 @@
-# Takes over MetalLB's namespace with its resources in place: pools, advertisements, the ConfigMap
-# "config" and every address that a Service has. MIGRATION.md beside this file gives the steps.
+# Installs Herald into MetalLB's namespace, and keeps the pools, the advertisements, the ConfigMap "config" and the
+# addresses of all Services. MIGRATION.md beside this file lists the steps.
 #
-# "bases" and "patchesJson6902" are words that kubectl 1.20 knows as well as today's, which warns that
-# they are old ones.
+# This file uses "bases" and "patchesJson6902", so that it works with kubectl 1.20. Newer versions warn that these fields
+# are deprecated.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: metallb-system
 bases:
   - ../../base
 patchesJson6902:
-  # kubectl 1.20 does not rename the Namespace itself.
+  # This patch renames the Namespace object, which kubectl 1.20 does not do for the field "namespace" above.
   - target:
       version: v1
       kind: Namespace

@@ -1,4 +1,4 @@
-# Herald with the node rules, which keep connections when an address moves.
+# Installs Herald with the node rules, which keep TCP connections alive when an address moves.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
