@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The allocator: the one actor in the cluster that assigns addresses to Services and writes the
  * plan. Most messages only update its inputs and request an <em>allocation pass</em>, which decides
- * everything anew for all Services. <b>{@link #runPass} lists the steps of a pass.</b>
+ * everything again for all Services. <b>{@link #runPass} lists the steps of a pass.</b>
  *
  * <p><b>States.</b> The actor handles the same messages in every state. Its state decides how much
  * a pass does:

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * Builds the table of addresses and pods that the node rules need. The table lists each announced
  * address with its ports, ready pods, source ranges and gateway, and is replicated to all speakers
  * beside the plan. The node rules use it to skip the pods of dead nodes, answer ping, use virtual
- * MAC addresses, and send replies through a gateway. The table is built anew for each update.
+ * MAC addresses, and send replies through a gateway. The table is rebuilt for each update.
  */
 public final class NodeRulesAddressTable {
   /**

@@ -128,7 +128,7 @@ final class ProbeHistory {
 
   /**
    * Resets the count of consecutive unanswered probes, so that the duration of a silence is
-   * measured anew from the next one.
+   * measured again from the next one.
    */
   void restartSilence() {
     missesInARow = 0;

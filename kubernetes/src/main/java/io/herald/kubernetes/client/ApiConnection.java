@@ -199,7 +199,7 @@ public final class ApiConnection implements AutoCloseable {
   /**
    * Sends one request and waits for the response. After a 429 with Retry-After, the request is sent
    * again if {@code timeout} allows. A request whose query has a server-side {@code timeout} is
-   * never sent again, because the server would count that time anew and could apply the request too
+   * never sent again, because the server would restart that time and could apply the request too
    * late.
    *
    * @param path the URL path, which starts with {@code /api} and has no query
