@@ -6,21 +6,25 @@ import static io.herald.cluster.ControlPlaneConfig.PORT;
 import static io.herald.cluster.ControlPlaneConfig.SCHEDULER;
 
 import io.herald.lab.ApiRelays;
+import io.herald.lab.Lab;
 import io.herald.lab.Opened;
 import io.herald.lab.apiserver.faults.Gate;
 import io.herald.lab.apiserver.net.Relay;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.LabException;
+import io.herald.lab.network.ProgramResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -197,10 +201,21 @@ public final class ControlPlane implements AutoCloseable {
         .execute(() -> start(CONTROLLERS));
   }
 
-  /** Makes the API server reject all existing service account tokens after its next restart. */
-  public void expireTokens() {
+  /**
+   * Starts the stopped API server with a new key, so that it rejects all existing service account
+   * tokens. The controllers, which need that key too, are restarted once the server is ready,
+   * because they exit if they have to wait for it for 10 s.
+   */
+  public void startWithExpiredTokens() {
     writeAccountKeys();
     kill(CONTROLLERS);
+    start(API_SERVER);
+    Lab.poll(
+        "the API server",
+        Duration.ofMinutes(2),
+        () ->
+            Optional.of(host.namespace().run("curl", "-skfm5", url() + "/readyz"))
+                .filter(ProgramResult::succeeded));
     start(CONTROLLERS);
   }
 

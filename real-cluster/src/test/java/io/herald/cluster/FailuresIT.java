@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.lab.Lab;
 import io.herald.lab.ServiceUsers;
 import io.herald.lab.apiserver.json.Json;
-import io.herald.lab.network.ProgramResult;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.HeldConnections;
 import io.herald.lab.probe.ProbeResult;
@@ -237,14 +236,7 @@ class FailuresIT {
                 cluster.controlPlane().stop();
                 cluster.machine(owner).killSpeaker();
                 herald.awaitStandbys(ADDRESS);
-                cluster.controlPlane().expireTokens();
-                cluster.controlPlane().start();
-                Lab.poll(
-                    "the API server",
-                    TestCluster.WAIT_TIMEOUT,
-                    () ->
-                        Optional.of(cluster.kubectl("get", "--raw", "/readyz"))
-                            .filter(ProgramResult::succeeded));
+                cluster.controlPlane().startWithExpiredTokens();
               });
     } finally {
       // The kubelet refreshes the token of a running container when the kubelet starts.
