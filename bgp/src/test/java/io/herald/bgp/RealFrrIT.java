@@ -235,7 +235,8 @@ class RealFrrIT {
       assertThat(rendering.peers()).containsExactly(good);
       assertThat(rendering.problems()).hasSize(3);
       assertThat(rendering.problems().get(0)).contains("BGPPeer other-as: spec.myASN is 64513");
-      assertThat(rendering.problems().get(1)).contains("BGPPeer same:", "10.0.0.7", "remove it");
+      assertThat(rendering.problems().get(1))
+          .contains("BGPPeer same:", "10.0.0.7", "remove that neighbor");
       assertThat(rendering.problems().get(2)).contains("no bgp network import-check");
       assertThat(frr.apply(rendering.parts())).isEmpty();
       assertThat(configuration()).contains("neighbor 10.0.0.1 remote-as", "network 192.0.2.1/32");
