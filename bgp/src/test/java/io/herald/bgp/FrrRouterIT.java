@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -483,6 +484,21 @@ class FrrRouterIT {
         .containsExactlyInAnyOrderElementsOf(expected.lines().toList());
   }
 
+  /**
+   * Returns the commands that leave {@code router bgp} and remove a route map entry by entry, as a
+   * reload of FRR does. Deleting the map with one command can crash FRR 8.4, which uses freed
+   * memory if the map is created again within 5 s.
+   */
+  private static List<String> removalOfEntries(String configuration, String routeMap) {
+    return Stream.concat(
+            Stream.of("exit"),
+            configuration
+                .lines()
+                .filter(line -> line.startsWith("route-map " + routeMap + " "))
+                .map(line -> "no " + line))
+        .toList();
+  }
+
   /** This happens when FRR is reloaded from an outdated file. */
   @Test
   void linesRemovedOrRestoredExternally_areCorrectedWithinSeconds() {
@@ -502,7 +518,7 @@ class FrrRouterIT {
             List.of("bgp network import-check"),
             List.of("no neighbor 10.7.0.2"),
             List.of("address-family ipv4 unicast", "no neighbor 10.7.0.2 activate"),
-            List.of("exit", "no route-map herald-to-external"))) {
+            removalOfEntries(before, "herald-to-external"))) {
       if (lines.get(0).startsWith("no neighbor")) {
         assertThat(begun()).as("no session has noticed").isEqualTo(begun);
       }
