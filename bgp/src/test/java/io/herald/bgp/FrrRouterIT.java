@@ -486,8 +486,7 @@ class FrrRouterIT {
 
   /**
    * Returns the commands that leave {@code router bgp} and remove a route map entry by entry, as a
-   * reload of FRR does. Deleting the map with one command can crash FRR 8.4, which uses freed
-   * memory if the map is created again within 5 s.
+   * reload of FRR does.
    */
   private static List<String> removalOfEntries(String configuration, String routeMap) {
     return Stream.concat(
