@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -199,7 +200,11 @@ class UpgradePageIT {
       assertThat(before).allMatch(image -> image.contains(":0.2.0"));
 
       follow(way, "upgrade", way.upgrade);
-      assertThat(images()).hasSameSizeAs(before).doesNotContainAnyElementsOf(before);
+      // The images are compared as sets, because the number of FRR's containers depends on the
+      // version.
+      assertThat(Set.copyOf(images()))
+          .hasSameSizeAs(Set.copyOf(before))
+          .doesNotContainAnyElementsOf(before);
 
       follow(way, "go back", way.goBack);
       assertThat(images()).isEqualTo(before);
