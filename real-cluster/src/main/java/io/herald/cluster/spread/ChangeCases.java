@@ -83,12 +83,7 @@ record ChangeCases(Workload workload, Results results, Node announcer, Node othe
 
   void annotate() {
     workload.patch(SPREAD, annotation("null"));
-    Lab.poll(
-        "the rules to be removed",
-        Workload.TIMEOUT,
-        () ->
-            Optional.of(workload.cluster().nodes())
-                .filter(nodes -> nodes.stream().noneMatch(Workload::hasRules)));
+    workload.awaitNoSpreading();
     countBroken(
         "the annotation is added",
         Target.ON_LAN,

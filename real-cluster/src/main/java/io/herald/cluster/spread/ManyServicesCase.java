@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** The cases with {@code count} more spread Services, with policy Local and in both IP families. */
@@ -105,10 +104,7 @@ record ManyServicesCase(
     workload.kubectl("annotate services --all " + Workload.ANNOTATION + "-");
     Function<String, String> nft =
         command -> changes.announcer().namespace().run("nft", command).orThrow("nft " + command);
-    Lab.poll(
-        "the rules for spreading to go",
-        Workload.TIMEOUT,
-        () -> Optional.of(nft.apply("list chains")).filter(all -> !all.contains("search_narrow")));
+    workload.awaitNoSpreading();
     workload.awaitRings();
     var tables =
         nft.apply("list tables")

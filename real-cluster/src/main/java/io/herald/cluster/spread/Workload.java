@@ -260,6 +260,21 @@ public record Workload(RealCluster cluster, ClusterApi api) {
         .contains("herald-spread-");
   }
 
+  /**
+   * Waits until no node has the chains for spreading. Herald's tables remain, because they also
+   * hold the node rules for ordinary addresses.
+   */
+  void awaitNoSpreading() {
+    for (var node : cluster.nodes()) {
+      Lab.poll(
+          "the rules for spreading to be removed from " + node.name(),
+          TIMEOUT,
+          () ->
+              Optional.of(node.namespace().run("nft", "list", "chains").orThrow("nft list chains"))
+                  .filter(chains -> !chains.contains("search_narrow")));
+    }
+  }
+
   <T> T inClient(Callable<T> task) {
     return cluster.clientHost().namespace().call(task);
   }
