@@ -242,4 +242,26 @@ class InformerTest {
             .execute();
     assertThat(rest.getItems()).hasSize(15);
   }
+
+  @Test
+  void list_servicesChangeBetweenPages_allPagesShowTheFirstVersion() throws Exception {
+    List.of("b", "c", "d").forEach(name -> service(name, "one"));
+    CoreV1Api api = new CoreV1Api(client);
+    V1ServiceList whole = api.listNamespacedService("default").execute();
+    V1ServiceList first = api.listNamespacedService("default").limit(1).execute();
+    List.of("a", "c", "e").forEach(name -> service(name, "two"));
+    service("c", "three");
+    server.delete("v1", "Service", "default", "d");
+
+    var next = api.listNamespacedService("default")._continue(first.getMetadata().getContinue());
+    V1ServiceList rest = next.execute();
+
+    assertThat(rest.getMetadata().getResourceVersion())
+        .isEqualTo(first.getMetadata().getResourceVersion());
+    assertThat(rest.getItems()).isEqualTo(whole.getItems().subList(1, whole.getItems().size()));
+
+    server.faults().expireHistory();
+    assertThatThrownBy(next::execute)
+        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.getCode()).isEqualTo(410));
+  }
 }

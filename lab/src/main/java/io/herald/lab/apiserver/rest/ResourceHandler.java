@@ -1,7 +1,5 @@
 package io.herald.lab.apiserver.rest;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.apiserver.json.Json;
@@ -10,9 +8,12 @@ import io.herald.lab.apiserver.kinds.ResourceType;
 import io.herald.lab.apiserver.resources.Patch;
 import io.herald.lab.apiserver.resources.Resources;
 import io.herald.lab.apiserver.resources.Selectors;
+import io.herald.lab.apiserver.store.HistoryExpiredException;
+import io.herald.lab.apiserver.store.ObjectStore;
 import java.io.IOException;
-import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Requests for objects and collections of them. */
 final class ResourceHandler {
@@ -104,10 +105,15 @@ final class ResourceHandler {
 
   private Reply list(Target target, ApiRequest request) {
     var type = target.type();
-    var listing = resources.store().list(type.collection(), target.namespace());
+    var token = ContinueToken.of(request);
+    var listing =
+        token
+            .map(from -> listAt(from.revision(), target))
+            .orElseGet(() -> resources.store().list(type.collection(), target.namespace()));
     var selector =
         Selectors.of(request.parameter("labelSelector"), request.parameter("fieldSelector"));
-    var page = Page.of(listing.objects().stream().filter(selector).toList(), request);
+    int offset = token.map(ContinueToken::offset).orElse(0);
+    var page = Page.of(listing.objects().stream().filter(selector).skip(offset).toList(), request);
     ObjectNode body;
     if (Tables.isWanted(request)) {
       body = Tables.of(type, page.objects(), request);
@@ -119,9 +125,18 @@ final class ResourceHandler {
     var metadata = body.putObject("metadata");
     metadata.put("resourceVersion", Long.toString(listing.revision()));
     if (page.remaining() > 0) {
-      metadata.put("continue", page.next()).put("remainingItemCount", page.remaining());
+      var next = new ContinueToken(listing.revision(), offset + page.objects().size());
+      metadata.put("continue", next.text()).put("remainingItemCount", page.remaining());
     }
     return Reply.json(200, body);
+  }
+
+  private ObjectStore.Listing listAt(long revision, Target target) {
+    try {
+      return resources.store().listAt(revision, target.type().collection(), target.namespace());
+    } catch (HistoryExpiredException e) {
+      throw new ApiException(410, "Expired", String.valueOf(e.getMessage()));
+    }
   }
 
   /**
@@ -174,25 +189,38 @@ final class ResourceHandler {
     return request.parameter("dryRun").equals("All");
   }
 
-  /** One page of a list. The continue token is the key of the first remaining object. */
-  private record Page(List<ObjectNode> objects, String next, int remaining) {
-    static Page of(List<ObjectNode> all, ApiRequest request) {
-      var from = new String(Base64.getUrlDecoder().decode(request.parameter("continue")), UTF_8);
-      var left = all.stream().filter(object -> key(object).compareTo(from) >= 0).toList();
+  /**
+   * The position at which a paginated list continues. As on a real server, all pages show the
+   * revision of the first page. A client that then watches from that revision misses no change.
+   *
+   * @param offset the number of objects on the previous pages
+   */
+  private record ContinueToken(long revision, int offset) {
+    static Optional<ContinueToken> of(ApiRequest request) {
+      var text = request.parameter("continue");
+      if (text.isEmpty()) {
+        return Optional.empty();
+      }
+      var parts = Pattern.compile("(\\d{1,18})-(\\d{1,9})").matcher(text);
+      if (!parts.matches()) {
+        throw ApiException.badRequest("the continue token is not valid");
+      }
+      return Optional.of(
+          new ContinueToken(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2))));
+    }
+
+    String text() {
+      return revision + "-" + offset;
+    }
+  }
+
+  /** One page of a list, and the number of objects that follow it. */
+  private record Page(List<ObjectNode> objects, int remaining) {
+    static Page of(List<ObjectNode> left, ApiRequest request) {
       var limit = request.parameter("limit");
       int most = limit.matches("[1-9]\\d{0,8}") ? Integer.parseInt(limit) : left.size();
       int end = Math.min(left.size(), most);
-      var next = end < left.size() ? key(left.get(end)) : "";
-      return new Page(
-          left.subList(0, end),
-          Base64.getUrlEncoder().withoutPadding().encodeToString(next.getBytes(UTF_8)),
-          left.size() - end);
-    }
-
-    private static String key(ObjectNode object) {
-      return Json.text(object, "metadata", "namespace")
-          + "/"
-          + Json.text(object, "metadata", "name");
+      return new Page(left.subList(0, end), left.size() - end);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.herald.lab.apiserver.store;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.herald.lab.apiserver.json.Json;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,13 +75,36 @@ public final class ObjectStore {
    * Returns a consistent list: the objects ordered by namespace and name, and the list's revision.
    */
   public Listing list(String collection, String namespace) {
-    return transaction(
-        () -> {
-          var all = of(collection);
-          var part =
-              namespace.isEmpty() ? all : all.subMap(namespace + "/", true, namespace + "0", false);
-          return new Listing(revision, List.copyOf(part.values()));
-        });
+    return transaction(() -> listing(revision, of(collection), namespace));
+  }
+
+  /**
+   * Returns the list that {@link #list} returned at an earlier revision.
+   *
+   * @throws HistoryExpiredException if some of the changes since that revision have expired
+   */
+  public Listing listAt(long at, String collection, String namespace)
+      throws HistoryExpiredException {
+    lock.lock();
+    try {
+      var objects = new TreeMap<>(of(collection));
+      List<Change> newestFirst = changesAfter(at);
+      Collections.reverse(newestFirst);
+      for (Change change : newestFirst) {
+        if (change.collection().equals(collection)) {
+          objects.compute(key(change.object()), (key, later) -> change.previous());
+        }
+      }
+      return listing(at, objects, namespace);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private static Listing listing(long at, TreeMap<String, ObjectNode> all, String namespace) {
+    var part =
+        namespace.isEmpty() ? all : all.subMap(namespace + "/", true, namespace + "0", false);
+    return new Listing(at, List.copyOf(part.values()));
   }
 
   /** The names of the collections that were ever written to. */
@@ -169,8 +193,7 @@ public final class ObjectStore {
     revision++;
     oldest = Math.max(oldest, revision - ring.length);
     Json.child(object, "metadata").put("resourceVersion", Long.toString(revision));
-    String key =
-        key(Json.text(object, "metadata", "namespace"), Json.text(object, "metadata", "name"));
+    String key = key(object);
     var all = of(collection);
     ObjectNode previous = delete ? all.remove(key) : all.put(key, object);
     Change.Type type =
@@ -188,6 +211,10 @@ public final class ObjectStore {
 
   private TreeMap<String, ObjectNode> of(String collection) {
     return collections.computeIfAbsent(collection, c -> new TreeMap<>());
+  }
+
+  private static String key(ObjectNode object) {
+    return key(Json.text(object, "metadata", "namespace"), Json.text(object, "metadata", "name"));
   }
 
   private static String key(String namespace, String name) {
