@@ -23,7 +23,8 @@ import java.util.Optional;
  */
 final class VtyClient implements AutoCloseable {
 
-  private static final int MAX_RESPONSE_BYTES = 64 << 20;
+  /** The size limit of one answer. Reading an answer takes up to three times its size in heap. */
+  private static final int MAX_RESPONSE_BYTES = 24 << 20;
 
   /** A daemon's answer to one command. The status is 0 on success. */
   record Answer(int status, String text) {

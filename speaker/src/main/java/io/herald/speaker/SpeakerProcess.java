@@ -8,6 +8,7 @@ import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
+import io.herald.bootstrap.connections.HandshakeRate;
 import io.herald.bootstrap.downing.DowningSetup;
 import io.herald.bootstrap.forming.AkkaConfig;
 import io.herald.bootstrap.forming.FormingSetup;
@@ -250,6 +251,7 @@ public final class SpeakerProcess implements SpeakerControl {
             BootstrapSetup.create(AkkaConfig.of(settings)),
             new FormingSetup(settings, context.knownSpeakers()),
             new DowningSetup(context.cluster()),
+            new HandshakeRate(context.knownSpeakers()::contains, System::nanoTime),
             new RoutesSetup(
                 settings.network(),
                 context.state(),

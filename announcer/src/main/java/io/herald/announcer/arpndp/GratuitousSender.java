@@ -3,6 +3,7 @@ package io.herald.announcer.arpndp;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
+import io.herald.model.threads.TokenBucket;
 import io.herald.packets.frame.ArpPacket;
 import io.herald.packets.frame.EthernetFrame;
 import io.herald.packets.frame.NeighborAdvertisement;
@@ -84,7 +85,7 @@ public final class GratuitousSender {
   private final Map<Key, Long> defendedAt = new HashMap<>();
   private final SplittableRandom jitter = new SplittableRandom();
   private final long refreshNanos;
-  private final FrameBudget budget;
+  private final TokenBucket budget;
   private final PacketCeiling ceiling;
   private int activeBursts;
 
@@ -97,7 +98,8 @@ public final class GratuitousSender {
   public GratuitousSender(Duration refresh, PacketCeiling ceiling, long now) {
     this.ceiling = ceiling;
     refreshNanos = refresh.toNanos();
-    budget = new FrameBudget(REPEATS_PER_SECOND, now);
+    // The bucket holds the frames of 10 ms, which keeps the bursts short.
+    budget = new TokenBucket(REPEATS_PER_SECOND, REPEATS_PER_SECOND * 0.01, now);
   }
 
   /**

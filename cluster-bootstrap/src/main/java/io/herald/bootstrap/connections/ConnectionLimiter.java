@@ -13,15 +13,15 @@ import java.util.function.Consumer;
  * nothing cannot lock others out. Thread-safe.
  *
  * <p>A connection that sends nothing is closed after 5 s. One that has sent data has 60 s in all to
- * complete its TLS handshake or its first request. When the limit is reached, the connection that
- * has been idle longest is closed. A new connection is therefore always accepted, and a flood of
- * idle connections only displaces other idle ones.
+ * complete its TLS handshake. When the limit is reached, the connection that has been idle longest
+ * is closed. A new connection is therefore always accepted, and a flood of idle connections only
+ * displaces other idle ones.
  */
 public final class ConnectionLimiter {
 
   /**
    * How long a new connection may stay open without sending anything. A real client sends its first
-   * request at once, or within a second or two on an overloaded node.
+   * bytes at once, or within a second or two on an overloaded node.
    */
   public static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
@@ -57,7 +57,7 @@ public final class ConnectionLimiter {
   /** The handle through which the owner of a tracked connection reports its activity. */
   public final class Connection {
     private final Runnable close;
-    private boolean hasRequest;
+
     private boolean hasData;
     private int extensions;
 
@@ -79,17 +79,6 @@ public final class ConnectionLimiter {
     }
 
     /**
-     * Records that a complete request has arrived. From then on, the limiter closes this connection
-     * only to make room for a new one, and no longer for being slow.
-     */
-    public void onRequest() {
-      synchronized (connections) {
-        hasRequest = true;
-        onData();
-      }
-    }
-
-    /**
      * Stops counting this connection toward the limit, because it has closed or has completed its
      * TLS handshake.
      */
@@ -102,7 +91,7 @@ public final class ConnectionLimiter {
     private void closeIfIdle() {
       boolean extend;
       synchronized (connections) {
-        if (hasRequest || !connections.contains(this)) {
+        if (!connections.contains(this)) {
           return;
         }
         extend = hasData && extensions++ < MAX_EXTENSIONS;

@@ -39,7 +39,7 @@ public final class AkkaConfig {
 
   /**
    * The limit on the actor system's TCP connections when encryption is off. It is enough for a
-   * cluster of about 200 speakers, and that many connections still fit in the heap.
+   * cluster of about 200 speakers, and that many idle connections still fit in the heap.
    */
   private static final int MAX_CONNECTIONS = 1000;
 

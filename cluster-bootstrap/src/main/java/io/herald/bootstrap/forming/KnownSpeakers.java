@@ -1,8 +1,10 @@
 package io.herald.bootstrap.forming;
 
+import io.herald.model.net.IpAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -44,6 +46,12 @@ public final class KnownSpeakers {
 
   public void add(Collection<String> seen) {
     hosts.addAll(seen);
+  }
+
+  /** Returns whether a speaker was seen at this IP address, in any notation. */
+  public boolean contains(String address) {
+    Optional<IpAddress> wanted = IpAddress.tryParse(address);
+    return wanted.isPresent() && hosts.stream().map(IpAddress::tryParse).anyMatch(wanted::equals);
   }
 
   public List<String> all() {

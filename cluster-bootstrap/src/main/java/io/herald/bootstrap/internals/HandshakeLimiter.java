@@ -7,6 +7,7 @@ import akka.actor.ActorSystem;
 import akka.stream.impl.FanIn;
 import akka.stream.impl.io.TLSActor;
 import io.herald.bootstrap.connections.ConnectionLimiter;
+import io.herald.bootstrap.connections.HandshakeRate;
 import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -31,9 +32,11 @@ public final class HandshakeLimiter {
   private static final int MAX_HANDSHAKES = 256;
 
   private final ConnectionLimiter limiter;
+  private final HandshakeRate rate;
 
   public HandshakeLimiter(ActorSystem system) {
     limiter = ConnectionLimiter.of(system, MAX_HANDSHAKES);
+    rate = HandshakeRate.of(system.settings().setup());
   }
 
   /**
@@ -46,7 +49,7 @@ public final class HandshakeLimiter {
   public SSLEngine track(SSLEngine engine, PeerCheckingSslEngine.PeerChecks checks) {
     ActorRef connection = currentConnection();
     return new PeerCheckingSslEngine(
-        engine, checks, Optional.of(limiter.enter(() -> abort(connection))));
+        engine, checks, Optional.of(new Handshake(limiter.enter(() -> abort(connection)), rate)));
   }
 
   private static void abort(ActorRef connection) {
@@ -70,5 +73,34 @@ public final class HandshakeLimiter {
             () ->
                 AkkaInternals.reportBroken(
                     "a TLS engine is created in the constructor of its TLSActor"));
+  }
+
+  /** One inbound handshake, whose progress the connection's TLS engine reports. */
+  public static final class Handshake {
+    private final ConnectionLimiter.Connection connection;
+    private final HandshakeRate rate;
+    private boolean started;
+
+    private Handshake(ConnectionLimiter.Connection connection, HandshakeRate rate) {
+      this.connection = connection;
+      this.rate = rate;
+    }
+
+    void onData() {
+      connection.onData();
+      if (!started) {
+        started = true;
+        rate.onStart();
+      }
+    }
+
+    void onSuccess() {
+      connection.release();
+      rate.onSuccess();
+    }
+
+    void onFailure() {
+      connection.release();
+    }
   }
 }

@@ -1,6 +1,5 @@
 package io.herald.bootstrap.internals;
 
-import io.herald.bootstrap.connections.ConnectionLimiter;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -53,21 +52,20 @@ public final class PeerCheckingSslEngine extends SSLEngine {
 
   private final SSLEngine tls;
   private final PeerChecks checks;
-  private final Optional<ConnectionLimiter.Connection> permit;
+  private final Optional<HandshakeLimiter.Handshake> handshake;
   private Phase phase = Phase.HANDSHAKING;
 
   /**
    * Wraps the engine {@code tls}.
    *
-   * @param permit the connection's entry in the limiter of concurrent handshakes; empty for an
-   *     outbound connection. The engine reports the handshake's progress to it, and releases it
-   *     when the handshake ends
+   * @param handshake receives the progress of an inbound handshake; empty for an outbound
+   *     connection
    */
   public PeerCheckingSslEngine(
-      SSLEngine tls, PeerChecks checks, Optional<ConnectionLimiter.Connection> permit) {
+      SSLEngine tls, PeerChecks checks, Optional<HandshakeLimiter.Handshake> handshake) {
     this.tls = tls;
     this.checks = checks;
-    this.permit = permit;
+    this.handshake = handshake;
   }
 
   @Override
@@ -104,14 +102,14 @@ public final class PeerCheckingSslEngine extends SSLEngine {
       SSLEngineResult result = step.take();
       if (phase == Phase.HANDSHAKING && result.getHandshakeStatus() == HandshakeStatus.FINISHED) {
         phase = Phase.ESTABLISHED;
-        permit.ifPresent(ConnectionLimiter.Connection::release);
+        handshake.ifPresent(HandshakeLimiter.Handshake::onSuccess);
       } else if (phase == Phase.HANDSHAKING && result.bytesConsumed() > 0) {
-        permit.ifPresent(ConnectionLimiter.Connection::onData);
+        handshake.ifPresent(HandshakeLimiter.Handshake::onData);
       }
       return result;
     } catch (SSLException e) {
       if (phase == Phase.HANDSHAKING) {
-        permit.ifPresent(ConnectionLimiter.Connection::release);
+        handshake.ifPresent(HandshakeLimiter.Handshake::onFailure);
         checks.onHandshakeFailure(e);
       }
       throw e;

@@ -1,10 +1,5 @@
 package io.herald.bootstrap.keys;
 
-import akka.actor.ActorSystem;
-import akka.http.javadsl.ConnectionContext;
-import akka.http.javadsl.HttpsConnectionContext;
-import io.herald.bootstrap.internals.HandshakeLimiter;
-import io.herald.bootstrap.internals.PeerCheckingSslEngine;
 import io.herald.bootstrap.lifecycle.ExitCode;
 import io.herald.bootstrap.lifecycle.StartException;
 import java.io.IOException;
@@ -25,7 +20,7 @@ public final class ServerCertificate {
   private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
 
   private final Path folder;
-  private final HandshakeLimiter handshakes;
+
   private SSLContext context;
   private FileTime modifiedAt;
 
@@ -34,9 +29,9 @@ public final class ServerCertificate {
    *
    * @throws StartException if they are missing or invalid
    */
-  public ServerCertificate(ActorSystem system, Path folder) {
+  public ServerCertificate(Path folder) {
     this.folder = folder;
-    this.handshakes = new HandshakeLimiter(system);
+
     try {
       modifiedAt = lastModified();
       context = read();
@@ -61,11 +56,8 @@ public final class ServerCertificate {
     }
   }
 
-  public HttpsConnectionContext context() {
-    return ConnectionContext.httpsServer(this::engine);
-  }
-
-  private synchronized SSLEngine engine() {
+  /** Returns the TLS engine for a new connection. */
+  public synchronized SSLEngine engine() {
     try {
       FileTime modified = lastModified();
       if (!modified.equals(modifiedAt)) {
@@ -80,6 +72,6 @@ public final class ServerCertificate {
     }
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
-    return handshakes.track(engine, new PeerCheckingSslEngine.PeerChecks() {});
+    return engine;
   }
 }

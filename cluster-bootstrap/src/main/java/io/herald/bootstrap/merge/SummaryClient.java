@@ -1,18 +1,16 @@
 package io.herald.bootstrap.merge;
 
 import akka.actor.typed.ActorSystem;
-import akka.http.javadsl.Http;
-import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
+import io.herald.bootstrap.connections.PeerHttpClient;
 import io.herald.bootstrap.keys.SpeakerKeys;
-import io.herald.model.net.Hosts;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.HexFormat;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 /**
@@ -30,22 +28,24 @@ public final class SummaryClient {
   /** The response header with the signature of the request's nonce and the response's body. */
   public static final String SIGNATURE = "Herald-Signature";
 
-  private static final long REQUEST_TIMEOUT_MILLIS = 2000;
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The size limit of a cluster summary, which is enough for about 10,000 members. */
-  private static final long MAX_RESPONSE_BYTES = 1 << 20;
+  /**
+   * The size limit of a response, which is enough for about 1,000 members. It is small because any
+   * host that requests this speaker's summary is asked for its own.
+   */
+  private static final long MAX_RESPONSE_BYTES = 96 << 10;
 
   private static final int NONCE_BYTES = 16;
   private static final Pattern NONCE_FORMAT = Pattern.compile("[0-9a-f]{" + 2 * NONCE_BYTES + "}");
 
-  private final ActorSystem<?> system;
-  private final int port;
+  private final PeerHttpClient http;
   private final SpeakerKeys keys;
   private final SecureRandom random = new SecureRandom();
 
   SummaryClient(ActorSystem<?> system, int port, SpeakerKeys keys) {
-    this.system = system;
-    this.port = port;
+    this.http =
+        new PeerHttpClient(system.classicSystem(), port, REQUEST_TIMEOUT, Set.of(SIGNATURE));
     this.keys = keys;
   }
 
@@ -57,14 +57,9 @@ public final class SummaryClient {
     byte[] bytes = new byte[NONCE_BYTES];
     random.nextBytes(bytes);
     var nonce = HexFormat.of().formatHex(bytes);
-    var request =
-        HttpRequest.GET("http://" + Hosts.inUrl(host) + ":" + port + "/herald/cluster")
-            .addHeader(RawHeader.create(NONCE, nonce));
-    return Http.get(system)
-        .singleRequest(request)
-        .thenCompose(answer -> read(answer, nonce))
-        .toCompletableFuture()
-        .orTimeout(REQUEST_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    var request = HttpRequest.GET("/herald/cluster").addHeader(RawHeader.create(NONCE, nonce));
+    return http.send(host, request, new AtomicLong(MAX_RESPONSE_BYTES))
+        .thenApply(response -> read(response, nonce));
   }
 
   /**
@@ -76,25 +71,14 @@ public final class SummaryClient {
     return NONCE_FORMAT.matcher(text).matches();
   }
 
-  private CompletionStage<ClusterSummary> read(HttpResponse response, String nonce) {
-    if (response.status().isFailure()) {
-      response.discardEntityBytes(system);
-      return CompletableFuture.failedFuture(
-          new IllegalStateException("answered " + response.status()));
+  private ClusterSummary read(PeerHttpClient.Response response, String nonce) {
+    if (response.message().status().isFailure()) {
+      throw new IllegalStateException("answered " + response.message().status());
     }
-    var signature = response.getHeader(SIGNATURE).map(HttpHeader::value).orElse("");
-    return response
-        .entity()
-        .withSizeLimit(MAX_RESPONSE_BYTES)
-        .toStrict(REQUEST_TIMEOUT_MILLIS, system)
-        .thenApply(
-            entity -> {
-              var body = entity.getData().utf8String();
-              if (!isFromSpeaker(nonce + body, signature)) {
-                throw new IllegalStateException("the answer is not signed by a speaker's key");
-              }
-              return SummaryFormat.read(body);
-            });
+    if (!isFromSpeaker(nonce + response.body(), response.header(SIGNATURE))) {
+      throw new IllegalStateException("the answer is not signed by a speaker's key");
+    }
+    return SummaryFormat.read(response.body());
   }
 
   private boolean isFromSpeaker(String signed, String signature) {

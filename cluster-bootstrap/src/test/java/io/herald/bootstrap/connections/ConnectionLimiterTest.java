@@ -19,7 +19,7 @@ class ConnectionLimiterTest {
   void overTheLimit_longestSilentConnectionIsClosed() {
     var first = enter("first");
     enter("second");
-    first.onRequest();
+    first.onData();
 
     enter("third");
     assertThat(ended).containsExactly("second");
@@ -49,10 +49,10 @@ class ConnectionLimiterTest {
   @Test
   void connectionSilentPastTheTimeout_isClosedOnce() {
     enter("silent");
-    enter("speaks").onRequest();
+    enter("speaks").onData();
 
-    later.forEach(Runnable::run);
-    later.forEach(Runnable::run);
+    List.copyOf(later).forEach(Runnable::run);
+    List.copyOf(later).forEach(Runnable::run);
 
     assertThat(ended).containsExactly("silent");
   }

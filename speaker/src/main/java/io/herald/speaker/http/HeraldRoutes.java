@@ -63,7 +63,7 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
   private static final Set<String> STANDBY_CONDITIONS = Set.of("lane", "plan");
 
   /**
-   * The threads that compute the responses. Reading the nftables counters for {@code /metrics} or
+   * The threads that compute the responses that need a token. Reading the nftables counters for
    * {@code /state} can block for seconds, which must not occupy a thread that the announcers or the
    * health checks need.
    */
@@ -109,18 +109,16 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
 
   /**
    * Returns the route for {@code /metrics} alone, which the management port and the metrics port
-   * both serve.
+   * both serve. It needs no token, so its clients share their renderings and one thread.
    */
   static Route metrics(PrometheusRegistry metrics) {
+    var page =
+        new SharedRendering<>(
+            () -> HttpEntities.create(METRICS, Exposition.scrape(metrics)),
+            Threads.pool("herald-metrics", 1, 1));
     return Directives.path(
         "metrics",
-        () ->
-            Directives.get(
-                () ->
-                    render(
-                        () ->
-                            Directives.complete(
-                                HttpEntities.create(METRICS, Exposition.scrape(metrics))))));
+        () -> Directives.get(() -> Directives.onSuccess(page.get(), Directives::complete)));
   }
 
   private static Route render(Supplier<Route> page) {

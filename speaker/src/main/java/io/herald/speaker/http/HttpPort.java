@@ -1,82 +1,212 @@
 package io.herald.speaker.http;
 
+import akka.NotUsed;
 import akka.actor.typed.ActorSystem;
+import akka.event.NoLogging;
 import akka.http.javadsl.Http;
-import akka.http.javadsl.IncomingConnection;
-import akka.http.javadsl.ServerBinding;
-import akka.http.javadsl.ServerBuilder;
 import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.RemoteAddress;
 import akka.http.javadsl.server.Route;
+import akka.http.javadsl.settings.ServerSettings;
+import akka.io.TcpSO;
 import akka.japi.function.Function;
 import akka.stream.KillSwitches;
+import akka.stream.SharedKillSwitch;
+import akka.stream.TLSClosing;
+import akka.stream.TLSProtocol.SendBytes;
+import akka.stream.TLSProtocol.SessionBytes;
+import akka.stream.TLSProtocol.SslTlsInbound;
+import akka.stream.TLSProtocol.SslTlsOutbound;
+import akka.stream.javadsl.BidiFlow;
 import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.Source;
+import akka.stream.javadsl.TLS;
+import akka.stream.javadsl.Tcp;
+import akka.stream.scaladsl.TcpAttributes;
+import akka.util.ByteString;
 import io.herald.bootstrap.connections.ConnectionLimiter;
+import io.herald.bootstrap.connections.HttpHead;
+import io.herald.bootstrap.connections.PlainText;
+import io.herald.bootstrap.keys.SpeakerKey;
+import io.herald.bootstrap.merge.SummaryClient;
+import io.herald.model.threads.TokenBucket;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 
 /**
- * An HTTP server port that keeps answering when clients open many connections and send nothing.
- * Akka HTTP by itself stops accepting connections at about a thousand, which would fail the
- * kubelet's probes, so a {@link ConnectionLimiter} closes such connections.
+ * An HTTP server port that keeps answering whatever its clients send, because any pod can connect,
+ * and a failed liveness probe restarts the speaker.
  *
- * <p>A client has 5 s for its first request, or 60 s if its TLS handshake is in progress. After
- * that, Akka HTTP's {@code idle-timeout} of 30 s and TCP keepalive end unused connections.
+ * <p>A connection serves one request. It is reset if it exceeds a limit on its bytes or its time,
+ * or if {@link HttpConnections} needs room. Akka HTTP sees only the headers that {@link HttpHead}
+ * passes on, and logs nothing about a malformed request.
  */
 final class HttpPort {
+  /** The bytes that a client may send, which is enough for the cookies that a proxy adds. */
+  static final int MAX_REQUEST_BYTES = 64 << 10;
 
-  /**
-   * The limit of open connections on one port. It leaves room for metrics scrapers and for all
-   * speakers of a large cluster, which query each other when they start at once.
-   */
-  private static final int MAX_CONNECTIONS = 256;
+  /** The time for a whole connection, from its start to the end of the response. */
+  static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(30);
+
+  /** The headers that Herald's routes read. */
+  private static final Set<String> HEADERS =
+      Set.of("Host", SpeakerKey.TOKEN_HEADER, SummaryClient.NONCE);
+
+  /** The kernel's send buffer for a connection, which counts toward the container's memory. */
+  private static final int SEND_BUFFER_BYTES = 64 << 10;
+
+  private static final int BACKLOG = 1024;
+  private static final int HANDSHAKES_PER_SECOND = 10;
+  private static final int HANDSHAKE_BURST = 100;
 
   private final ActorSystem<?> system;
-  private final ConnectionLimiter limiter;
+  private final HttpConnections connections = new HttpConnections();
   private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
+  private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> http;
+  private final Optional<Supplier<SSLEngine>> tls;
+  private final TokenBucket handshakes =
+      new TokenBucket(HANDSHAKES_PER_SECOND, HANDSHAKE_BURST, System.nanoTime());
 
-  private HttpPort(ActorSystem<?> system, Route route) {
+  /**
+   * Prepares to serve {@code route}.
+   *
+   * @param tls creates the TLS engine of each connection; empty for plain HTTP
+   */
+  HttpPort(ActorSystem<?> system, Route route, Optional<Supplier<SSLEngine>> tls) {
     this.system = system;
-    this.limiter = ConnectionLimiter.of(system.classicSystem(), MAX_CONNECTIONS);
     this.handler = route.function(system);
+    this.tls = tls;
+    this.http =
+        Http.get(system)
+            .serverLayer(
+                ServerSettings.create(system.classicSystem()),
+                Optional.empty(),
+                NoLogging.getInstance())
+            .atop(PlainText.LAYER);
   }
 
   /**
-   * Serves {@code route} on a TCP port until the actor system terminates. {@code customize} can
-   * enable HTTPS.
+   * Listens on an address until the actor system terminates. All addresses of one instance share
+   * its limits.
    */
-  static CompletionStage<ServerBinding> open(
-      ActorSystem<?> system,
-      String host,
-      int port,
-      UnaryOperator<ServerBuilder> customize,
-      Route route) {
-    HttpPort opened = new HttpPort(system, route);
-    return customize
-        .apply(Http.get(system).newServerAt(host, port))
-        .connectionSource()
-        .to(Sink.foreach(opened::serve))
+  CompletionStage<Tcp.ServerBinding> listen(String host, int port) {
+    return Tcp.get(system)
+        .bind(
+            host,
+            port,
+            BACKLOG,
+            List.of(TcpSO.sendBufferSize(SEND_BUFFER_BYTES)),
+            true,
+            Optional.empty())
+        .to(Sink.foreach(this::serve))
         .run(system);
   }
 
-  private void serve(IncomingConnection connection) {
-    var end = KillSwitches.shared("caller");
-    ConnectionLimiter.Connection caller = limiter.enter(end::shutdown);
-    RemoteAddress from = RemoteAddress.create(connection.remoteAddress());
-    connection.handleWith(
+  private void serve(Tcp.IncomingConnection socket) {
+
+    InetAddress client = socket.remoteAddress().getAddress();
+    var reset = KillSwitches.shared("reset");
+    var connection =
+        connections.add(
+            client,
+            client.isLoopbackAddress() || client.equals(socket.localAddress().getAddress()),
+            () -> reset.abort(new IOException("too many connections")));
+    var inbound = guard(reset).limitWeighted(MAX_REQUEST_BYTES, bytes -> (long) bytes.size());
+    // The connection counts until the kernel has taken the whole response. With a write buffer of
+    // one byte, Akka asks for the next element only then, and only that ends the lazy source.
+    // Without it, a client that never reads could keep its response after the stream has ended.
+    var outbound =
+        Flow.of(ByteString.class)
+            .concatLazy(Source.lazySource(Source::<ByteString>empty))
+            .viaMat(guard(reset), Keep.right());
+    socket
+        .flow()
+        .addAttributes(TcpAttributes.tcpWriteBufferSize(1))
+        .joinMat(
+            inbound
+                .via(secured(exchange(socket.remoteAddress(), connection)))
+                .viaMat(outbound, (read, written) -> CompletableFuture.allOf(read, written)),
+            Keep.right())
+        .run(system)
+        .whenComplete((closed, failure) -> connection.onClose());
+  }
+
+  private synchronized Flow<ByteString, ByteString, NotUsed> admitHandshake() throws IOException {
+    if (!handshakes.tryTake(System.nanoTime())) {
+      throw new IOException("too many TLS handshakes");
+    }
+    return Flow.create();
+  }
+
+  /**
+   * Returns one direction of a connection, which fails when the connection is reset or has used up
+   * its time. The flow's future completes when that direction has ended.
+   */
+  private static Flow<ByteString, ByteString, CompletableFuture<?>> guard(SharedKillSwitch reset) {
+    return Flow.of(ByteString.class)
+        .via(reset.flow())
+        .completionTimeout(CONNECTION_TIMEOUT)
+        .watchTermination((none, ended) -> ended.toCompletableFuture());
+  }
+
+  /**
+   * Returns a flow from the bytes of a request to those of its response. The flow reads on until
+   * the client closes the connection, so that a client that does not close still counts.
+   */
+  private Flow<ByteString, ByteString, ?> exchange(
+      InetSocketAddress client, HttpConnections.Connection connection) {
+    var head = new CompletableFuture<ByteString>();
+    var reader =
+        HttpHead.ofRequest(HEADERS)
+            .initialTimeout(ConnectionLimiter.GRACE_PERIOD)
+            .map(head::complete)
+            .to(
+                Sink.onComplete(
+                    end -> head.completeExceptionally(new IOException("no complete request"))));
+    var routes =
         Flow.of(HttpRequest.class)
-            .via(end.flow())
-            .mapAsync(
-                1,
-                request -> {
-                  caller.onRequest();
-                  return handler.apply(request.addAttribute(AttributeKeys.remoteAddress, from));
-                })
-            .watchTermination(
-                (none, ended) -> ended.whenComplete((done, failure) -> caller.release())),
-        akka.stream.SystemMaterializer.get(system).materializer());
+            .map(
+                each ->
+                    each.addAttribute(AttributeKeys.remoteAddress, RemoteAddress.create(client)))
+            .mapAsync(1, handler);
+    var writer =
+        Source.completionStage(head)
+            .flatMapConcat(request -> Source.single(request).via(routes.join(http)))
+            .map(
+                bytes -> {
+                  connection.onResponse(bytes.size());
+                  return bytes;
+                });
+    return Flow.fromSinkAndSource(reader, writer);
+  }
+
+  private Flow<ByteString, ByteString, ?> secured(Flow<ByteString, ByteString, ?> plain) {
+    if (tls.isEmpty()) {
+      return plain;
+    }
+    Flow<ByteString, ByteString, ?> encrypted =
+        Flow.of(SslTlsInbound.class)
+            .collectType(SessionBytes.class)
+            .map(SessionBytes::bytes)
+            .via(plain)
+            .<SslTlsOutbound>map(SendBytes::new)
+            .join(TLS.create(tls.get(), TLSClosing.eagerClose()));
+    // A handshake is counted when its first bytes arrive, so silent connections use up none.
+    return Flow.of(ByteString.class)
+        .initialTimeout(ConnectionLimiter.GRACE_PERIOD)
+        .flatMapPrefix(1, first -> admitHandshake().prepend(Source.from(first)).via(encrypted));
   }
 }

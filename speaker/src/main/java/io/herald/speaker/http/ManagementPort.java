@@ -5,6 +5,7 @@ import akka.management.javadsl.AkkaManagement;
 import io.herald.bootstrap.settings.Settings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,13 +24,11 @@ public final class ManagementPort {
    * additional listener on 127.0.0.1 fails, that is logged and the speaker continues.
    */
   public static void open(ActorSystem<?> system, Settings.Network network) {
-    var routes = AkkaManagement.get(system).getRoutes();
+    var http = new HttpPort(system, AkkaManagement.get(system).getRoutes(), Optional.empty());
     int port = network.managementPort();
-    HttpPort.open(system, network.bindHost(), port, server -> server, routes)
-        .toCompletableFuture()
-        .join();
+    http.listen(network.bindHost(), port).toCompletableFuture().join();
     if (!isOnLoopback(network.bindHost())) {
-      HttpPort.open(system, LOOPBACK, port, server -> server, routes)
+      http.listen(LOOPBACK, port)
           .exceptionally(
               failure -> {
                 log.atInfo()

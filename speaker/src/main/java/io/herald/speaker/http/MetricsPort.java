@@ -1,13 +1,13 @@
 package io.herald.speaker.http;
 
 import akka.actor.typed.ActorSystem;
-import akka.http.javadsl.ServerBuilder;
 import io.herald.bootstrap.keys.ServerCertificate;
 import io.herald.bootstrap.settings.Settings;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.function.UnaryOperator;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 
 /**
  * The port that serves only {@code /metrics}, so that scrapers that were set up for MetalLB keep
@@ -25,16 +25,13 @@ public final class MetricsPort {
     if (port == 0) {
       return;
     }
-    String tls = settings.metrics().tlsFolder();
-    UnaryOperator<ServerBuilder> https =
-        tls.isEmpty()
-            ? server -> server
-            : server ->
-                server.enableHttps(
-                    new ServerCertificate(system.classicSystem(), Path.of(tls)).context());
-    HttpPort.open(system, settings.network().bindHost(), port, https, HeraldRoutes.metrics(metrics))
+    Optional<Supplier<SSLEngine>> tls =
+        Optional.of(settings.metrics().tlsFolder())
+            .filter(folder -> !folder.isEmpty())
+            .map(folder -> new ServerCertificate(Path.of(folder))::engine);
+    new HttpPort(system, HeraldRoutes.metrics(metrics), tls)
+        .listen(settings.network().bindHost(), port)
         .toCompletableFuture()
-        .join()
-        .addToCoordinatedShutdown(Duration.ofSeconds(1), system);
+        .join();
   }
 }

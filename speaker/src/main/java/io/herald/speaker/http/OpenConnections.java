@@ -36,6 +36,9 @@ final class OpenConnections {
    */
   private static final Pattern ADDRESSES = Pattern.compile(" src=(\\S+) dst=(\\S+) ");
 
+  /** The number of clients whose route is cached during one count. */
+  private static final int MAX_CACHED_CLIENTS = 20_000;
+
   private final Set<IpAddress> addresses;
   private final Predicate<IpAddress> isOnThisNode;
   private final Map<IpAddress, Long> counts = new TreeMap<>();
@@ -59,13 +62,17 @@ final class OpenConnections {
     // Ignore connections from this node and its pods. They reach a Service without ARP or NDP, so
     // moving the address does not affect them.
     Predicate<IpAddress> isOnThisNode =
-        client ->
-            known.computeIfAbsent(
-                client,
-                unused ->
-                    RouteLookup.attachedTo(client)
-                        .filter(index -> !external.contains(index))
-                        .isPresent());
+        client -> {
+          if (known.size() >= MAX_CACHED_CLIENTS) {
+            known.clear();
+          }
+          return known.computeIfAbsent(
+              client,
+              unused ->
+                  RouteLookup.attachedTo(client)
+                      .filter(index -> !external.contains(index))
+                      .isPresent());
+        };
     OpenConnections connections = new OpenConnections(addresses, isOnThisNode);
     try {
       Conntrack.forEach(

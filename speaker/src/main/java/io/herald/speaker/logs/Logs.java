@@ -59,6 +59,7 @@ public final class Logs {
     boolean verbose = level == LogLevel.ALL || level == LogLevel.DEBUG;
     if (!verbose) {
       appender.addFilter(new BootstrapLogFilter());
+      appender.addFilter(new LogRateLimit(System::nanoTime));
     }
     appender.start();
     var root = context.getLogger(Logger.ROOT_LOGGER_NAME);

@@ -1,11 +1,10 @@
 package io.herald.speaker.page;
 
 import akka.actor.ActorSystem;
-import akka.http.javadsl.Http;
 import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import com.google.gson.JsonObject;
+import io.herald.bootstrap.connections.PeerHttpClient;
 import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.merge.ClusterView;
@@ -13,7 +12,6 @@ import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
-import io.herald.model.net.Hosts;
 import io.herald.model.plan.MemberId;
 import io.herald.model.state.StateDocument;
 import io.herald.speaker.http.StateRegistry;
@@ -30,8 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,20 +69,14 @@ final class Overview {
   private static final long CACHE_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
-   * The maximum size of another speaker's response. It is enough for a node that announces about
-   * 50,000 addresses.
+   * The size limit of all other speakers' responses together, which take about ten times as much
+   * heap once they are parsed.
    */
-  private static final long MAX_RESPONSE_BYTES = 16 << 20;
+  private static final long MAX_RESPONSE_BYTES = 6 << 20;
 
   private static final String SILENT = "it does not answer";
 
-  /**
-   * The hosts that have not yet responded to the last request. They get no further request until it
-   * ends, so that requests to a dead node do not pile up.
-   */
-  private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
-
-  private final ActorSystem system;
+  private final PeerHttpClient http;
   private final Settings.Network network;
   private final ClusterView cluster;
   private final StateRegistry registry;
@@ -99,7 +90,7 @@ final class Overview {
       ClusterView cluster,
       StateRegistry registry,
       SpeakerKeys keys) {
-    this.system = system;
+    this.http = new PeerHttpClient(system, network.managementPort(), REQUEST_TIMEOUT, Set.of());
     this.network = network;
     this.cluster = cluster;
     this.registry = registry;
@@ -125,12 +116,10 @@ final class Overview {
     String own = network.host();
     List<CompletableFuture<JsonObject>> answers = new ArrayList<>();
     answers.add(CompletableFuture.completedFuture(member(own, "state", sections(MEMBER_SECTIONS))));
+    AtomicLong allowedBytes = new AtomicLong(MAX_RESPONSE_BYTES);
     for (String host : hosts()) {
       if (!host.equals(own)) {
-        answers.add(
-            inFlight.add(host)
-                ? fetch(host)
-                : CompletableFuture.completedFuture(member(host, "silence", SILENT)));
+        answers.add(fetch(host, allowedBytes));
       }
     }
     return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
@@ -217,23 +206,17 @@ final class Overview {
     return sections;
   }
 
-  private CompletableFuture<JsonObject> fetch(String host) {
+  private CompletableFuture<JsonObject> fetch(String host, AtomicLong allowedBytes) {
     String sections = MEMBER_SECTIONS.stream().sorted().collect(Collectors.joining("&section="));
-    HttpRequest unauthenticated =
-        HttpRequest.GET(
-            "http://%s:%d/state?section=%s"
-                .formatted(Hosts.inUrl(host), network.managementPort(), sections));
+    HttpRequest unauthenticated = HttpRequest.GET("/state?section=" + sections);
     HttpRequest request =
         keys.areUsed()
             ? unauthenticated.addHeader(
                 RawHeader.create(SpeakerKey.TOKEN_HEADER, keys.current().token()))
             : unauthenticated;
-    return Http.get(system)
-        .singleRequest(request)
-        .whenComplete((response, failure) -> inFlight.remove(host))
-        .thenCompose(this::read)
+    return http.send(host, request, allowedBytes)
+        .thenApply(Overview::read)
         .toCompletableFuture()
-        .orTimeout(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .handle(
             (state, failure) ->
                 failure == null
@@ -243,12 +226,14 @@ final class Overview {
 
   /**
    * Returns the short text that the status page shows for a failed request to a speaker. Every
-   * failure other than an HTTP error status reads "it does not answer", because Akka's own messages
-   * would mean nothing to the user.
+   * failure other than an HTTP error status or an oversized response reads "it does not answer",
+   * because Akka's own messages would mean nothing to the user.
    */
   static String reason(Throwable failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-    return cause instanceof RefusedException ? cause.getMessage() : SILENT;
+    return cause instanceof RefusedException || cause instanceof PeerHttpClient.TooLargeException
+        ? String.valueOf(cause.getMessage())
+        : SILENT;
   }
 
   /** Signals that another speaker responded with an HTTP error status. */
@@ -258,17 +243,11 @@ final class Overview {
     }
   }
 
-  private CompletionStage<JsonObject> read(HttpResponse response) {
-    if (response.status().isFailure()) {
-      response.discardEntityBytes(system);
-      return CompletableFuture.failedFuture(
-          new RefusedException("it answers " + response.status().intValue()));
+  private static JsonObject read(PeerHttpClient.Response response) {
+    if (response.message().status().isFailure()) {
+      throw new RefusedException("it answers " + response.message().status().intValue());
     }
-    return response
-        .entity()
-        .withSizeLimit(MAX_RESPONSE_BYTES)
-        .toStrict(REQUEST_TIMEOUT.toMillis(), system)
-        .thenApply(entity -> Json.parse(entity.getData().utf8String()));
+    return Json.parse(response.body());
   }
 
   private static JsonObject member(String host, String name, Object value) {

@@ -15,6 +15,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,6 +116,13 @@ class SilentCallersTest {
 
     connect(metrics, MANY);
 
+    var scrape =
+        new ProcessBuilder(
+                "curl", "-fksSm", "30", "https://" + Loopback.host(1) + ":" + metrics + "/metrics")
+            .redirectErrorStream(true)
+            .start();
+    assertThat(new String(scrape.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+        .contains("herald_build_info");
     // This is sooner than Akka's own idle timeout.
     await()
         .atMost(Duration.ofSeconds(20))

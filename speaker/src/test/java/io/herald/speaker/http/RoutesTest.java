@@ -1,6 +1,7 @@
 package io.herald.speaker.http;
 
 import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,6 +12,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -150,5 +152,24 @@ class RoutesTest {
 
   private static URI uri(int port, String path) {
     return URI.create("http://" + Loopback.host(1) + ":" + port + "/" + path);
+  }
+
+  /** Simple clients send no length, or close their side, and read until the server closes. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void rawRequest_withLargeCookies_isAnswered_andTheConnectionIsClosed(boolean closesItsSide)
+      throws IOException {
+    try (var socket = new Socket(Loopback.host(1), NETWORK.managementPort())) {
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
+      String request = "GET /metrics HTTP/1.1\r\nHost: node\r\nCookie: %s\r\n\r\n";
+      socket.getOutputStream().write(request.formatted("c".repeat(30_000)).getBytes(UTF_8));
+      if (closesItsSide) {
+        socket.shutdownOutput();
+      }
+
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 200")
+          .contains("Connection: close", "herald_build_info");
+    }
   }
 }
