@@ -9,12 +9,14 @@ import io.herald.packets.frame.EthernetFrame;
 import io.herald.packets.frame.NeighborAdvertisement;
 import io.herald.packets.frame.NeighborDiscovery;
 import io.herald.packets.frame.NeighborSolicitation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -39,6 +41,15 @@ final class StandInResponder {
    * The remaining clients are answered when they retry.
    */
   private static final int MAX_RECENT_REPLIES = 4;
+
+  /**
+   * The shortest time between two reports of a takeover of one address. Each report causes a log
+   * line and an actor message, and any host on the network can forge the frames.
+   */
+  static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
+
+  private final Map<IpAddress, Long> reportedAt = new ConcurrentHashMap<>();
+  private final LongSupplier nanoTime;
 
   final RecentRequests recent;
   private final Consumer<ProbedNode> giveUp;
@@ -66,12 +77,14 @@ final class StandInResponder {
     this.announcedHere = announcedHere;
     this.speakers = speakers;
     this.events = events;
+    this.nanoTime = nanoTime;
     recent = new RecentRequests(nanoTime);
   }
 
   void update(Collection<ProbedNode> nodes) {
     owners = byAddress(nodes, StandInTarget::addresses);
     successors = byAddress(nodes, StandInTarget::newClients);
+    reportedAt.keySet().retainAll(owners.keySet());
   }
 
   private static Map<IpAddress, ProbedNode> byAddress(
@@ -114,13 +127,24 @@ final class StandInResponder {
   /**
    * Handles a frame which states that {@code address} is at {@code mac}. The frame is reported as a
    * takeover if this speaker stands in for the address's owner, the frame is a broadcast or
-   * multicast, and {@code mac} belongs to a speaker other than the owner.
+   * multicast, and {@code mac} belongs to a speaker other than the owner. An address is reported at
+   * most once in each {@link #REPORT_INTERVAL}.
    */
   void onClaim(Port port, EthernetFrame frame, IpAddress address, MacAddress mac) {
     ProbedNode owner = frame.destination().isMulticast() ? owners.get(address) : null;
-    if (owner != null && speakers.test(mac) && !owner.hasMac(mac)) {
+    if (owner != null && speakers.test(mac) && !owner.hasMac(mac) && mayReport(address)) {
       events.announcedElsewhere(address, mac, port.name());
     }
+  }
+
+  private boolean mayReport(IpAddress address) {
+    long now = nanoTime.getAsLong();
+    Long last = reportedAt.get(address);
+    if (last != null && now - last < REPORT_INTERVAL.toNanos()) {
+      return false;
+    }
+    reportedAt.put(address, now);
+    return true;
   }
 
   /**

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -33,14 +33,15 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
   private final SpeakerMacs speakers;
   private final Probes probes;
   private final Announcements announcements;
-  private final Executor thread;
+  private final BiConsumer<Object, Runnable> thread;
   private final Consumer<Consumer<WireListener>> news;
   private final ForeignClaims foreignClaims;
 
   /**
    * Creates a handler.
    *
-   * @param thread the only thread that may change {@code probes} and {@code announcements}
+   * @param thread queues a command for the only thread that may change {@code probes} and {@code
+   *     announcements}, unless a command with an equal key is waiting
    * @param news delivers an event to the {@link WireListener}
    */
   CaptureHandler(
@@ -49,7 +50,7 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
       SpeakerMacs speakers,
       Probes probes,
       Announcements announcements,
-      Executor thread,
+      BiConsumer<Object, Runnable> thread,
       Consumer<Consumer<WireListener>> news) {
     this.ports = ports;
     this.speakers = speakers;
@@ -80,13 +81,15 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
 
   @Override
   public void addressInUse(FramePort port, ProbeResult.Held held) {
-    thread.execute(() -> probes.claimed(port, held, System.nanoTime()));
+    thread.accept(
+        List.of(port, held.address(), held.speaker(), held.evidence()),
+        () -> probes.claimed(port, held, System.nanoTime()));
   }
 
   @Override
   public void conflict(FramePort port, WireEntry entry, Conflict conflict) {
     if (!conflict.speaker()) {
-      thread.execute(() -> announcements.defend(entry, port));
+      thread.accept(List.of(port, entry), () -> announcements.defend(entry, port));
     }
     news.accept(listener -> listener.conflict(conflict));
   }
@@ -105,13 +108,14 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
           .addKeyValue("link", port.name())
           .addKeyValue("answering", sender.name())
           .log("two interfaces on one segment: one answers for both");
-      thread.execute(() -> announcements.restartOn(List.of(sender)));
+      thread.accept(sender, () -> announcements.restartOn(List.of(sender)));
     }
   }
 
   @Override
   public void acknowledged(FramePort port, WireEntry entry, IpAddress client) {
-    thread.execute(() -> announcements.acknowledged(entry, port, client));
+    thread.accept(
+        List.of(port, entry, client), () -> announcements.acknowledged(entry, port, client));
   }
 
   @Override

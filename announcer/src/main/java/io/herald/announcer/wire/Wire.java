@@ -159,7 +159,7 @@ public final class Wire implements LanProbes, AutoCloseable {
             speakers,
             probes,
             announcements,
-            this::execute,
+            this::executeMerged,
             this::notifyListener);
     return new ArpNdpResponder(entries, this::isWatched, this::isSpeaker, events, System::nanoTime);
   }
@@ -406,6 +406,10 @@ public final class Wire implements LanProbes, AutoCloseable {
    */
   private void execute(Runnable command) {
     thread.execute(command);
+  }
+
+  private void executeMerged(Object key, Runnable command) {
+    thread.executeMerged(key, command);
   }
 
   /**

@@ -246,8 +246,16 @@ class StandInTest {
     assertThat(told)
         .containsExactly(
             "192.0.2.210 is at 02:00:00:00:00:02 at ens3",
-            "192.0.2.210 is at 02:00:00:00:00:02 at ens3",
             "2001:db8::210 is at 02:00:00:00:00:02 at ens3");
+
+    told.clear();
+    now += StandInResponder.REPORT_INTERVAL.toNanos();
+    for (int i = 0; i < 1000; i++) {
+      standIn.onFrame(eth0, ArpPacket.gratuitousReply(SPEAKER, ADDRESS).encode());
+    }
+    assertThat(told)
+        .as("of a flood")
+        .containsExactly("192.0.2.210 is at 02:00:00:00:00:02 at ens3");
   }
 
   /** Like {@link #pass}, on a machine where a thread waits 20 ms to be scheduled. */

@@ -5,9 +5,9 @@ import static io.herald.datapath.netlink.Netlink.attribute;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -76,22 +76,34 @@ public final class Conntrack {
     }
   }
 
-  /** Deletes the conntrack entries that match the predicate, and returns their number. */
+  /**
+   * Deletes the conntrack entries that match the predicate, and returns their number. Each one is
+   * deleted through a second socket while the table is read, because there can be millions.
+   */
   public static int delete(Predicate<Flow> unwanted) throws IOException {
-    List<ByteBuffer> deletions = new ArrayList<>();
-    try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
+    AtomicInteger count = new AtomicInteger();
+    try (Netlink reader = new Netlink(Netlink.NETFILTER);
+        Netlink writer = new Netlink(Netlink.NETFILTER)) {
       dump(
-          kernel,
+          reader,
           entry -> {
             if (unwanted.test(flow(entry))) {
-              deletions.add(deletion(entry.get(0), entry));
+              delete(writer, entry);
+              count.incrementAndGet();
             }
           });
-      for (ByteBuffer deletion : deletions) {
-        kernel.request(DELETE, Netlink.ACKNOWLEDGE, deletion, reply -> {});
-      }
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
-    return deletions.size();
+    return count.get();
+  }
+
+  private static void delete(Netlink kernel, ByteBuffer entry) {
+    try {
+      kernel.request(DELETE, Netlink.ACKNOWLEDGE, deletion(entry.get(0), entry), reply -> {});
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**

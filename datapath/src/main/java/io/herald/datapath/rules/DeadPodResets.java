@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -39,6 +40,18 @@ public final class DeadPodResets {
    */
   static final Duration REMEMBERED_FOR = Duration.ofMinutes(10);
 
+  /**
+   * The most combinations of a removed pod and a port that are remembered for all addresses. They
+   * take about 6 MB.
+   */
+  static final int MAX_REMEMBERED = 40_000;
+
+  /**
+   * The same limit for one address. It holds all pods of the largest Service that the node rules
+   * cover, twice.
+   */
+  static final int MAX_REMEMBERED_PER_ADDRESS = 2000;
+
   /** The connections to one TCP port of a Service's address that lead to one pod. */
   public record Destination(IpAddress address, int port, IpAddress pod) {}
 
@@ -48,11 +61,11 @@ public final class DeadPodResets {
   private Map<IpAddress, NodeRulesAddress> listed = Map.of();
 
   /**
-   * The pods that have recently left their Service, each with its node and the time. The pods of a
-   * dead node are usually among them, because Herald marks them as not ready before their
-   * connections are due to be reset.
+   * The pods that have recently left their Service, by address and oldest first, each with its node
+   * and the time. The pods of a dead node are usually among them, because Herald marks them as not
+   * ready before their connections are due to be reset.
    */
-  private final Map<Destination, Removed> removed = new HashMap<>();
+  private final Map<IpAddress, Map<Destination, Removed>> removed = new HashMap<>();
 
   private final Set<Destination> done = new HashSet<>();
   private Map<String, Long> deadSince = Map.of();
@@ -125,16 +138,42 @@ public final class DeadPodResets {
       next.put(entry.address(), entry);
       NodeRulesAddress before = listed.get(entry.address());
       if (before != null && !before.equals(entry)) {
-        nodesOfPods(before).forEach((pod, node) -> removed.put(pod, new Removed(node, now)));
-        nodesOfPods(entry).keySet().forEach(removed::remove);
+        Map<Destination, Removed> pods =
+            removed.computeIfAbsent(entry.address(), unused -> new LinkedHashMap<>());
+        nodesOfPods(before).forEach((pod, node) -> pods.put(pod, new Removed(node, now)));
+        nodesOfPods(entry).keySet().forEach(pods::remove);
       }
     }
     listed = next;
-    removed.keySet().removeIf(destination -> !next.containsKey(destination.address()));
-    removed
-        .values()
-        .removeIf(
-            pod -> now - pod.at() > REMEMBERED_FOR.toNanos() && !deadSince.containsKey(pod.node()));
+    removed.keySet().retainAll(next.keySet());
+    for (Map<Destination, Removed> pods : removed.values()) {
+      pods.values()
+          .removeIf(
+              pod ->
+                  now - pod.at() > REMEMBERED_FOR.toNanos() && !deadSince.containsKey(pod.node()));
+    }
+    forgetSurplus();
+    removed.values().removeIf(Map::isEmpty);
+  }
+
+  /**
+   * Forgets the oldest pods of the addresses that have most, until both limits hold. A Service that
+   * changes all the time therefore does not displace the pods of ordinary Services.
+   */
+  private void forgetSurplus() {
+    int limit = MAX_REMEMBERED_PER_ADDRESS;
+    while (countWithin(limit) > MAX_REMEMBERED) {
+      limit = limit * 3 / 4;
+    }
+    for (Map<Destination, Removed> pods : removed.values()) {
+      for (var oldest = pods.keySet().iterator(); pods.size() > limit; oldest.remove()) {
+        oldest.next();
+      }
+    }
+  }
+
+  private int countWithin(int limitPerAddress) {
+    return removed.values().stream().mapToInt(pods -> Math.min(pods.size(), limitPerAddress)).sum();
   }
 
   /**
@@ -144,7 +183,9 @@ public final class DeadPodResets {
    */
   private Set<Destination> overdue(long now) {
     Map<Destination, String> candidates = new HashMap<>();
-    removed.forEach((destination, pod) -> candidates.put(destination, pod.node()));
+    for (Map<Destination, Removed> pods : removed.values()) {
+      pods.forEach((destination, pod) -> candidates.put(destination, pod.node()));
+    }
     Map<IpAddress, Set<Integer>> servedPorts = new HashMap<>();
     for (NodeRulesAddress entry : listed.values()) {
       nodesOfPods(entry)

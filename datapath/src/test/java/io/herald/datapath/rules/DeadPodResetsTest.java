@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.datapath.ThreeNodes;
 import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.snapshot.ServicePort;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,5 +111,36 @@ class DeadPodResetsTest {
     assertThat(due(3600)).isEmpty();
 
     assertThat(due(3601, ON_A)).containsExactly(TO_B);
+  }
+
+  /**
+   * The first address loses one pod, and then the others replace all their pods again and again.
+   */
+  @ParameterizedTest
+  @CsvSource({"1, 2001", "50, 40000"})
+  void addressesThatKeepChanging_areBounded_andDisplaceNoOtherAddress(int changing, int limit) {
+    deadSince = Map.of();
+    List<NodeRulesAddress> table = List.of();
+    for (int round = 0; round < 5; round++) {
+      table = new ArrayList<>();
+      table.add(entry(ADDRESS, round == 0 ? List.of(ON_A, ON_B) : List.of(ON_A)));
+      for (int i = 0; i < changing; i++) {
+        List<Pod> pods = new ArrayList<>(List.of(ON_A));
+        for (int pod = 0; round < 4 && pod < 900; pod++) {
+          pods.add(new Pod(new IpAddress(IpFamily.IPV4, 0, 1000L * round + pod), 8080, "b"));
+        }
+        table.add(entry(IpAddress.parse("10.9.1." + i), pods));
+      }
+      resets.due(table, deadSince, nodes, 0);
+    }
+
+    assertThat(resets.due(table, Map.of("b", 0L), nodes, seconds(20)))
+        .contains(TO_B)
+        .hasSizeBetween(limit / 2, limit);
+  }
+
+  private static NodeRulesAddress entry(IpAddress address, List<Pod> pods) {
+    var port = new NodeRulesAddress.Port(ThreeNodes.WEB, false, false, pods);
+    return new NodeRulesAddress(address, false, List.of(), List.of(port), Optional.empty());
   }
 }

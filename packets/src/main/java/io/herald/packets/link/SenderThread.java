@@ -4,6 +4,8 @@ import io.herald.model.threads.Loop;
 import io.herald.model.threads.Progress;
 import java.time.Duration;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
@@ -19,6 +21,17 @@ import org.slf4j.LoggerFactory;
 public final class SenderThread implements Executor, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(SenderThread.class);
+
+  /**
+   * The most commands that run before the packets that are due are sent, so that a stream of
+   * commands cannot keep announcements from being sent.
+   */
+  private static final int MAX_COMMANDS_PER_ROUND = 20_000;
+
+  /** The most commands from {@link #executeMerged} that may wait at once. */
+  static final int MAX_MERGED = 20_000;
+
+  private final Set<Object> mergedKeys = ConcurrentHashMap.newKeySet();
   private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
   private final LongUnaryOperator pump;
   private final Loop loop = new Loop("wire-announcer", this::round);
@@ -49,8 +62,27 @@ public final class SenderThread implements Executor, AutoCloseable {
     loop.wake();
   }
 
+  /**
+   * Queues a command that a captured frame has caused, unless a command with an equal key is still
+   * waiting, or {@link #MAX_MERGED} such commands are. Any host on the network can send frames
+   * faster than their commands run.
+   */
+  public void executeMerged(Object key, Runnable command) {
+    if (mergedKeys.size() < MAX_MERGED && mergedKeys.add(key)) {
+      execute(
+          () -> {
+            mergedKeys.remove(key);
+            command.run();
+          });
+    }
+  }
+
   private void round(Progress progress) {
-    for (Runnable next = commands.poll(); next != null; next = commands.poll()) {
+    for (int i = 0; i < MAX_COMMANDS_PER_ROUND; i++) {
+      Runnable next = commands.poll();
+      if (next == null) {
+        break;
+      }
       progress.markBusy();
       runAndLogFailure(next);
     }
