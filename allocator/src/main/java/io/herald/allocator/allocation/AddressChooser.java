@@ -31,12 +31,14 @@ final class AddressChooser {
   private final PendingPools pendingPools;
   private final AddressTable table;
   private final DynamicPoolRules dynamicPools;
+  private final Set<String> namespacesOverBudget;
 
   AddressChooser(PoolIndex pools, ClusterSnapshot snapshot, AddressTable table) {
     this.pools = pools;
     pendingPools = new PendingPools(snapshot);
     this.table = table;
     dynamicPools = new DynamicPoolRules(table, snapshot);
+    namespacesOverBudget = snapshot.overBudget().keySet();
   }
 
   /** Returns the Services that wait for a DHCP lease, by the name of the pool. */
@@ -61,6 +63,9 @@ final class AddressChooser {
    * @param stack the IP families of the Service's cluster IPs
    */
   Choice choose(Service service, Request request, IpStack stack) {
+    if (isOverBudget(service)) {
+      return overBudget(service);
+    }
     Choice choice = chooseInActivePools(service, request, stack);
     if (!(choice instanceof Choice.None none)) {
       return choice;
@@ -68,6 +73,22 @@ final class AddressChooser {
     return pendingPools.willActivateSoon()
         ? new Choice.Later()
         : pendingPools.explain(none, request);
+  }
+
+  /**
+   * Returns whether the Service gets no new address because of its namespace's budget. A Service
+   * can stay reduced for a moment after its namespace fits again.
+   */
+  private boolean isOverBudget(Service service) {
+    return service.isReduced() || namespacesOverBudget.contains(service.key().namespace());
+  }
+
+  private static Choice.None overBudget(Service service) {
+    return new Choice.None(
+        Cause.IMPOSSIBLE_REQUEST,
+        "namespace %s is over budget".formatted(MetalLbFormat.quoted(service.key().namespace())),
+        "its objects need too much of Herald's memory",
+        "delete Services or EndpointSlices in that namespace (see docs/security.md)");
   }
 
   private Choice chooseInActivePools(Service service, Request request, IpStack stack) {
@@ -149,6 +170,9 @@ final class AddressChooser {
 
   /** Finds one more address in the pool of the Service's other addresses. */
   Choice chooseAdditional(Service service, Request request, IpFamily family, String pool) {
+    if (isOverBudget(service)) {
+      return overBudget(service);
+    }
     return search(service, request, pools.named(pool)::stream, IpStack.of(family))
         .orElseGet(() -> exhausted(pool, IpStack.of(family)));
   }

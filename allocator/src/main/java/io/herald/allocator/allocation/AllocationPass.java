@@ -276,6 +276,10 @@ final class AllocationPass {
    */
   private void warnOfOversizedFields(ManagedService managed) {
     Service service = managed.service();
+    if (service.isReduced()) {
+      // The event of the namespace covers all of its Services, of which there can be thousands.
+      return;
+    }
     if (Labels.areUnread(service.labels())) {
       warn(
           managed,

@@ -19,6 +19,7 @@ import io.herald.model.snapshot.ServiceCondition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -124,8 +125,28 @@ public final class AllocatorProblems {
             pass.snapshot().configuration().stream()
                 .flatMap(known -> known.pools().stream())
                 .flatMap(pool -> ofLeases(pool.network().state())),
-            ofGateways())
+            ofGateways(),
+            ofNamespaces().values().stream())
         .flatMap(stream -> stream);
+  }
+
+  /** Returns a problem for each namespace that is over budget, by the namespace's name. */
+  Map<String, Problem> ofNamespaces() {
+    Map<String, Problem> problems = new HashMap<>();
+    pass.snapshot()
+        .overBudget()
+        .forEach((namespace, kind) -> problems.put(namespace, overBudget(namespace, kind)));
+    return problems;
+  }
+
+  private static Problem overBudget(String namespace, String kind) {
+    String objects = kind.equals("namespaces") ? "labels" : kind;
+    return Problem.error(
+        "NamespaceOverBudget",
+        "Namespace " + namespace,
+        "the %s of namespace %s need too much of Herald's memory, so its Services keep their addresses but get no new ones"
+            .formatted(objects, namespace),
+        "delete some of these %s, or make them smaller (see docs/security.md)".formatted(objects));
   }
 
   /**

@@ -1,19 +1,20 @@
 package io.herald.allocator.explain;
 
 import io.herald.model.api.Event;
+import io.herald.model.meta.ObjectRef;
 import io.herald.model.problem.Problem;
 import io.herald.model.snapshot.Service;
-import io.herald.model.snapshot.ServiceKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Publishes each lasting problem of a Service as an event, since {@code kubectl describe} shows no
- * conditions. Not thread-safe.
+ * Publishes each lasting problem of a Service or a namespace as an event, since {@code kubectl
+ * describe} shows no conditions. Not thread-safe.
  */
 public final class ProblemEvents {
 
@@ -29,7 +30,7 @@ public final class ProblemEvents {
    */
   private static final int MAX_PER_UPDATE = 20;
 
-  private record Key(ServiceKey service, String code) {}
+  private record Key(ObjectRef object, String code) {}
 
   private final Consumer<Event> publish;
   private final Map<Key, Long> firstSeen = new HashMap<>();
@@ -45,28 +46,38 @@ public final class ProblemEvents {
    */
   public void update(DecisionPass pass, long nanos) {
     AllocatorProblems problems = new AllocatorProblems(pass);
-    Set<Key> current = new HashSet<>();
-    int budget = MAX_PER_UPDATE;
+    Map<Key, Problem> current = new LinkedHashMap<>();
+    // The event of a Namespace is stored in that namespace, where its tenant can read it.
+    problems
+        .ofNamespaces()
+        .forEach(
+            (name, problem) ->
+                current.put(
+                    new Key(new ObjectRef("v1", "Namespace", name, name, ""), problem.code()),
+                    problem));
     for (Service service : pass.snapshot().services().values()) {
       for (Problem problem : problems.needingEvents(service)) {
-        Key key = new Key(service.key(), problem.code());
-        current.add(key);
-        if (nanos - firstSeen.computeIfAbsent(key, unused -> nanos) >= GRACE.toNanos()
-            && budget > 0
-            && published.add(key)) {
-          budget--;
-          publish.accept(
-              new Event(
-                  service.ref(),
-                  Event.Type.WARNING,
-                  problem.code(),
-                  problem.line(),
-                  Event.ALLOCATOR,
-                  pass.placementSettings().node()));
-        }
+        current.putIfAbsent(new Key(service.ref(), problem.code()), problem);
       }
     }
-    firstSeen.keySet().retainAll(current);
-    published.retainAll(current);
+    int budget = MAX_PER_UPDATE;
+    for (Map.Entry<Key, Problem> entry : current.entrySet()) {
+      Key key = entry.getKey();
+      if (nanos - firstSeen.computeIfAbsent(key, unused -> nanos) >= GRACE.toNanos()
+          && budget > 0
+          && published.add(key)) {
+        budget--;
+        publish.accept(
+            new Event(
+                key.object(),
+                Event.Type.WARNING,
+                key.code(),
+                entry.getValue().line(),
+                Event.ALLOCATOR,
+                pass.placementSettings().node()));
+      }
+    }
+    firstSeen.keySet().retainAll(current.keySet());
+    published.retainAll(current.keySet());
   }
 }

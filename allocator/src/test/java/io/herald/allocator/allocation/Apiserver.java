@@ -30,6 +30,7 @@ final class Apiserver {
 
   final Map<ServiceKey, Service> services = new HashMap<>();
   final Map<String, Map<String, String>> namespaces = new HashMap<>();
+  Map<String, String> overBudget = Map.of();
   Optional<Configuration> configuration = Optional.empty();
   List<ConfigurationProblem> problems = List.of();
   PendingConfiguration pending = PendingConfiguration.NONE;
@@ -101,7 +102,7 @@ final class Apiserver {
 
   ClusterSnapshot snapshot() {
     return new ClusterSnapshot(
-        services, Map.of(), Map.of(), namespaces, configuration, problems, pending);
+        services, Map.of(), Map.of(), namespaces, configuration, problems, pending, overBudget);
   }
 
   /** Runs one pass and leaves its writes in flight. */

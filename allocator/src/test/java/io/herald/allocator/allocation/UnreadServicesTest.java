@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.config.AddressPool;
 import io.herald.model.snapshot.Labels;
+import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServicePort;
 import java.util.List;
 import java.util.Map;
@@ -75,5 +76,32 @@ class UnreadServicesTest {
     assertThat(api.status("e")).containsExactly("10.0.0.3");
     assertThat(api.unassigned)
         .containsOnly(Map.entry(api.get("f").key(), "\"10.0.0.1\" cannot be shared"));
+  }
+
+  @Test
+  void namespaceOverBudget_keepsItsAddresses_andGetsNewOnesOnlyOnceItFits() {
+    Apiserver api =
+        Apiserver.with(pool("p", "10.0.0.1-10.0.0.9"))
+            .apply(
+                service("flood/old")
+                    .annotation(Annotations.ADDRESSES, "2")
+                    .assigned("p", "10.0.0.1"),
+                service("flood/new").created(1),
+                service("flood/reduced").annotation(Service.REDUCED, ""),
+                service("other/new"));
+    api.overBudget = Map.of("flood", "services");
+
+    api.reconcile();
+
+    assertThat(api.status("flood/old")).containsExactly("10.0.0.1");
+    assertThat(api.status("other/new")).containsExactly("10.0.0.2");
+    assertThat(api.unassigned.get(api.get("flood/new").key())).contains("\"flood\" is over budget");
+
+    api.overBudget = Map.of();
+    api.reconcile();
+
+    assertThat(api.status("flood/old")).hasSize(2);
+    assertThat(api.status("flood/new")).hasSize(1);
+    assertThat(api.status("flood/reduced")).as("its requests are unknown").isEmpty();
   }
 }

@@ -11,6 +11,7 @@ import com.google.gson.stream.JsonToken;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Selects the fields to parse from a JSON stream. Other fields are skipped and use no memory. */
@@ -32,7 +33,15 @@ public final class Selection {
   private final Map<String, Selection> fields;
   private final boolean all;
 
+  /** The number of fields or items that are kept of the selected object or list. */
+  private final int limit;
+
   private Selection(Map<String, Selection> fields, boolean all) {
+    this(fields, all, Integer.MAX_VALUE);
+  }
+
+  private Selection(Map<String, Selection> fields, boolean all, int limit) {
+    this.limit = limit;
     this.fields = fields;
     this.all = all;
   }
@@ -61,11 +70,34 @@ public final class Selection {
 
   public Selection and(Selection other) {
     if (all || other.all) {
-      return ALL;
+      return all ? this : other;
     }
     Map<String, Selection> more = new LinkedHashMap<>(fields);
     other.fields.forEach((name, below) -> more.merge(name, below, Selection::and));
-    return new Selection(more, false);
+    return new Selection(more, false, Math.min(limit, other.limit));
+  }
+
+  /**
+   * Returns a selection that keeps only the first fields or items of some selected objects or
+   * lists. A single object with a hundred thousand labels would otherwise need tens of megabytes
+   * while it is parsed.
+   */
+  public Selection atMost(int count, String... paths) {
+    Selection selection = this;
+    for (String path : paths) {
+      selection = selection.limited(count, path.split(" ", -1), 0);
+    }
+    return selection;
+  }
+
+  private Selection limited(int count, String[] path, int depth) {
+    if (depth == path.length) {
+      return new Selection(fields, all, count);
+    }
+    Map<String, Selection> more = new LinkedHashMap<>(fields);
+    Selection below = Objects.requireNonNull(fields.get(path[depth]), "the path is not selected");
+    more.put(path[depth], below.limited(count, path, depth + 1));
+    return new Selection(more, false, limit);
   }
 
   /**
@@ -82,7 +114,7 @@ public final class Selection {
     Map<String, Selection> more = new LinkedHashMap<>(fields);
     Selection below = more.getOrDefault(path[depth], new Selection(Map.of(), false));
     more.put(path[depth], below.with(path, depth + 1));
-    return new Selection(more, false);
+    return new Selection(more, false, limit);
   }
 
   private @Nullable Selection field(String name) {
@@ -90,7 +122,7 @@ public final class Selection {
   }
 
   JsonElement read(JsonReader in) throws IOException {
-    JsonToken next = all ? JsonToken.NULL : in.peek();
+    JsonToken next = all && limit == Integer.MAX_VALUE ? JsonToken.NULL : in.peek();
     return switch (next) {
       case BEGIN_OBJECT -> object(in);
       case BEGIN_ARRAY -> list(in);
@@ -103,7 +135,7 @@ public final class Selection {
     in.beginObject();
     while (in.hasNext()) {
       String name = in.nextName();
-      Selection below = field(name);
+      Selection below = object.size() < limit ? field(name) : null;
       if (below == null) {
         in.skipValue();
         if (fields.containsKey(OTHER_NAMES) && object.size() < MAX_OTHER_NAMES) {
@@ -121,7 +153,11 @@ public final class Selection {
     JsonArray list = new JsonArray();
     in.beginArray();
     while (in.hasNext()) {
-      list.add(read(in));
+      if (list.size() < limit) {
+        list.add((all ? ALL : this).read(in));
+      } else {
+        in.skipValue();
+      }
     }
     in.endArray();
     return list;

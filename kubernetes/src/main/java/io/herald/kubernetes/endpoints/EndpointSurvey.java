@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.herald.kubernetes.client.Selection;
 import io.herald.model.json.Json;
 import io.herald.model.meta.ObjectRef;
+import io.herald.model.net.Hashes;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.Collections;
 import java.util.Comparator;
@@ -12,17 +13,37 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Collects from the EndpointSlices the serving pods of one node, and the other nodes that have
  * serving pods for the same Services. It processes one slice at a time, so that a large cluster's
  * slices are never all in memory.
+ *
+ * <p>Tenants can write EndpointSlices, so what is kept has a budget. A namespace that exceeds it is
+ * left out, and none of its pods is marked, because one of them may be the last of a Service.
  */
 final class EndpointSurvey {
+  private static final Logger log = LoggerFactory.getLogger(EndpointSurvey.class);
   private static final String SERVICE_NAME = "kubernetes.io/service-name";
   private static final String HEADLESS = "service.kubernetes.io/headless";
   private static final int DNS = 53;
+
+  /** The estimated heap that all namespaces may use. Beyond it, the largest one is left out. */
+  static final long MAX_BYTES = 8 << 20;
+
+  /** The heap of an entry in one of the collections below, without its strings. */
+  private static final int BYTES_PER_ENTRY = 100;
+
+  /** The charge for a pod on the node. It also limits the number of pods to patch to 4,000. */
+  private static final int BYTES_PER_POD = 2000;
+
+  /** The number of other nodes that are kept for a Service. One that is alive is enough. */
+  private static final int MAX_NODES_PER_SERVICE = 16;
 
   static final Selection SLICE =
       Selection.of(
@@ -37,14 +58,23 @@ final class EndpointSurvey {
 
   private final String node;
   private final Map<ObjectRef, Set<ServiceKey>> pods = new HashMap<>();
-  private final Map<ServiceKey, Set<String>> elsewhere = new HashMap<>();
+
+  /** The {@linkplain Hashes#name hashes} of the other nodes with a serving pod, by Service. */
+  private final Map<ServiceKey, Set<Long>> elsewhere = new HashMap<>();
+
   private final Set<ServiceKey> dns = new HashSet<>();
-  private final Set<ObjectRef> unready = new HashSet<>();
+
+  /** The node's pods that are not serving, each with a Service that lists it. */
+  private final Map<ObjectRef, ServiceKey> unready = new HashMap<>();
 
   /** The pods that a headless Service publishes under a DNS name of their own. */
   private final Set<ObjectRef> podsWithDnsName = new HashSet<>();
 
   private final Set<ServiceKey> headless = new HashSet<>();
+
+  private final Map<String, Long> bytesByNamespace = new HashMap<>();
+  private final Set<String> leftOut = new HashSet<>();
+  private long totalBytes;
 
   EndpointSurvey(String node) {
     this.node = node;
@@ -54,9 +84,10 @@ final class EndpointSurvey {
     JsonObject metadata = Json.child(slice, "metadata");
     String name = Json.text(Json.child(metadata, "labels"), SERVICE_NAME);
     ServiceKey service = new ServiceKey(Json.text(metadata, "namespace"), name);
-    if (name.isEmpty()) {
+    if (name.isEmpty() || leftOut.contains(service.namespace())) {
       return;
     }
+    charge(service, BYTES_PER_ENTRY + name.length());
     if (Json.objects(slice, "ports").stream().anyMatch(port -> Json.number(port, "port") == DNS)) {
       dns.add(service);
     }
@@ -66,6 +97,32 @@ final class EndpointSurvey {
     for (JsonObject endpoint : Json.objects(slice, "endpoints")) {
       add(service, endpoint);
     }
+    while (totalBytes > MAX_BYTES) {
+      leaveOut(Collections.max(bytesByNamespace.entrySet(), Map.Entry.comparingByValue()).getKey());
+    }
+  }
+
+  private void charge(ServiceKey service, long bytes) {
+    bytesByNamespace.merge(service.namespace(), bytes, Long::sum);
+    totalBytes += bytes;
+  }
+
+  private void leaveOut(String namespace) {
+    log.atWarn()
+        .addKeyValue("namespace", namespace)
+        .addKeyValue("node", node)
+        .log("a namespace has too many endpoints, so its pods on this node are not marked");
+    leftOut.add(namespace);
+    totalBytes -= bytesByNamespace.getOrDefault(namespace, 0L);
+    bytesByNamespace.remove(namespace);
+    Predicate<ServiceKey> isLeftOut = service -> service.namespace().equals(namespace);
+    elsewhere.keySet().removeIf(isLeftOut);
+    dns.removeIf(isLeftOut);
+    headless.removeIf(isLeftOut);
+    pods.values().forEach(services -> services.removeIf(isLeftOut));
+    pods.values().removeIf(Set::isEmpty);
+    podsWithDnsName.retainAll(pods.keySet());
+    unready.values().removeIf(isLeftOut);
   }
 
   private void add(ServiceKey service, JsonObject endpoint) {
@@ -74,17 +131,29 @@ final class EndpointSurvey {
     JsonObject target = Json.child(endpoint, "targetRef");
     if (!where.equals(node)) {
       if (isServing) {
-        elsewhere.computeIfAbsent(service, key -> new HashSet<>(4)).add(where);
+        Set<Long> nodes = elsewhere.computeIfAbsent(service, key -> new HashSet<>(4));
+        if (nodes.size() < MAX_NODES_PER_SERVICE && nodes.add(Hashes.name(where))) {
+          charge(service, BYTES_PER_ENTRY / 2);
+        }
       }
-    } else if (!Json.text(target, "kind").equals("Pod")) {
+    } else if (Json.text(target, "kind").equals("Pod")) {
+      add(service, pod(target), isServing, !Json.text(endpoint, "hostname").isEmpty());
+    }
+  }
+
+  private void add(ServiceKey service, ObjectRef pod, boolean isServing, boolean hasHostname) {
+    if (!(isServing ? pods : unready).containsKey(pod)) {
+      charge(service, BYTES_PER_POD + 2L * (pod.namespace() + pod.name() + pod.uid()).length());
+    }
+    if (!isServing) {
+      unready.putIfAbsent(pod, service);
       return;
-    } else if (isServing) {
-      pods.computeIfAbsent(pod(target), key -> new HashSet<>(4)).add(service);
-      if (headless.contains(service) && !Json.text(endpoint, "hostname").isEmpty()) {
-        podsWithDnsName.add(pod(target));
-      }
-    } else {
-      unready.add(pod(target));
+    }
+    if (pods.computeIfAbsent(pod, key -> new HashSet<>(4)).add(service)) {
+      charge(service, BYTES_PER_ENTRY / 2);
+    }
+    if (hasHostname && headless.contains(service)) {
+      podsWithDnsName.add(pod);
     }
   }
 
@@ -121,7 +190,7 @@ final class EndpointSurvey {
 
   /** Returns the node's pods that are not serving. */
   Set<ObjectRef> unready() {
-    return unready;
+    return unready.keySet();
   }
 
   /**
@@ -137,11 +206,13 @@ final class EndpointSurvey {
    * @param announced the Services whose addresses Herald announces
    */
   List<ObjectRef> expendable(Set<String> silent, Set<ServiceKey> announced) {
+    Set<Long> silentNodes = silent.stream().map(Hashes::name).collect(Collectors.toSet());
     return proxied()
+        .filter(pod -> !leftOut.contains(pod.namespace()))
         .filter(
             pod ->
                 !podsWithDnsName.contains(pod) || !Collections.disjoint(pods.get(pod), announced))
-        .filter(pod -> pods.get(pod).stream().allMatch(service -> isServed(service, silent)))
+        .filter(pod -> pods.get(pod).stream().allMatch(service -> isServed(service, silentNodes)))
         .sorted(
             Comparator.<ObjectRef>comparingInt(pod -> rank(pods.get(pod), announced))
                 .thenComparing(ObjectRef::namespace)
@@ -149,7 +220,7 @@ final class EndpointSurvey {
         .toList();
   }
 
-  private boolean isServed(ServiceKey service, Set<String> silent) {
+  private boolean isServed(ServiceKey service, Set<Long> silent) {
     return elsewhere.getOrDefault(service, Set.of()).stream()
         .anyMatch(other -> !silent.contains(other));
   }

@@ -14,6 +14,8 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,6 +53,9 @@ final class ClusterStore {
 
   final Map<ResourceKind, KindCache<String, ResourceSource>> resources =
       new EnumMap<>(ResourceKind.class);
+
+  /** The namespaces that are over budget, by the name of the kind whose budget they exceed. */
+  private final Map<String, Set<String>> overBudget = new TreeMap<>();
 
   private boolean changed;
   private boolean inputChanged;
@@ -108,6 +113,7 @@ final class ClusterStore {
                 .allMatch(KindCache::isSynced)
             && !isExpectedKindMissing();
     changed(true);
+    lock.notifyAll();
   }
 
   /**
@@ -121,6 +127,34 @@ final class ClusterStore {
         List.of(resources.get(ResourceKind.POOLS), resources.get(ResourceKind.L2_ADVERTISEMENTS));
     return coreKinds.stream().anyMatch(KindCache::isAbsentOnce)
         && (resourcesExpected || coreKinds.stream().anyMatch(KindCache::isPresent));
+  }
+
+  /** Replaces the namespaces that exceed the budget of one kind. */
+  void setOverBudget(String kind, Set<String> exceeding) {
+    synchronized (lock) {
+      if (!exceeding.equals(overBudget.put(kind, exceeding))) {
+        changed(false);
+      }
+    }
+  }
+
+  /**
+   * Returns whether Herald may announce an address of this Service, or probes it. The call waits
+   * until the Services have been listed, because their watch runs beside that of the caller.
+   */
+  boolean mayBeAnnounced(ServiceKey key) {
+    synchronized (lock) {
+      try {
+        while (!services.isSynced()) {
+          lock.wait();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+      Service service = services.value(key);
+      return key.equals(ServiceKey.API_SERVER)
+          || (service != null && (service.loadBalancer() || !service.externalIps().isEmpty()));
+    }
   }
 
   void wake() {
@@ -167,6 +201,7 @@ final class ClusterStore {
               endpoints.view(),
               nodes.view(),
               namespaces.view(),
+              exceededKinds(),
               input(),
               inputChanged);
       changed = false;
@@ -183,6 +218,13 @@ final class ClusterStore {
     synchronized (lock) {
       changed(contents.inputChanged());
     }
+  }
+
+  private Map<String, String> exceededKinds() {
+    Map<String, String> kinds = new HashMap<>();
+    overBudget.forEach(
+        (kind, exceeding) -> exceeding.forEach(namespace -> kinds.putIfAbsent(namespace, kind)));
+    return kinds;
   }
 
   private ConfigurationInput input() {
@@ -210,6 +252,7 @@ final class ClusterStore {
       Map<ServiceKey, Endpoints> endpoints,
       Map<String, Node> nodes,
       Map<String, Map<String, String>> namespaceLabels,
+      Map<String, String> overBudget,
       ConfigurationInput input,
       boolean inputChanged) {
 
@@ -221,7 +264,8 @@ final class ClusterStore {
           namespaceLabels,
           configuration.activeFor(services.values()),
           configuration.problems(),
-          configuration.pending());
+          configuration.pending(),
+          overBudget);
     }
   }
 }

@@ -11,6 +11,7 @@ import io.herald.model.threads.Progress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,12 +63,18 @@ public final class ClusterWatch implements AutoCloseable {
         new ServiceGate(
             store.services,
             new FreshnessCheck(connection, store, namespace, settings.configMap())::isUpToDate);
-    watch(Kind.SERVICES, services);
-    watch(Kind.ENDPOINT_SLICES, store.slices);
+    HeapShares heap = new HeapShares(Runtime.getRuntime().maxMemory());
+    watch(Kind.SERVICES, new ServiceBudget(heap), services);
+    watch(Kind.ENDPOINT_SLICES, new SliceBudget(heap, store::mayBeAnnounced), store.slices);
+    watch(Kind.NAMESPACES, new NamespaceLabelBudget(heap), store.namespaces);
     watch(Kind.NODES, store.nodes);
-    watch(Kind.NAMESPACES, store.namespaces);
     watch(Kind.configMap(namespace, settings.configMap()), store.configMaps);
     store.resources.forEach((kind, cache) -> watch(Kind.customResource(namespace, kind), cache));
+  }
+
+  private <K, V> void watch(Kind<Stored<K, V>> kind, Budget<K, V> budget, Sink<Stored<K, V>> sink) {
+    Consumer<Set<String>> overBudget = namespaces -> store.setOverBudget(kind.name(), namespaces);
+    watch(kind, new BudgetedSink<>(budget, sink, overBudget, System::nanoTime));
   }
 
   private <T> void watch(Kind<T> kind, Sink<T> sink) {

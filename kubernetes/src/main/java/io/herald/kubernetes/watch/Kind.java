@@ -5,6 +5,7 @@ import io.herald.configuration.ConfigMapSource;
 import io.herald.configuration.ResourceKind;
 import io.herald.configuration.ResourceSource;
 import io.herald.kubernetes.client.Selection;
+import io.herald.model.snapshot.Labels;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
@@ -63,7 +64,7 @@ public record Kind<T>(
           "namespaces",
           "/api/v1/namespaces",
           Map.of(),
-          ObjectReader.LABELS.and(NAME),
+          ObjectReader.LABELS.atMost(Labels.MAX_LABELS + 1, "metadata labels").and(NAME),
           object -> ObjectReader.named(object, ObjectReader.namespace(object)),
           false);
 

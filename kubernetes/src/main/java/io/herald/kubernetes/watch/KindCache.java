@@ -104,10 +104,11 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     K name = object.key();
     String version = object.version();
     noObjectSinceCrdWasMissing = false;
-    if (version.equals(versions.get(name)) && !version.isEmpty()) {
+    V value = object.value();
+    // Compare the values too, because a budget can reduce an object without a new version.
+    if (version.equals(versions.get(name)) && value.equals(values.get(name))) {
       return;
     }
-    V value = object.value();
     versions.put(name, version);
     V old = values.put(name, value);
     if (!value.equals(old)) {

@@ -14,9 +14,7 @@ import io.herald.model.threads.Progress;
 import io.kubernetes.client.openapi.ApiException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -108,7 +106,7 @@ public final class ListWatch<T> implements AutoCloseable {
         outage = false;
         version = null;
       }
-      if (version == null) {
+      if (version == null || sink.needsList()) {
         list(progress);
         progress.recordSuccess();
       }
@@ -126,7 +124,7 @@ public final class ListWatch<T> implements AutoCloseable {
   }
 
   private void list(Progress progress) throws ApiException {
-    List<T> objects = new ArrayList<>();
+    Sink.Listing<T> objects = sink.startList();
     String listed =
         connection.list(
             kind.path(),
@@ -139,7 +137,7 @@ public final class ListWatch<T> implements AutoCloseable {
               objects.add(kind.read().apply(object));
             },
             Timeouts.REQUEST);
-    sink.replaceAll(objects);
+    objects.complete();
     version = listed;
     resetFailures();
   }

@@ -25,6 +25,10 @@ final class NodeNames {
     return new NodeNames(names.mapToLong(Hashes::name).sorted().toArray());
   }
 
+  int size() {
+    return hashes.length;
+  }
+
   boolean isEmpty() {
     return hashes.length == 0;
   }

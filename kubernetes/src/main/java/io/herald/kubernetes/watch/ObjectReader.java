@@ -57,16 +57,18 @@ public final class ObjectReader {
 
   static final Selection SLICE =
       Selection.of(
-          "metadata labels " + SERVICE_NAME,
-          "metadata labels " + MANAGED_BY,
-          "ports name",
-          "ports port",
-          "endpoints addresses",
-          "endpoints hints",
-          "endpoints nodeName",
-          "endpoints conditions ready",
-          "endpoints conditions serving",
-          "endpoints conditions terminating");
+              "metadata labels " + SERVICE_NAME,
+              "metadata labels " + MANAGED_BY,
+              "ports name",
+              "ports port",
+              "endpoints addresses",
+              "endpoints hints",
+              "endpoints nodeName",
+              "endpoints conditions ready",
+              "endpoints conditions serving",
+              "endpoints conditions terminating")
+          .atMost(Exposure.MAX_PORTS, "ports")
+          .atMost(1, "endpoints addresses");
 
   static final Selection CONFIG_MAP =
       Selection.of("data " + ConfigMapSource.KEY, "binaryData " + ConfigMapSource.KEY);

@@ -32,6 +32,7 @@ public final class ServiceAnnotations {
    */
   static final String ANNOUNCE_FOREIGN = "herald.io/announce-foreign";
 
+  static final String ADDRESSES = "herald.io/addresses";
   static final String SPREAD = "herald.io/spread";
 
   /**
@@ -43,7 +44,7 @@ public final class ServiceAnnotations {
       Stream.concat(
               Stream.of(
                   "herald.io/preferred-node",
-                  "herald.io/addresses",
+                  ADDRESSES,
                   SPREAD,
                   "herald.io/virtual-mac",
                   ANNOUNCE_FOREIGN),

@@ -51,6 +51,12 @@ final class ServiceReader {
    */
   private static final int MAX_MESSAGE_LENGTH = 1024;
 
+  /**
+   * The number of addresses in a Service's status that are kept. Herald assigns at most 32, and
+   * some other load balancers list one for each node.
+   */
+  private static final int MAX_INGRESS = 256;
+
   static final Selection SELECTION =
       ObjectReader.LABELS
           .and(
@@ -80,6 +86,16 @@ final class ServiceReader {
               "metadata annotations " + SOURCE_RANGES,
               "status loadBalancer ingress ip",
               "status loadBalancer ingress hostname",
+              "status conditions")
+          .atMost(MAX_INGRESS, "status loadBalancer ingress")
+          .atMost(
+              // Read one more than is kept of anything, so that an excess is still noticed.
+              ServicePort.MAX_PORTS + 1,
+              "metadata labels",
+              "spec ports",
+              "spec selector",
+              "spec externalIPs",
+              "spec loadBalancerSourceRanges",
               "status conditions");
 
   private ServiceReader() {}

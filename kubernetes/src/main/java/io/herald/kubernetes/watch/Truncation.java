@@ -21,7 +21,8 @@ final class Truncation {
   static final int MAX_LENGTH = 256;
 
   private static final int PREFIX_LENGTH = 200;
-  private static final int MAX_SELECTOR_LENGTH = 1024;
+  private static final int MAX_SELECTOR_LENGTH = 400;
+  private static final int MAX_SELECTOR_LABELS = 8;
 
   private Truncation() {}
 
@@ -34,14 +35,14 @@ final class Truncation {
   }
 
   /**
-   * Returns a Service's selector unchanged, or a single entry with a hash of it if it exceeds 1,024
-   * characters. The hash suffices, because selectors are only compared for equality.
+   * Returns a Service's selector unchanged, or a single entry with a hash of it if it is long or
+   * has many labels. The hash suffices, because selectors are only compared for equality.
    */
   static Map<String, String> shorten(Map<String, String> labels) {
     String text = new TreeMap<>(labels).toString();
-    return text.length() <= MAX_SELECTOR_LENGTH
+    return text.length() <= MAX_SELECTOR_LENGTH && labels.size() <= MAX_SELECTOR_LABELS
         ? labels
-        : Map.of(text.substring(1, PREFIX_LENGTH) + "…", hash(text));
+        : Map.of(text.substring(1, Math.min(text.length() - 1, PREFIX_LENGTH)) + "…", hash(text));
   }
 
   private static String hash(String text) {

@@ -44,4 +44,15 @@ class SelectionTest {
   void read_truncatedText_isABrokenConnection() {
     assertThatThrownBy(() -> read(SOME, "{'z':{'a':[")).isInstanceOf(EOFException.class);
   }
+
+  @Test
+  void atMost_keepsTheFirstFieldsAndItems() throws IOException {
+    Selection limited = Selection.of("a", "l p", "m").atMost(2, "a", "l", "m").and("z");
+
+    assertThat(
+            read(
+                limited,
+                "{'a':{'x':[1,2,3],'y':2,'z':3},'l':[{'p':1},{'q':2},{'p':3}],'m':[1,2,3]}"))
+        .isEqualTo("{'a':{'x':[1,2,3],'y':2},'l':[{'p':1},{}],'m':[1,2]}");
+  }
 }

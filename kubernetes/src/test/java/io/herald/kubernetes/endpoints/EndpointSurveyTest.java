@@ -8,6 +8,7 @@ import io.herald.model.snapshot.ServiceKey;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -135,5 +136,23 @@ class EndpointSurveyTest {
             """);
     assertThat(survey.size()).isZero();
     assertThat(survey.unready()).isEmpty();
+  }
+
+  @Test
+  void namespaceWithTooManyEndpoints_isLeftOut_andOthersAreNot() {
+    EndpointSurvey survey =
+        survey(
+            slice("web", 80, "a@dead", "b@one"),
+            slice("web", 80, "c@dead", "d@one").replace("default", "flood"));
+    for (int i = 0; i < 50; i++) {
+      String prefix = "forged" + i;
+      String[] pods =
+          IntStream.range(0, 100).mapToObj(n -> prefix + "x" + n + "@dead").toArray(String[]::new);
+      survey.add(
+          JsonParser.parseString(slice("web", 80, pods).replace("default", "flood"))
+              .getAsJsonObject());
+    }
+
+    assertThat(names(survey.expendable(Set.of(DEAD), Set.of()))).containsExactly("a");
   }
 }

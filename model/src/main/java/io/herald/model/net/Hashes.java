@@ -1,5 +1,7 @@
 package io.herald.model.net;
 
+import java.util.concurrent.ThreadLocalRandom;
+
 /**
  * Hash functions for addresses and names. They scatter consecutive values, such as a pool's
  * addresses or numbered names. Without that, large maps from {@link java.util.Map#copyOf} would be
@@ -16,6 +18,9 @@ public final class Hashes {
    * make those parts uneven in size.
    */
   private static final int BLOCK_BITS = 5;
+
+  /** The start value and the multiplier of {@link #seeded}, which must be odd. */
+  private static final long SEED = ThreadLocalRandom.current().nextLong() | 1;
 
   private Hashes() {}
 
@@ -44,6 +49,23 @@ public final class Hashes {
     long hash = 0xcbf29ce484222325L;
     for (int i = 0; i < name.length(); i++) {
       hash = (hash ^ name.charAt(i)) * 0x100000001b3L;
+    }
+    return hash;
+  }
+
+  /**
+   * Returns a hash of two names that differs from process to process. A tenant who could choose
+   * names with equal hashes would make each copy of a large map take quadratic time.
+   */
+  public static int seeded(String first, String second) {
+    return (int) mix(mix(SEED, first), second);
+  }
+
+  private static long mix(long start, String text) {
+    long hash = start + text.length();
+    for (int i = 0; i < text.length(); i++) {
+      hash = (hash ^ text.charAt(i)) * SEED;
+      hash ^= hash >>> Integer.SIZE;
     }
     return hash;
   }

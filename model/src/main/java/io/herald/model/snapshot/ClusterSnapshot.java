@@ -18,6 +18,9 @@ import java.util.Optional;
  * @param problems the problems of the most recently read configuration, which is valid unless one
  *     of them is an error
  * @param pending the changes in the most recently read configuration that are not active yet
+ * @param overBudget the namespaces whose objects need more memory than they may use, each with the
+ *     plural name of such a kind. The snapshot has every Service of theirs that has an address, but
+ *     may lack other objects
  */
 public record ClusterSnapshot(
     Map<ServiceKey, Service> services,
@@ -26,9 +29,10 @@ public record ClusterSnapshot(
     Map<String, Map<String, String>> namespaceLabels,
     Optional<Configuration> configuration,
     List<ConfigurationProblem> problems,
-    PendingConfiguration pending) {
-
+    PendingConfiguration pending,
+    Map<String, String> overBudget) {
   public ClusterSnapshot {
+    overBudget = Map.copyOf(overBudget);
     services = Map.copyOf(services);
     endpoints = Map.copyOf(endpoints);
     nodes = Map.copyOf(nodes);
@@ -36,24 +40,37 @@ public record ClusterSnapshot(
     problems = List.copyOf(problems);
   }
 
+  /** Creates a snapshot in which no namespace is over budget. */
+  public ClusterSnapshot(
+      Map<ServiceKey, Service> services,
+      Map<ServiceKey, Endpoints> endpoints,
+      Map<String, Node> nodes,
+      Map<String, Map<String, String>> namespaceLabels,
+      Optional<Configuration> configuration,
+      List<ConfigurationProblem> problems,
+      PendingConfiguration pending) {
+    this(services, endpoints, nodes, namespaceLabels, configuration, problems, pending, Map.of());
+  }
+
   public ClusterSnapshot withServices(Map<ServiceKey, Service> others) {
     return new ClusterSnapshot(
-        others, endpoints, nodes, namespaceLabels, configuration, problems, pending);
+        others, endpoints, nodes, namespaceLabels, configuration, problems, pending, overBudget);
   }
 
   public ClusterSnapshot withEndpoints(Map<ServiceKey, Endpoints> others) {
     return new ClusterSnapshot(
-        services, others, nodes, namespaceLabels, configuration, problems, pending);
+        services, others, nodes, namespaceLabels, configuration, problems, pending, overBudget);
   }
 
   public ClusterSnapshot withNodes(Map<String, Node> others) {
     return new ClusterSnapshot(
-        services, endpoints, others, namespaceLabels, configuration, problems, pending);
+        services, endpoints, others, namespaceLabels, configuration, problems, pending, overBudget);
   }
 
   public ClusterSnapshot withConfiguration(
       Optional<Configuration> active, PendingConfiguration next) {
-    return new ClusterSnapshot(services, endpoints, nodes, namespaceLabels, active, problems, next);
+    return new ClusterSnapshot(
+        services, endpoints, nodes, namespaceLabels, active, problems, next, overBudget);
   }
 
   public Endpoints endpointsOf(ServiceKey service) {

@@ -14,11 +14,13 @@ public final class Labels {
   /** The maximum total length of the label keys and values that are kept for one object. */
   public static final int MAX_CHARACTERS = 4096;
 
+  private static final String UNREAD_KEY = "too many";
+
   /**
-   * The key of the placeholder label that replaces all labels of an object that has too many. It
-   * cannot clash with a real label, because label keys contain no spaces.
+   * The placeholder that replaces all labels of an object that has too many. It cannot clash with
+   * real labels, because their keys contain no spaces.
    */
-  private static final String UNREAD = "too many";
+  public static final Map<String, String> UNREAD = Map.of(UNREAD_KEY, "");
 
   private Labels() {}
 
@@ -38,7 +40,7 @@ public final class Labels {
                     .sum()
                 <= maxCharacters
         ? labels
-        : Map.of(UNREAD, "");
+        : UNREAD;
   }
 
   /**
@@ -46,6 +48,6 @@ public final class Labels {
    * Label selectors cannot be evaluated for such an object.
    */
   public static boolean areUnread(Map<String, String> labels) {
-    return labels.containsKey(UNREAD);
+    return labels.containsKey(UNREAD_KEY);
   }
 }

@@ -64,6 +64,10 @@ public final class ReadyPods {
     return pods.length / WORDS_PER_POD;
   }
 
+  public int portCount() {
+    return ports.size();
+  }
+
   /** Returns the port on which the pods listen for the Service port whose name has this hash. */
   public Optional<Integer> port(long name) {
     return Optional.ofNullable(ports.get(name));

@@ -69,6 +69,12 @@ public record Service(
   /** The maximum number of a Service's {@code externalIPs} that are announced. */
   public static final int MAX_EXTERNAL_IPS = 16;
 
+  /**
+   * The annotation that marks a {@linkplain #isReduced reduced} Service. No real annotation has a
+   * space in its name.
+   */
+  public static final String REDUCED = "over budget";
+
   public Service {
     labels = Map.copyOf(labels);
     annotations = Map.copyOf(annotations);
@@ -98,6 +104,14 @@ public record Service(
     return Optional.ofNullable(conditions.get(type))
         .filter(condition -> !condition.holds())
         .map(ServiceCondition::message);
+  }
+
+  /**
+   * Returns whether only the fields that this Service needs to keep its addresses were read,
+   * because its namespace is over budget. Its requests are then unknown.
+   */
+  public boolean isReduced() {
+    return annotations.containsKey(REDUCED);
   }
 
   public Service withClusterIps(List<IpAddress> others) {
@@ -166,12 +180,12 @@ public record Service(
   /**
    * Returns whether the node rules can keep all flows of this Service on their pods when its
    * address moves to another node. The node rules keep TCP connections, but UDP flows only if the
-   * Service is spread. The result is false for a Service with so many ports that some of them may
-   * be unknown.
+   * Service is spread. The result is false for a Service whose ports are not all known.
    */
   public boolean keepsFlowsInAMove() {
     Set<String> kept = isSpread() ? Set.of("TCP", "UDP") : Set.of("TCP");
-    return exposure.ports().size() < Exposure.MAX_PORTS
+    return !isReduced()
+        && exposure.ports().size() < Exposure.MAX_PORTS
         && exposure.ports().values().stream().map(ServicePort::protocol).allMatch(kept::contains);
   }
 }

@@ -19,7 +19,7 @@ public record ServiceKey(String namespace, String name) implements Comparable<Se
 
   @Override
   public int hashCode() {
-    return Hashes.spread(31 * namespace.hashCode() + name.hashCode());
+    return Hashes.seeded(namespace, name);
   }
 
   /**

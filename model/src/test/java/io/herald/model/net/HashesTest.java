@@ -50,4 +50,12 @@ class HashesTest {
     }
     return (double) probes / keys.size();
   }
+
+  @Test
+  void seeded_namesWithEqualStringHashes_differ() {
+    List<String> names = List.of("anan", "anc0", "c0an", "c0c0");
+
+    assertThat(names.stream().map(String::hashCode).distinct()).hasSize(1);
+    assertThat(names.stream().map(name -> Hashes.seeded("default", name)).distinct()).hasSize(4);
+  }
 }

@@ -1,0 +1,68 @@
+package io.herald.kubernetes.watch;
+
+import io.herald.model.snapshot.ServiceKey;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The budget for EndpointSlices. A namespace that is over budget keeps the slices of the Services
+ * whose addresses Herald announces, as far as they fit.
+ *
+ * @param isAnnounced tests whether Herald may announce an address of a Service
+ */
+record SliceBudget(HeapShares heap, Predicate<ServiceKey> isAnnounced)
+    implements Budget<ServiceKey, Slice> {
+  private static final int BYTES_PER_SLICE = 1000;
+  private static final int BYTES_PER_POD = 24;
+  private static final int BYTES_PER_PORT = 50;
+  private static final int BYTES_PER_NODE_NAME = 8;
+
+  /** The heap of one node in a Service's merged endpoints. */
+  private static final int BYTES_PER_NODE = 60;
+
+  /** The supported number of nodes, on all of which an endpoint without a node is counted. */
+  private static final int MAX_NODES = 100;
+
+  @Override
+  public long bytesPerNamespace() {
+    return heap.slicesPerNamespace();
+  }
+
+  @Override
+  public long totalBytes() {
+    return heap.slices();
+  }
+
+  @Override
+  public void onUse(long bytes) {
+    heap.setUsedBySlices(bytes);
+  }
+
+  @Override
+  public String namespace(ServiceKey key) {
+    return key.namespace();
+  }
+
+  @Override
+  public long bytes(Slice slice) {
+    int names = slice.serving().size() + slice.notServing().size();
+    int nodes = slice.anyServing() && slice.serving().isEmpty() ? MAX_NODES : names;
+    return BYTES_PER_SLICE
+        + BYTES_PER_NODE_NAME * ((long) names + slice.ready().size())
+        + BYTES_PER_NODE * (long) Math.min(nodes, MAX_NODES)
+        + slice
+            .readyPods()
+            .map(pods -> BYTES_PER_POD * pods.size() + BYTES_PER_PORT * pods.portCount())
+            .orElse(0);
+  }
+
+  @Override
+  public boolean isNeeded(Slice slice, boolean wasKept) {
+    return slice.service().filter(isAnnounced).isPresent();
+  }
+
+  @Override
+  public Optional<Slice> minimum(Slice slice) {
+    return Optional.empty();
+  }
+}
