@@ -58,6 +58,22 @@ class BadInputIT {
     assertThat(cluster.ingress(STEADY)).containsExactly(address);
   }
 
+  /** {@link InputLimitsIT} has the other oversized inputs. */
+  @Test
+  @Tag("gate")
+  void oversizedHttpRequests_areRefused_whileTheSpeakerStaysReady() {
+    var node = cluster.lab().awaitAnnouncer(address, Cluster.WAIT_TIMEOUT);
+    var pids = cluster.pids();
+
+    try (var client = new HostileClient(cluster.lab(), node)) {
+      client.sendConnectionHeaders(1000);
+      client.sendLargeHeaders(100);
+
+      assertThat(client.status("/ready")).isEqualTo(200);
+    }
+    assertThat(cluster.pids()).isEqualTo(pids);
+  }
+
   @Test
   @Tag("gate")
   void configMap_unknownKey_isReported_andTheLastValidConfigurationStaysInEffect() {
