@@ -43,7 +43,8 @@ class UpgradeIT {
   private static final Release RELEASE_0_1 = new Release("0.1.0", "91a824d9");
   private static final Release RELEASE_0_2 = new Release("0.2.0", "c4d2f7ad");
   private static final Release RELEASE_0_3 = new Release("0.3.0", "cf43331a");
-  private static final Release LAST_RELEASE = new Release("0.4.0", "1d0770fe");
+  private static final Release RELEASE_0_4 = new Release("0.4.0", "1d0770fe");
+  private static final Release LAST_RELEASE = new Release("0.5.0", "256b4623");
 
   /** Version 0.2.0 cannot keep its Lease with this delay. */
   private static final Duration WRITE_DELAY = Duration.ofMillis(1200);
@@ -115,6 +116,13 @@ class UpgradeIT {
 
   @Test
   @Order(5)
+  void version04_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
+      throws Exception {
+    upgradeAndGoBack(RELEASE_0_4, folder);
+  }
+
+  @Test
+  @Order(6)
   @Tag("gate")
   void lastRelease_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
       throws Exception {
