@@ -45,6 +45,12 @@ public final class EventWriter implements AutoCloseable {
   private final AtomicBoolean warned = new AtomicBoolean();
 
   /**
+   * The writes that wait, grouped by the kind and namespace of their object. The thread has one
+   * task for each, which runs the write whose turn it is.
+   */
+  private final FairQueue<Runnable> waiting = new FairQueue<>(QUEUE_SIZE);
+
+  /**
    * The recent events, for aggregation and rate limiting. Only the writer's thread uses this field
    * and the two below it.
    */
@@ -61,10 +67,15 @@ public final class EventWriter implements AutoCloseable {
   public void publish(Event event) {
     Instant when = Instant.now();
     long due = System.nanoTime() + DELAY.toNanos();
+    String group = event.regarding().kind() + "/" + event.regarding().namespace();
+    if (thread.isShutdown() || !waiting.offer(group, () -> write(event, when, due))) {
+      warnDropped(event, "too many events are waiting, or Herald is shutting down");
+      return;
+    }
     try {
-      thread.execute(() -> write(event, when, due));
+      thread.execute(() -> waiting.remove().run());
     } catch (RejectedExecutionException e) {
-      warnDropped(event, QUEUE_SIZE + " events are waiting, or Herald is shutting down");
+      warnDropped(event, "Herald is shutting down");
     }
   }
 
