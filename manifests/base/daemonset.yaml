@@ -141,7 +141,7 @@ spec:
               cpu: 200m
               memory: 160Mi
             limits:
-              # The heap is limited to 160 MB. With 5,000 addresses the JVM needs another 80 MB, and the rest is headroom.
+              # The heap is limited to 192 MB. With 5,000 addresses the JVM needs another 80 MB, and the rest is headroom.
               memory: 320Mi
           securityContext:
             allowPrivilegeEscalation: false

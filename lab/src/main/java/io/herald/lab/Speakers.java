@@ -157,7 +157,7 @@ final class Speakers {
               System.getProperty("java.home") + "/bin/java",
               "-XX:+UseSerialGC",
               "-XX:TieredStopAtLevel=1",
-              "-Xmx160m",
+              "-Xmx192m",
               "-cp",
               System.getProperty("java.class.path"),
               "io.herald.commands.Main"));

@@ -1,13 +1,13 @@
 package io.herald.kubernetes.watch;
 
 /**
- * Divides the JVM's heap among the kinds of objects that tenants can write. Together they get 62%.
- * The speaker itself needs a fifth, and the rest is room for the garbage collector. Services and
- * EndpointSlices share their part, because clusters have them in very different proportions.
- * Thread-safe.
+ * Divides the JVM's heap among the kinds of objects that tenants can write. Together they get half.
+ * The rest is for the speaker itself, for queued events, and for the temporary objects of an
+ * allocation pass. Services and EndpointSlices share their part, because clusters have them in very
+ * different proportions. Thread-safe.
  */
 final class HeapShares {
-  private static final int SERVICES_AND_SLICES_PERCENT = 59;
+  private static final int SERVICES_AND_SLICES_PERCENT = 49;
 
   private final long heapBytes;
   private volatile long usedByServices;
@@ -18,23 +18,23 @@ final class HeapShares {
   }
 
   long servicesPerNamespace() {
-    return percent(42);
+    return percent(35);
   }
 
   long services() {
-    return Math.min(percent(50), percent(SERVICES_AND_SLICES_PERCENT) - usedBySlices);
+    return Math.min(percent(41), percent(SERVICES_AND_SLICES_PERCENT) - usedBySlices);
   }
 
   long slicesPerNamespace() {
-    return percent(11);
+    return percent(9);
   }
 
   long slices() {
-    return Math.min(percent(22), percent(SERVICES_AND_SLICES_PERCENT) - usedByServices);
+    return Math.min(percent(18), percent(SERVICES_AND_SLICES_PERCENT) - usedByServices);
   }
 
   long namespaceLabels() {
-    return percent(3);
+    return percent(2);
   }
 
   void setUsedByServices(long bytes) {

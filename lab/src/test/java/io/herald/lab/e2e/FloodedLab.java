@@ -34,6 +34,9 @@ import java.util.stream.Stream;
 final class FloodedLab implements AutoCloseable {
   static final int METRICS_PORT = 9120;
 
+  /** The name that {@link #listeners} gives the source ports of the forwarding check. */
+  static final String PROBE_PORTS = "tcp/640xx";
+
   /** The kinds that {@link #configureMany} creates, or makes Herald create. */
   static final String CONFIGURATION_KINDS =
       "configmaps ipaddresspools l2advertisements bgpadvertisements bgppeers bfdprofiles communities"
@@ -49,6 +52,9 @@ final class FloodedLab implements AutoCloseable {
 
   /** The open sockets of a speaker: 256 for each limited port that a row uses, and its own. */
   private static final int MAX_SOCKETS = 350;
+
+  /** The memory of a speaker that the kernel cannot reclaim. Its container may use 320 MiB. */
+  private static final int MAX_ANONYMOUS_MB = 300;
 
   private static final long MAX_LOG_BYTES = 16 << 20;
 
@@ -143,6 +149,7 @@ final class FloodedLab implements AutoCloseable {
     workload.service("after-" + size);
     lab.awaitAnnouncer(awaitAddress("after-" + size), TIMEOUT);
     double gap = questions.stop().longestGapMillis();
+    long anonymous = pids.values().stream().mapToLong(FloodedLab::anonymousMb).max().orElseThrow();
     long heap = lab.nodes().stream().mapToLong(this::liveHeapMb).max().orElseThrow();
     long log =
         workload.speakerLogs().stream()
@@ -150,10 +157,11 @@ final class FloodedLab implements AutoCloseable {
             .max()
             .orElseThrow();
     System.out.printf(
-        "figure: %s, %d: heap %d MB, %d sockets, log %d kB, ARP gap %.0f ms%n",
-        row, size, heap, sockets, log >> 10, gap);
+        "figure: %s, %d: heap %d MB, memory %d MB, %d sockets, log %d kB, ARP gap %.0f ms%n",
+        row, size, heap, anonymous, sockets, log >> 10, gap);
     assertThat(gap).as("the longest gap in ARP replies").isLessThan(MAX_GAP_MILLIS);
     assertThat(heap).as("the live heap in MB").isLessThanOrEqualTo(heapMb);
+    assertThat(anonymous).as("the anonymous memory in MB").isLessThanOrEqualTo(MAX_ANONYMOUS_MB);
     assertThat(sockets).as("the open sockets").isLessThanOrEqualTo(MAX_SOCKETS);
     assertThat(log).as("the size of the log").isLessThanOrEqualTo(MAX_LOG_BYTES);
     awaitWhole();
@@ -203,6 +211,11 @@ final class FloodedLab implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1)) >> 20;
+  }
+
+  private static long anonymousMb(long pid) {
+    String status = Cluster.read(Path.of("/proc/" + pid + "/status"));
+    return Long.parseLong(status.replaceAll("(?s).*RssAnon:\\s*(\\d+) kB.*", "$1")) >> 10;
   }
 
   private static long sockets(long pid) {
@@ -284,22 +297,26 @@ final class FloodedLab implements AutoCloseable {
     awaitWhole();
   }
 
-  /** Powers the bystander off until Herald has marked its pod, and then on again. */
+  /**
+   * Powers the bystander off until another speaker has read the EndpointSlices to mark its pod, and
+   * then on again.
+   */
   void loseNodeUntilItsPodIsMarked() {
     Node node = bystander();
     workload.awaitReadiness(node, "True", TIMEOUT);
+    long before = markingAttempts();
     pids.remove(node);
     lab.powerOff(node);
-    await(
-        "Herald to mark the pod",
-        () ->
-            lab.api()
-                .get("v1", "Pod", "default", Workload.podName(node))
-                .orElseThrow()
-                .toString()
-                .contains("Herald"));
+    await("Herald to mark the pod", () -> markingAttempts() > before);
     lab.powerOn(node);
     awaitWhole();
+  }
+
+  private long markingAttempts() {
+    return workload.speakerLogs().stream()
+        .flatMap(log -> Cluster.read(log).lines())
+        .filter(line -> line.contains("declared not ready"))
+        .count();
   }
 
   /** Creates the pools that make a speaker capture DHCP replies and router advertisements. */
@@ -352,6 +369,7 @@ final class FloodedLab implements AutoCloseable {
     return ownSockets(target, "-ltun")
         .map(line -> line.split(" +", -1))
         .map(fields -> fields[0] + "/" + fields[4].replaceAll(".*:", ""))
+        .map(listener -> listener.matches("tcp/640..") ? PROBE_PORTS : listener)
         .collect(Collectors.toSet());
   }
 

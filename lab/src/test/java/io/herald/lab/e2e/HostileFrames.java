@@ -78,6 +78,16 @@ final class HostileFrames {
         + hex(target);
   }
 
+  /**
+   * Sends SYN-ACKs to a source port of a node's forwarding check, which answer none of its probes.
+   */
+  void answerProbesOf(Node node, int count) {
+    var addresses = node.host().addresses();
+    String ipv4 = "450000280000400040060000" + "0a63NNNN" + hex(addresses.ipv4());
+    String tcp = "01bbfa00" + "NNNNNNNN" + "NNNNNNNN" + "5012ffff00000000";
+    sendFrames(count, addresses.mac().replace(":", "") + ownMac + "0800" + ipv4 + tcp);
+  }
+
   /** Sends router advertisements, each with another prefix. */
   void advertisePrefixes(int count) {
     String ipv6 = "6000000000303aff" + hex("fe80::99") + hex("ff02::1");

@@ -25,8 +25,8 @@ class InputLimitsIT {
   /** The live heap of a speaker that has no tenant's objects to keep. */
   private static final int SMALL_HEAP_MB = 60;
 
-  /** The live heap of an allocator that keeps all that a tenant's budget allows, out of 160 MB. */
-  private static final int LARGE_HEAP_MB = 130;
+  /** The live heap of an allocator that keeps all that a tenant's budget allows, out of 192 MB. */
+  private static final int LARGE_HEAP_MB = 145;
 
   private static final String MANAGEMENT = "tcp/" + MANAGEMENT_PORT;
   private static final String METRICS = "tcp/" + FloodedLab.METRICS_PORT;
@@ -101,6 +101,11 @@ class InputLimitsIT {
               CAPTURES.get(0),
               20_000,
               (lab, n) -> lab.frames().askFor(lab.address(), n)),
+          fromNetwork(
+              "probe replies",
+              FloodedLab.PROBE_PORTS,
+              20_000,
+              (lab, n) -> lab.frames().answerProbesOf(lab.target(), n)),
           fromNetwork("forged claims", CAPTURES.get(0), 20_000, InputLimitsIT::forgeClaims),
           fromNetwork(
               "DHCP offers",
