@@ -11,8 +11,8 @@ spec:
     matchLabels:
       app.kubernetes.io/name: herald
       app.kubernetes.io/component: speaker
-  # Speakers are replaced one at a time. An updated speaker reports that it is ready only after it has worked for 40 s, so a
-  # bad update stops at the first node. minReadySeconds is not used, because it would also delay a first installation.
+  # Speakers are replaced one at a time. The first updated speaker reports that it is ready only after it has worked for 40 s,
+  # so a bad update stops there. minReadySeconds is not used, because it would also delay the others and a first installation.
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:

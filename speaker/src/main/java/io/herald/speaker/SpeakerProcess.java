@@ -135,9 +135,10 @@ public final class SpeakerProcess implements SpeakerControl {
     PortCheck.check(context.settings());
     context.keys().open(this::isStopping);
     PodDiscovery.listEarly(context.settings(), context.knownSpeakers());
-    UpdateTrial.start(context.settings(), context.state());
     try (var components = LongLivedComponents.open(context)) {
       StatusRegistration.register(context, components);
+      UpdateTrial.start(
+          context.settings(), context.state(), context.keys(), context.cluster(), components.bgp());
       boolean first = true;
       while (startNext(components, first)) {
         first = false;

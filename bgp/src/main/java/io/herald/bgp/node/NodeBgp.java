@@ -83,6 +83,11 @@ public final class NodeBgp implements AutoCloseable {
     reports = next;
   }
 
+  /** Returns the latest BGP report of another node, or empty if it has no router. */
+  public Optional<RouterReport> reportOf(String other) {
+    return Optional.ofNullable(reports.get(other));
+  }
+
   /**
    * Withdraws the routes that another node with an established session advertises too. Call it when
    * this node is shutting down. With graceful restart, the neighbors would otherwise keep sending

@@ -1,5 +1,6 @@
 package io.herald.bootstrap.forming;
 
+import io.herald.kubernetes.pods.PodList;
 import io.herald.model.net.IpAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -21,6 +22,7 @@ public final class KnownSpeakers {
   private Set<String> listed = Set.of();
   private Duration firstListed = Duration.ZERO;
   private Duration lastListed = Duration.ZERO;
+  private PodList pods = PodList.EMPTY;
 
   /**
    * Records the addresses of the speakers' pods as the API server has just listed them. {@code now}
@@ -42,6 +44,19 @@ public final class KnownSpeakers {
    */
   synchronized Duration stableFor(Collection<String> pods) {
     return listed.equals(Set.copyOf(pods)) ? lastListed.minus(firstListed) : Duration.ZERO;
+  }
+
+  /** Records the pods whose addresses were last passed to {@link #listed}. */
+  synchronized void recordPods(PodList latest) {
+    pods = latest;
+  }
+
+  /**
+   * Returns the speakers' pods if they were listed at {@code since} or later, and otherwise none.
+   * Only the oldest member of a cluster keeps listing them.
+   */
+  public synchronized PodList podsListedSince(Duration since) {
+    return lastListed.compareTo(since) >= 0 ? pods : PodList.EMPTY;
   }
 
   public void add(Collection<String> seen) {

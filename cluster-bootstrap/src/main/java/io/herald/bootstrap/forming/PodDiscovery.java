@@ -6,6 +6,7 @@ import akka.discovery.ServiceDiscovery;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.bootstrap.settings.Settings.Discovery.Method;
 import io.herald.health.probe.TcpProbe;
+import io.herald.kubernetes.pods.PodList;
 import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
 import io.herald.model.threads.Threads;
@@ -114,9 +115,11 @@ public final class PodDiscovery extends ServiceDiscovery {
             ServiceAccountClient.ofPod(System.getenv()),
             settings.node().namespace(),
             settings.discovery().podLabelSelector());
+    PodList listed = pods.list();
     var addresses =
-        pods.addresses(address -> answers(address, settings.network().managementPort()));
+        listed.addresses(address -> answers(address, settings.network().managementPort()));
     knownSpeakers.listed(addresses, Duration.ofNanos(System.nanoTime()));
+    knownSpeakers.recordPods(listed);
     return addresses;
   }
 

@@ -141,7 +141,7 @@ public final class SpeakerKeys implements AutoCloseable {
    */
   private boolean isAnotherEncrypting(SpeakerPods pods) throws IOException {
     var network = settings.network();
-    for (String other : pods.addresses(beingDeleted -> true)) {
+    for (String other : pods.list().addresses(beingDeleted -> true)) {
       if (!other.equals(network.host())
           && PeerEncryption.probe(other, network.meshPort()).mayEncrypt()) {
         return true;

@@ -10,11 +10,8 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Lists the speakers' pods, to find the other speakers' addresses and to detect a rolling update.
@@ -31,40 +28,14 @@ public record SpeakerPods(ServiceAccountClient account, String namespace, String
   private static final int MAX_PAGES = 200;
 
   /**
-   * Returns the sorted IP addresses of all speaker pods that have one and have not terminated. A
-   * pod that is being deleted is included while its speaker still responds, because it may be the
-   * last speaker that has the plan and the cluster's shared key. Blocks.
+   * Lists the speakers' pods, except those whose phase is Succeeded or Failed. Blocks.
    *
-   * @param answers tests whether a speaker responds at the address of a pod that is being deleted
    * @throws IOException if the pods cannot be listed; the message gives the cause and how to fix it
    */
-  public List<String> addresses(Predicate<String> answers) throws IOException {
-    Set<String> addresses = new TreeSet<>();
-    Set<String> deleted = new TreeSet<>();
-    forEachPod(
-        pod -> {
-          String address = Json.text(Json.child(pod, "status"), "podIP");
-          if (!address.isEmpty()) {
-            (isTerminating(pod) ? deleted : addresses).add(address);
-          }
-        });
-    deleted.removeAll(addresses);
-    deleted.removeIf(answers.negate());
-    addresses.addAll(deleted);
-    return List.copyOf(addresses);
-  }
-
-  /**
-   * Returns the state of the speaker pod on {@code node} if a rolling update is in progress, that
-   * is, if another speaker runs from a different pod template. Otherwise returns empty. Pods that
-   * are being deleted do not count, because delaying the update can no longer preserve them.
-   * Blocks.
-   */
-  public Optional<PodUpdate> update(String node) throws IOException {
-    List<JsonObject> pods = new ArrayList<>();
-    forEachPod(pods::add);
-    pods.removeIf(SpeakerPods::isTerminating);
-    return PodUpdate.of(node, pods);
+  public PodList list() throws IOException {
+    List<PodList.Pod> pods = new ArrayList<>();
+    forEachPod(pod -> pods.add(PodList.Pod.of(pod)));
+    return new PodList(pods);
   }
 
   static boolean isTerminating(JsonObject object) {

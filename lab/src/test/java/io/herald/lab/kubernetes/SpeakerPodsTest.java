@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.herald.kubernetes.pods.PodUpdate;
+import io.herald.kubernetes.pods.PodList.Pod;
 import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
 import io.herald.lab.apiserver.ApiServer;
@@ -61,7 +61,10 @@ class SpeakerPodsTest {
       pod(server, "default", "away", "component: speaker", "{phase: Running, podIP: 10.0.0.5}");
       var account = new ServiceAccountClient(URI.create(server.url()), folder);
 
-      assertThat(new SpeakerPods(account, "herald-system", SELECTOR).addresses(deleted -> false))
+      assertThat(
+              new SpeakerPods(account, "herald-system", SELECTOR)
+                  .list()
+                  .addresses(deleted -> false))
           .containsExactly("10.0.0.1", "10.0.0.2", "fd00::1");
     }
   }
@@ -74,7 +77,7 @@ class SpeakerPodsTest {
       }
       var account = new ServiceAccountClient(URI.create(server.url()), folder);
 
-      assertThat(new SpeakerPods(account, "default", SELECTOR).addresses(deleted -> false))
+      assertThat(new SpeakerPods(account, "default", SELECTOR).list().addresses(deleted -> false))
           .hasSize(101);
     }
   }
@@ -106,6 +109,7 @@ class SpeakerPodsTest {
       var asked = new ArrayList<String>();
       var addresses =
           new SpeakerPods(account, "herald-system", SELECTOR)
+              .list()
               .addresses(deleted -> asked.add(deleted) && deleted.equals("10.0.0.3"));
 
       assertThat(addresses).containsExactly("10.0.0.1", "10.0.0.3");
@@ -136,14 +140,16 @@ class SpeakerPodsTest {
       server.applyYaml(pod.formatted("a", "new", "Running"));
       server.applyYaml(pod.formatted("b", "new", "Running"));
       server.applyYaml(pod.formatted("evicted", "old", "Failed"));
-      assertThat(pods.update("a")).isEmpty();
+      assertThat(pods.list().update("a")).isEmpty();
 
       server.applyYaml(pod.formatted("c", "old", "Running"));
-      assertThat(pods.update("a")).contains(new PodUpdate(3, "100Mi"));
-      assertThat(pods.update("unknown")).isEmpty();
+      assertThat(pods.list().update("a").orElseThrow().own())
+          .extracting(Pod::restarts, Pod::memoryLimit)
+          .containsExactly(3L, "100Mi");
+      assertThat(pods.list().update("unknown")).isEmpty();
 
       server.delete("v1", "Pod", "default", "c");
-      assertThat(pods.update("a")).isEmpty();
+      assertThat(pods.list().update("a")).isEmpty();
     }
   }
 
@@ -177,12 +183,12 @@ class SpeakerPodsTest {
               "herald-system",
               SELECTOR);
       assertThatIOException()
-          .isThrownBy(() -> pods.addresses(deleted -> false))
+          .isThrownBy(() -> pods.list().addresses(deleted -> false))
           .withMessageContaining("answered 401: the token of the service account is not accepted");
 
       Files.writeString(folder.resolve("token"), "second\n");
 
-      assertThat(pods.addresses(deleted -> false)).isEmpty();
+      assertThat(pods.list().addresses(deleted -> false)).isEmpty();
       assertThat(tokens).containsExactly("Bearer first", "Bearer second");
     } finally {
       server.stop(0);
@@ -198,7 +204,10 @@ class SpeakerPodsTest {
 
       assertThatIOException()
           .isThrownBy(
-              () -> new SpeakerPods(account, "herald-system", SELECTOR).addresses(deleted -> false))
+              () ->
+                  new SpeakerPods(account, "herald-system", SELECTOR)
+                      .list()
+                      .addresses(deleted -> false))
           .withMessageContaining("PKIX path");
       assertThat(server.calls().counts()).isEmpty();
     }
@@ -220,7 +229,9 @@ class SpeakerPodsTest {
       assertThatIOException()
           .isThrownBy(
               () ->
-                  new SpeakerPods(account, "herald-system", SELECTOR).addresses(deleted -> false));
+                  new SpeakerPods(account, "herald-system", SELECTOR)
+                      .list()
+                      .addresses(deleted -> false));
 
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(TIMEOUT);
     }

@@ -1,5 +1,8 @@
 package io.herald.speaker.startup;
 
+import io.herald.bgp.node.NodeBgp;
+import io.herald.bootstrap.keys.SpeakerKeys;
+import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.pods.PodUpdate;
 import io.herald.kubernetes.pods.ServiceAccountClient;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -22,7 +26,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps an updated speaker's pod unready until the speaker has worked for a trial period, 40 s by
  * default, so that a bad rolling update stops at the first node. The speaker announces addresses as
- * usual in the meantime.
+ * usual in the meantime. It works if it meets the other readiness conditions, and has none of the
+ * {@link TrialFaults} that its revision causes. Once a revision has proved itself, its later
+ * speakers are ready as soon as they work.
  *
  * <p>The DaemonSet's {@code minReadySeconds} is not used for this, because it would also delay a
  * first installation and the last node of an update, where no other speaker is left to protect. If
@@ -32,9 +38,16 @@ import org.slf4j.LoggerFactory;
 public final class UpdateTrial {
   private static final Logger log = LoggerFactory.getLogger(UpdateTrial.class);
 
+  /** The code of the problem that an update has stopped. */
+  public static final String STOPPED = "UpdateStopped";
+
   private static final String NAME = "update";
-  private static final int SECONDS_BETWEEN_LISTS = 5;
+  private static final int ROUND_MILLIS = 250;
+  private static final int ROUNDS_BETWEEN_LISTS = 20;
   private static final int MAX_EXTENSIONS = 5;
+
+  /** How long a fault may last before it is reported, since BGP sessions take time to come up. */
+  private static final Duration FAULT_GRACE = Duration.ofSeconds(45);
 
   /**
    * The lowest memory limit with which an updated speaker can become ready. With less, it might
@@ -49,6 +62,7 @@ public final class UpdateTrial {
   private final Duration length;
   private long restarts;
   private Optional<Duration> workingSince = Optional.empty();
+  private Optional<Duration> faultySince = Optional.empty();
 
   UpdateTrial(Duration length) {
     this.length = length;
@@ -59,7 +73,12 @@ public final class UpdateTrial {
    * is in progress. There is no trial if its length is set to 0, or if the speakers are found
    * through a fixed list.
    */
-  public static void start(Settings settings, StateRegistry state) {
+  public static void start(
+      Settings settings,
+      StateRegistry state,
+      SpeakerKeys keys,
+      ClusterView cluster,
+      Optional<NodeBgp> bgp) {
     Duration length = settings.cluster().updateTrial();
     if (length.isZero() || settings.discovery().method() == Settings.Discovery.Method.LIST) {
       return;
@@ -72,7 +91,9 @@ public final class UpdateTrial {
             var pods =
                 new SpeakerPods(
                     account, settings.node().namespace(), settings.discovery().podLabelSelector());
-            new UpdateTrial(length).run(pods, settings.node().name(), state);
+            var checks = new TrialChecks(settings, state, keys, bgp);
+            BooleanSupplier joined = () -> cluster.own().identity().isPresent();
+            new UpdateTrial(length).run(pods, settings.node().name(), state, checks, joined);
           } catch (IOException e) {
             log.debug("there is no update trial outside a pod", e);
           } catch (InterruptedException e) {
@@ -81,25 +102,48 @@ public final class UpdateTrial {
         });
   }
 
-  private void run(SpeakerPods pods, String node, StateRegistry state) throws InterruptedException {
+  private void run(
+      SpeakerPods pods,
+      String node,
+      StateRegistry state,
+      TrialChecks checks,
+      BooleanSupplier joined)
+      throws InterruptedException {
     Optional<PodUpdate> update = Optional.empty();
+    boolean listed = false;
+    boolean checked = false;
     try {
-      for (long second = 0; ; second++) {
-        if (second % SECONDS_BETWEEN_LISTS == 0) {
+      for (long round = 0; ; round++) {
+        if (round % ROUNDS_BETWEEN_LISTS == 0) {
+          checked = false;
           try {
-            update = pods.update(node);
+            update = pods.list().update(node);
+            listed = true;
             if (update.isEmpty()) {
               return;
             }
           } catch (IOException e) {
+            listed = false;
             log.debug("cannot tell whether an update is in progress", e);
           }
         }
-        if (update.isPresent()
-            && !publish(update.get(), node, state, Duration.ofNanos(System.nanoTime()))) {
-          return;
+        if (update.isPresent()) {
+          // Require a cluster too, because the other conditions are registered only while the
+          // speaker starts. The first round makes the pod unready before any check can block.
+          boolean serves =
+              round > 0
+                  && joined.getAsBoolean()
+                  && Set.of(NAME).containsAll(state.notReady().keySet());
+          if (serves && !checked) {
+            checks.refresh(update.get(), listed);
+            checked = true;
+          }
+          TrialFaults faults = serves ? checks.faults(update.get()) : TrialFaults.NONE;
+          if (!publish(update.get(), serves, faults, state, Duration.ofNanos(System.nanoTime()))) {
+            return;
+          }
         }
-        TimeUnit.SECONDS.sleep(1);
+        TimeUnit.MILLISECONDS.sleep(ROUND_MILLIS);
       }
     } finally {
       state.readiness(NAME, () -> "");
@@ -109,29 +153,64 @@ public final class UpdateTrial {
 
   /**
    * Updates the readiness condition and the problems of the trial, and returns whether the pod has
-   * to stay unready. The trial period starts again when a container of the pod restarts or another
-   * readiness condition fails. Each of the first five restarts also adds the configured length to
-   * the period, so that a pod that keeps crashing does not pass by luck.
+   * to stay unready. The trial period starts again when a container of the pod restarts or the
+   * speaker stops working. Each of the first five restarts also adds the configured length to the
+   * period, so that a pod that keeps crashing does not pass by luck.
+   *
+   * <p>A speaker of a proven revision skips the period, except while only its node has a fault. Its
+   * BGP sessions thus get time to come up before the next node's go down.
+   *
+   * @param serves whether the speaker meets the other readiness conditions
    */
-  boolean publish(PodUpdate update, String node, StateRegistry state, Duration now) {
-    boolean works = Set.of(NAME).containsAll(state.notReady().keySet());
-    if (!works || update.restarts() != restarts) {
+  boolean publish(
+      PodUpdate update, boolean serves, TrialFaults faults, StateRegistry state, Duration now) {
+    boolean faulty = !faults.ofRevision().isEmpty();
+    if (!serves || faulty || update.own().restarts() != restarts) {
       workingSince = Optional.empty();
-      restarts = update.restarts();
+      restarts = update.own().restarts();
     } else if (workingSince.isEmpty()) {
       workingSince = Optional.of(now);
     }
-    Duration required = length.multipliedBy(1 + Math.min(restarts, MAX_EXTENSIONS));
-    boolean passed =
-        workingSince.filter(since -> now.minus(since).compareTo(required) >= 0).isPresent();
-    Optional<Problem> problem = memoryProblem(update.memoryLimit(), node);
+    faultySince = faulty ? faultySince.or(() -> Optional.of(now)) : Optional.empty();
+    Duration required =
+        update.isProven() && faults.ofNode().isEmpty()
+            ? Duration.ZERO
+            : length.multipliedBy(1 + Math.min(restarts, MAX_EXTENSIONS));
+
+    String node = update.own().node();
+    String cause =
+        "these parts work for the earlier speakers, but not for its new one: "
+            + String.join(", ", faults.ofRevision());
+    Optional<Problem> problem =
+        memoryProblem(update.own().memoryLimit(), node)
+            .or(
+                () ->
+                    Optional.of(stopped(node, cause))
+                        .filter(unused -> hasLasted(faultySince, FAULT_GRACE, now)));
     String waiting =
-        "the update continues when this speaker has worked for %d s"
-            .formatted(required.toSeconds());
-    String reason = problem.map(Problem::line).orElse(passed ? "" : waiting);
+        faulty
+            ? cause
+            : "the update continues when this speaker has worked for %d s"
+                .formatted(required.toSeconds());
+    String reason =
+        problem.map(Problem::line).orElse(hasLasted(workingSince, required, now) ? "" : waiting);
     state.readiness(NAME, () -> reason);
     state.problems(NAME, () -> problem.stream().toList());
     return !reason.isEmpty();
+  }
+
+  private static boolean hasLasted(Optional<Duration> since, Duration time, Duration now) {
+    return since.filter(start -> now.minus(start).compareTo(time) >= 0).isPresent();
+  }
+
+  /** Returns the problem that a rolling update has stopped at a node, with how to undo it. */
+  public static Problem stopped(String node, String cause) {
+    return Problem.error(
+        STOPPED,
+        node,
+        "the update has stopped at this node, because " + cause,
+        "correct the cause, or run kubectl herald undo. Do so before any node or kubelet restarts,"
+            + " because Kubernetes then replaces that node's working speaker too (docs/upgrade.md)");
   }
 
   private static Optional<Problem> memoryProblem(String limit, String node) {

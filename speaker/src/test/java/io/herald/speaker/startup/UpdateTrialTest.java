@@ -2,24 +2,87 @@ package io.herald.speaker.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.kubernetes.pods.PodList.Pod;
 import io.herald.kubernetes.pods.PodUpdate;
+import io.herald.model.problem.Problem;
 import io.herald.speaker.http.StateRegistry;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class UpdateTrialTest {
-  private static final PodUpdate NEW_POD = new PodUpdate(0, "320Mi");
+  private static final PodUpdate NEW_POD = update(0, "320Mi");
 
   private final StateRegistry state = new StateRegistry();
   private final UpdateTrial trial = new UpdateTrial(Duration.ofSeconds(40));
+  private TrialFaults faults = TrialFaults.NONE;
+  private boolean serves = true;
   private int now;
+
+  private static Pod pod(String revision, boolean ready, int restarts, String limit) {
+    return new Pod(
+        "pod", "node", "", revision, Instant.EPOCH, false, ready, false, restarts, limit);
+  }
+
+  private static PodUpdate update(int restarts, String limit, Pod... updated) {
+    return new PodUpdate(
+        pod("new", false, restarts, limit),
+        Stream.concat(Stream.of(pod("old", true, 3, "")), Stream.of(updated)).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // Columns: this pod's restarts; whether another pod of its revision is ready, and its restarts.
+    "0, true,  0, 0",
+    "0, false, 0, 40",
+    "0, true,  1, 40",
+    "1, true,  0, 81"
+  })
+  void laterSpeaker_isReadyAtOnce_unlessItsRevisionIsInDoubt(
+      int restarts, boolean ready, int otherRestarts, int seconds) {
+    Pod first = pod("new", true, 0, "");
+    Pod second = pod("new", ready, otherRestarts, "");
+
+    assertThat(run(update(restarts, "320Mi", first, second), 1000)).isEqualTo(seconds);
+  }
+
+  @Test
+  void laterSpeaker_waitsUntilItServes_andGivesAFaultOfItsNodeOnePeriod() {
+    PodUpdate later = update(0, "320Mi", pod("new", true, 0, ""));
+    serves = false;
+    assertThat(run(later, 100)).isEqualTo(100);
+
+    serves = true;
+    faults = new TrialFaults(List.of(), List.of("BGP (down)"));
+    assertThat(run(later, 1000)).isEqualTo(40);
+  }
+
+  @Test
+  void faultOfTheRevision_stopsTheUpdate_andIsReportedIfItLasts() {
+    faults = new TrialFaults(List.of("FRR (no answer)"), List.of());
+    run(NEW_POD, 30);
+    assertThat(state.problems()).isEmpty();
+
+    assertThat(run(NEW_POD, 1000)).isEqualTo(1000);
+    assertThat(state.problems())
+        .singleElement()
+        .extracting(Problem::line, InstanceOfAssertFactories.STRING)
+        .contains("FRR (no answer)", "kubectl herald undo", "before any node");
+
+    faults = TrialFaults.NONE;
+    assertThat(run(NEW_POD, 1000)).isEqualTo(40);
+    assertThat(state.problems()).isEmpty();
+  }
 
   @ParameterizedTest
   @CsvSource({"0, 40", "1, 81", "2, 121", "50, 241"})
   void workingSpeaker_isReadyAfterATrial_thatGrowsWithItsRestarts(int restarts, int seconds) {
-    assertThat(run(new PodUpdate(restarts, "320Mi"), 1000)).isEqualTo(seconds);
+    assertThat(run(update(restarts, "320Mi"), 1000)).isEqualTo(seconds);
     assertThat(state.notReady()).isEmpty();
     assertThat(state.problems()).isEmpty();
   }
@@ -27,9 +90,9 @@ class UpdateTrialTest {
   @Test
   void speakerStopsWorking_theTrialStartsAgain() {
     run(NEW_POD, 35);
-    state.readiness("plan", () -> "missing");
+    serves = false;
     run(NEW_POD, 100);
-    state.readiness("plan", () -> "");
+    serves = true;
 
     assertThat(state.notReady()).containsOnlyKeys("update");
     assertThat(run(NEW_POD, 1000)).isEqualTo(40);
@@ -39,7 +102,7 @@ class UpdateTrialTest {
   void anotherContainerRestarts_theTrialStartsAgain() {
     run(NEW_POD, 35);
 
-    assertThat(run(new PodUpdate(1, "320Mi"), 1000)).isEqualTo(81);
+    assertThat(run(update(1, "320Mi"), 1000)).isEqualTo(81);
   }
 
   @ParameterizedTest
@@ -55,7 +118,7 @@ class UpdateTrialTest {
     "'', false"
   })
   void memoryLimitThatIsTooLow_keepsThePodUnready_andIsAProblem(String limit, boolean tooLow) {
-    assertThat(run(new PodUpdate(0, limit), 1000)).isEqualTo(tooLow ? 1000 : 40);
+    assertThat(run(update(0, limit), 1000)).isEqualTo(tooLow ? 1000 : 40);
     assertThat(state.problems())
         .hasSize(tooLow ? 1 : 0)
         .allSatisfy(problem -> assertThat(problem.message()).contains("limits.memory " + limit));
@@ -64,7 +127,8 @@ class UpdateTrialTest {
   /** Returns the seconds until the trial ends, or the limit. */
   private int run(PodUpdate update, int limit) {
     int seconds = 0;
-    while (seconds < limit && trial.publish(update, "node", state, Duration.ofSeconds(now++))) {
+    while (seconds < limit
+        && trial.publish(update, serves, faults, state, Duration.ofSeconds(now++))) {
       assertThat(state.notReady()).containsKey("update");
       seconds++;
     }

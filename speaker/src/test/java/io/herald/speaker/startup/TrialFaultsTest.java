@@ -1,0 +1,107 @@
+package io.herald.speaker.startup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.pods.PodList.Pod;
+import io.herald.kubernetes.pods.PodUpdate;
+import io.herald.model.routing.RouterReport;
+import io.herald.model.routing.RouterReport.SessionState;
+import io.herald.model.state.StateDocument;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests which faults of an updated speaker count against its revision. */
+class TrialFaultsTest {
+
+  private static Pod pod(String name, String revision, boolean ready) {
+    return new Pod(name, name, "", revision, Instant.EPOCH, false, ready, false, 0, "");
+  }
+
+  private static TrialFaults compare(Map<String, String> own, Map<Pod, Map<String, String>> all) {
+    return TrialFaults.of(
+        new PodUpdate(pod("own", "new", false), List.copyOf(all.keySet())), own, all);
+  }
+
+  /** Each other speaker is old, new or in its trial, and its FRR works, fails or is unknown. */
+  @ParameterizedTest
+  @CsvSource({
+    "old:works old:works,    revision",
+    "old:works old:unknown,  revision",
+    "old:works trial:fails,  revision",
+    "old:works trial:works,  revision",
+    "old:works new:unknown,  revision",
+    "old:works new:works,    node",
+    "old:works old:fails,    nothing",
+    "old:works new:fails,    nothing",
+    "old:unknown,            nothing"
+  })
+  void fault_countsOnlyIfThePartWorksForTheOthers(String speakers, String blamed) {
+    Map<Pod, Map<String, String>> others = new HashMap<>();
+    for (String speaker : speakers.split(" ", -1)) {
+      others.put(
+          pod(
+              "n" + others.size(),
+              speaker.startsWith("old") ? "old" : "new",
+              !speaker.startsWith("trial")),
+          speaker.endsWith("unknown")
+              ? Map.of()
+              : Map.of("FRR", speaker.endsWith("works") ? "" : "broken"));
+    }
+
+    List<String> fault = List.of("FRR (broken)");
+    assertThat(compare(Map.of("FRR", "broken"), others))
+        .isEqualTo(
+            new TrialFaults(
+                blamed.equals("revision") ? fault : List.of(),
+                blamed.equals("node") ? fault : List.of()));
+    assertThat(compare(Map.of("FRR", ""), others)).isEqualTo(TrialFaults.NONE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // Columns: the sessions of the new and the old speaker, and the parts that stop the update.
+    "a:up b:down, a:up b:down, ''",
+    "a:up b:down, a:up b:up,   BGPPeer b",
+    "a:down,      b:up,        BGP",
+    "a:down,      a:down,      ''"
+  })
+  void sessions_areComparedForEachPeer_andAsAWhole(String own, String old, String part) {
+    assertThat(compare(sessions(own), Map.of(pod("n", "old", true), sessions(old))).ofRevision())
+        .map(fault -> fault.replaceFirst(" \\(.*", ""))
+        .isEqualTo(part.isEmpty() ? List.of() : List.of(part));
+  }
+
+  private static Map<String, String> sessions(String text) {
+    List<SessionState> sessions =
+        List.of(text.split(" ", -1)).stream()
+            .map(one -> new SessionState(one.substring(0, 1), "", "", one.endsWith("up"), ""))
+            .toList();
+    return TrialChecks.ofRouter(new RouterReport("n", "", List.of(), sessions), List.of());
+  }
+
+  @Test
+  void state_givesTheFaultsOfTheNodeRulesAndTheAllocator_ifItHasThem() {
+    String state =
+        """
+        {"rings": {"enabled": true, "problem": "no nft"}, "rules": {"failures": []},
+         "problems": [{"code": "NoAddress", "message": "x"}, {"code": "PermissionMissing", "message": "no"}]}
+        """;
+
+    assertThat(TrialChecks.ofState(StateDocument.read(Tree.parse(state).fields())))
+        .isEqualTo(
+            Map.of(
+                "the node rules",
+                "no nft",
+                "a feature of the node rules",
+                "",
+                "the allocator",
+                "no"));
+    assertThat(TrialChecks.ofState(StateDocument.EMPTY)).isEmpty();
+  }
+}
