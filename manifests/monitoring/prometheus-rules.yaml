@@ -168,7 +168,20 @@ groups:
           severity: warning
         annotations:
           summary: The speaker on {{ $labels.failed_node }} is down, or keeps crashing
-          description: Other nodes answer for its addresses, if they are eligible. kubectl herald doctor says why it is down.
+          description: >-
+            Other nodes answer for its addresses, if they are eligible. kubectl herald doctor says why it is down. If an update is the
+            cause, run kubectl herald undo before any node restarts.
+      - alert: HeraldUpdateStopped
+        # The range bridges the times in which a crashing pod is ready, or another speaker takes over the reporting.
+        expr: max by (updated_node) (max_over_time(herald_update_waiting[2m]))
+        for: 7m
+        labels:
+          severity: critical
+        annotations:
+          summary: An update of the speakers has stopped at {{ $labels.updated_node }}
+          description: >-
+            Run kubectl herald undo before any node or kubelet restarts, because Kubernetes then replaces that node's working speaker too.
+            kubectl herald doctor says why the update has stopped.
       - alert: HeraldNodeDown
         expr: max by (failed_node) (herald_speaker_missing{cause="node"})
         for: 2m
@@ -178,7 +191,8 @@ groups:
           summary: Node {{ $labels.failed_node }} is down
           description: Its addresses have moved to other nodes, if any are eligible. Check the node's power and network.
       - alert: HeraldSpeakerUnreachable
-        # The speakers forget a missing one after ten minutes. In a job of another name, the target's earlier metrics identify it.
+        # The speakers forget a missing one after ten minutes, unless its pod is pending.
+        # In a job of another name, the target's earlier metrics identify it.
         expr: up{job="herald"} == 0 or (up == 0 and on (job, instance) max_over_time(herald_build_info[1d]))
         for: 5m
         labels:

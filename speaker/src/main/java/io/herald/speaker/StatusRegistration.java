@@ -4,12 +4,14 @@ import io.herald.announcer.wire.Wire;
 import io.herald.announcer.wire.WireProblem;
 import io.herald.bgp.node.NodeBgp;
 import io.herald.bgp.node.RouterProblems;
+import io.herald.bootstrap.forming.KnownSpeakers;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.datapath.ConnectionRules;
 import io.herald.datapath.Shares;
 import io.herald.datapath.features.NodeRules;
 import io.herald.health.peers.PeerViews;
+import io.herald.kubernetes.pods.PodList;
 import io.herald.model.net.IpAddress;
 import io.herald.model.spread.SpreadAddress;
 import io.herald.speaker.events.NodeEvents;
@@ -28,6 +30,7 @@ import io.herald.speaker.metrics.Registrar;
 import io.herald.speaker.metrics.SpeakerState;
 import io.herald.speaker.metrics.SpreadMetrics;
 import io.herald.speaker.metrics.WireMetrics;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +67,7 @@ final class StatusRegistration {
   static void register(SpeakerContext context, LongLivedComponents components) {
     var registration = new StatusRegistration(context, components);
     registration.healthConditions(context.keys());
-    registration.metrics();
+    registration.metrics(context.knownSpeakers());
     registration.stateSections();
     components.nodeRules().ifPresent(registration::nodeRules);
     components.bgp().ifPresent(registration::bgp);
@@ -86,12 +89,15 @@ final class StatusRegistration {
         : "";
   }
 
-  private void metrics() {
+  private void metrics(KnownSpeakers known) {
     speakerState.announced(components.addresses().announced()::values);
     AllocatorMetrics.register(registrar, speakerState);
     AnnouncementMetrics.register(registrar, speakerState, node);
     prematureTakeovers();
-    new ProblemMetrics(node, state::problems, state::state, components.clusterState)
+    Duration maxAge = settings.cluster().nonMemberCheckInterval().multipliedBy(3);
+    Supplier<PodList> pods =
+        () -> known.podsListedSince(Duration.ofNanos(System.nanoTime()).minus(maxAge));
+    new ProblemMetrics(node, state::problems, state::state, components.clusterState, pods)
         .register(registrar);
     components.apiTraffic.register(registrar);
     components.dhcpMetrics.register(registrar);

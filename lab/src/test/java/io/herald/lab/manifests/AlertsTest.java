@@ -61,6 +61,12 @@ final class AlertsTest {
           during(when));
     }
 
+    Scenario updateWaits(String node, IntPredicate when) {
+      return with(
+          "herald_update_waiting{instance=\"n1\", updated_node=\"%s\"}".formatted(node),
+          during(when));
+    }
+
     Scenario problem(String code, String severity, IntPredicate when) {
       return with(
           "herald_problems{instance=\"n1\", code=\"%s\", severity=\"%s\"}"
@@ -115,13 +121,17 @@ final class AlertsTest {
     for (int i = 0; i < MINUTES / 2; i++) {
       int step = i;
       IntPredicate replaced = minute -> minute / 2 == step;
-      update.speaker("herald", "m" + i, replaced.negate()).missing("m" + i, "update", replaced);
+      update
+          .speaker("herald", "m" + i, replaced.negate())
+          .missing("m" + i, "update", replaced)
+          .updateWaits("m" + i, replaced);
     }
     return List.of(
         running("healthy, beside another program that is down")
             .with("up{job=\"other\", instance=\"x\"}", "0x" + MINUTES)
             .fires(0),
         update.fires(0),
+        running("the longest update trial").updateWaits("n2", minute -> minute < 5).fires(0),
         new Scenario("an update of a single speaker")
             .speaker("herald", "n1", minute -> minute / 2 != 3)
             .fires(0),
@@ -144,6 +154,10 @@ final class AlertsTest {
             .missing("n2", "update", minute -> minute < 2)
             .missing("n2", "speaker", minute -> minute >= 2)
             .fires(4, "HeraldSpeakerDown"),
+        running("an update waits for a pending pod, which has no series up")
+            .missing("n2", "speaker", minute -> true)
+            .updateWaits("n2", minute -> minute != 15)
+            .fires(7, "HeraldSpeakerDown", "HeraldUpdateStopped"),
         running("a crash loop")
             .missing("n2", "speaker", minute -> minute % 2 == 0)
             .fires(4, "HeraldSpeakerDown"),

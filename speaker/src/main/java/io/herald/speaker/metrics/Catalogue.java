@@ -269,6 +269,11 @@ public final class Catalogue {
           "1 for each other node whose speaker is missing, by cause: node (it is down), speaker (it has failed) or update",
           "failed_node",
           "cause");
+  public static final Metric UPDATE_WAITING =
+      ANNOUNCING.gauge(
+          "herald_update_waiting",
+          "1 for each node whose updated pod is not ready while earlier speakers remain; the oldest speaker reports it",
+          "updated_node");
   public static final Metric TAKEOVER_SECONDS =
       ANNOUNCING.histogram(
           "herald_takeover_seconds",

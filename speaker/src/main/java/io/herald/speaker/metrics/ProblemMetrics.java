@@ -3,6 +3,7 @@ package io.herald.speaker.metrics;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.pods.PodList;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.problem.Problem;
 import io.herald.model.state.ClusterState;
@@ -10,6 +11,7 @@ import io.herald.model.state.StateDocument;
 import io.herald.speaker.status.ClusterProblems;
 import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.SpeakerView;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,9 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Exports the metrics {@code herald_problems} and {@code herald_speaker_missing}. They cover the
- * problems that this speaker's own components report, and the failures of nodes and speakers that
- * it can detect without querying the other speakers.
+ * Exports the metrics {@code herald_problems}, {@code herald_speaker_missing} and {@code
+ * herald_update_waiting}. They cover the problems that this speaker's own components report, and
+ * the failures of nodes and speakers that it can detect without querying the other speakers.
  */
 public final class ProblemMetrics {
 
@@ -40,22 +42,26 @@ public final class ProblemMetrics {
   private final Supplier<List<Problem>> componentProblems;
   private final Function<Set<String>, Map<String, JsonElement>> state;
   private final ClusterState cluster;
+  private final Supplier<PodList> pods;
 
   /**
    * Creates the metrics for the speaker on {@code node}.
    *
    * @param componentProblems returns the problems that this speaker's components report
    * @param state returns the sections of this speaker's {@code /state} that have the given names
+   * @param pods returns the speakers' pods if this speaker has listed them recently
    */
   public ProblemMetrics(
       String node,
       Supplier<List<Problem>> componentProblems,
       Function<Set<String>, Map<String, JsonElement>> state,
-      ClusterState cluster) {
+      ClusterState cluster,
+      Supplier<PodList> pods) {
     this.node = node;
     this.componentProblems = componentProblems;
     this.state = state;
     this.cluster = cluster;
+    this.pods = pods;
   }
 
   public void register(Registrar registrar) {
@@ -73,11 +79,26 @@ public final class ProblemMetrics {
     registrar.series(
         Catalogue.MISSING_SPEAKERS,
         series -> missingSpeakers().forEach((name, cause) -> series.add(1, name, cause)));
+    registrar.series(
+        Catalogue.UPDATE_WAITING,
+        series ->
+            scheduledNodes(pods.get().awaited().stream()).forEach(name -> series.add(1, name)));
+  }
+
+  private static Stream<String> scheduledNodes(Stream<PodList.Pod> pods) {
+    return pods.map(PodList.Pod::node).filter(name -> !name.isEmpty()).distinct();
   }
 
   private Map<String, String> missingSpeakers() {
     SpeakerView view = ownView();
     Map<String, String> causes = new TreeMap<>();
+    // Add the pods that cannot start, because the heartbeats forget a missing speaker after ten
+    // minutes, and Prometheus may have no target for a pending pod.
+    Instant due = Instant.now().minus(SpeakerPod.START_TIME);
+    scheduledNodes(
+            pods.get().unready().stream()
+                .filter(pod -> pod.pending() && pod.created().isBefore(due)))
+        .forEach(name -> causes.put(name, "speaker"));
     view.document().replacedSpeakers().forEach(name -> causes.put(name, "update"));
     for (Problem problem : nodeProblems(view)) {
       String cause = CAUSES.get(problem.code());

@@ -49,7 +49,7 @@ public record SpeakerPod(
    * How long stopping or starting a speaker's pod may take in a rolling update. A speaker that is
    * missing for longer is reported as failed.
    */
-  static final Duration START_TIME = Duration.ofMinutes(2);
+  public static final Duration START_TIME = Duration.ofMinutes(2);
 
   /**
    * How long an out-of-memory kill of a speaker is reported. The kubelet resets a container's
@@ -146,7 +146,8 @@ public record SpeakerPod(
     return !namespace.isEmpty();
   }
 
-  boolean isStuck() {
+  /** Returns whether the kubelet cannot start the speaker's container, or keep it running. */
+  public boolean isStuck() {
     return STUCK.matcher(notRunningReason).matches();
   }
 

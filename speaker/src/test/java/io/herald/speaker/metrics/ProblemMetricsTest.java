@@ -3,6 +3,7 @@ package io.herald.speaker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.pods.PodList;
 import io.herald.model.json.Records;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
@@ -16,6 +17,7 @@ import io.herald.speaker.status.ReplacedSpeakers;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,13 +37,14 @@ class ProblemMetricsTest {
   private final ClusterState cluster = new ClusterState();
   private final AtomicLong nanoTime = new AtomicLong();
   private final ReplacedSpeakers replaced = new ReplacedSpeakers(nanoTime::get);
+  private PodList pods = PodList.EMPTY;
 
   @BeforeEach
   void register() {
     StateRegistry state = new StateRegistry();
     StateSections.register(state, new SpeakerState(cluster), Optional.empty(), List::of);
     StateSections.registerReplacedSpeakers(state, replaced);
-    new ProblemMetrics("n1", state::problems, state::state, cluster)
+    new ProblemMetrics("n1", state::problems, state::state, cluster, () -> pods)
         .register(new Registrar(registry));
   }
 
@@ -90,6 +93,30 @@ class ProblemMetricsTest {
                 : List.of("{code=\"%s\",severity=\"error\"}".formatted(code)));
     assertThat(series(Catalogue.MISSING_SPEAKERS))
         .containsExactly("{cause=\"%s\",failed_node=\"n2\"}".formatted(cause));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // Columns: the revision of n2's unready pod, whether it is pending, its age, and the metrics.
+    "new, true,  3600, true,  true",
+    "new, true,  10,   false, true",
+    "new, false, 3600, false, true",
+    "old, true,  3600, true,  false",
+    "old, false, 3600, false, false"
+  })
+  void unreadyPod_isReported_afterTheHeartbeatsHaveForgottenItsSpeaker(
+      String revision, boolean pending, int age, boolean missing, boolean awaited) {
+    Instant created = Instant.now().minusSeconds(age);
+    pods =
+        new PodList(
+            List.of(
+                new PodList.Pod("a", "n1", "", "old", Instant.EPOCH, false, true, false, 0, ""),
+                new PodList.Pod("b", "n2", "", revision, created, pending, false, false, 0, "")));
+
+    assertThat(series(Catalogue.MISSING_SPEAKERS))
+        .isEqualTo(missing ? List.of("{cause=\"speaker\",failed_node=\"n2\"}") : List.of());
+    assertThat(series(Catalogue.UPDATE_WAITING))
+        .isEqualTo(awaited ? List.of("{updated_node=\"n2\"}") : List.of());
   }
 
   @Test
