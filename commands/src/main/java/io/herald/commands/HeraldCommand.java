@@ -15,6 +15,7 @@ import io.herald.commands.move.MoveCommand;
 import io.herald.commands.move.RebalanceCommand;
 import io.herald.commands.status.StatusCommand;
 import io.herald.commands.ui.UiCommand;
+import io.herald.commands.undo.UndoCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.concurrent.Callable;
@@ -66,6 +67,7 @@ public final class HeraldCommand implements Callable<Integer> {
         .addSubcommand(new MoveCommand())
         .addSubcommand(new RebalanceCommand())
         .addSubcommand(new BundleCommand())
+        .addSubcommand(new UndoCommand())
         .addSubcommand(new TokenCommand())
         .addSubcommand(new SettingsCommand())
         .addSubcommand(new ConvertCommand())

@@ -135,6 +135,7 @@ final class StatusRegistration {
     StateSections.registerDeadNodes(state, components.withdrawnPods);
     StateSections.registerReplacedSpeakers(state, components.replacedSpeakers);
     StateSections.registerSpeakerInfo(state, settings);
+    StateSections.registerVariables(state, System.getenv());
   }
 
   private void nodeRules(NodeRules rules) {

@@ -92,7 +92,7 @@ public final class SettingsLoader {
    * suggests the most similar one that is. {@code subject} says where the variables were found.
    */
   public List<Problem> unknownVariables(String subject) {
-    var known = SettingKeys.ALL.keySet().stream().map(SettingKeys::variable).toList();
+    var known = variables();
     return environment.keySet().stream()
         .filter(name -> name.startsWith("HERALD_") && !known.contains(name))
         .filter(name -> !SERVICE_LINK.matcher(name).matches())
@@ -105,6 +105,11 @@ public final class SettingsLoader {
                     name + " is not a setting",
                     "did you mean " + nearestVariable(name) + "?"))
         .toList();
+  }
+
+  /** Returns the names of the environment variables of all settings. */
+  public static List<String> variables() {
+    return SettingKeys.ALL.keySet().stream().map(SettingKeys::variable).toList();
   }
 
   private static String nearestVariable(String name) {

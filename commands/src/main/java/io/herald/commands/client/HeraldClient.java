@@ -1,9 +1,13 @@
 package io.herald.commands.client;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.client.Kubeconfig;
+import io.herald.kubernetes.pods.PodList;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
 import io.herald.model.state.StateDocument;
 import io.herald.model.threads.Threads;
@@ -225,6 +229,29 @@ public final class HeraldClient implements AutoCloseable {
     List<Tree> pods = cluster.list(path, Map.of("labelSelector", SpeakerPod.LABELS));
     pods.forEach(client::cachePod);
     return pods.stream().map(SpeakerPod::of).toList();
+  }
+
+  /** Lists the speakers' pods with their revisions. */
+  public PodList podList() throws AccessException {
+    List<Tree> pods =
+        cluster.list(
+            "/api/v1/namespaces/" + namespace + "/pods",
+            Map.of("labelSelector", SpeakerPod.LABELS));
+    pods.forEach(client::cachePod);
+    return new PodList(pods.stream().map(pod -> PodList.Pod.of(pod.json())).toList());
+  }
+
+  /**
+   * Returns the variable of each setting with the value that a speaker started with, or null if it
+   * was not set. The result is empty if the speaker cannot be asked, or is too old to report them.
+   */
+  public Optional<JsonObject> variables(SpeakerPod pod) {
+    try {
+      return Optional.of(Json.child(Json.parse(client.variables(pod)), "variables"))
+          .filter(variables -> !variables.isEmpty());
+    } catch (AccessException | JsonParseException e) {
+      return Optional.empty();
+    }
   }
 
   public String namespace() {

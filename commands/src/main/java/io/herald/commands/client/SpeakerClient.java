@@ -89,6 +89,11 @@ final class SpeakerClient {
         : OptionalLong.empty();
   }
 
+  /** Returns the response with the section {@code variables}, as text so that its nulls remain. */
+  String variables(SpeakerPod pod) throws AccessException {
+    return get(pod, "/state?section=variables");
+  }
+
   /** Returns the Akka cluster as this speaker sees it. */
   Tree members(SpeakerPod pod) throws AccessException {
     return Tree.parse(get(pod, "/cluster/members"));

@@ -127,7 +127,7 @@ public final class DoctorChecks {
                   + versions.entrySet().stream()
                       .map(entry -> entry.getKey() + " on " + String.join(", ", entry.getValue()))
                       .collect(Collectors.joining("; ")),
-              "run kubectl -n %s rollout status daemonset/speaker to see where the update is stuck, and then repair or undo it"
+              "run kubectl -n %s rollout status daemonset/speaker to see where the update is stuck, and then repair it, or run kubectl herald undo"
                   .formatted(speakers.all().get(0).pod().namespace())));
     }
   }

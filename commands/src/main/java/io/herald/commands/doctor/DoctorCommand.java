@@ -66,6 +66,7 @@ public final class DoctorCommand extends ClusterSubcommand {
     List<Tree> workloads = workloads(client, progress);
     Optional<Problem> refusal = client.refusedPods(speakers, progress::note);
     List<Problem> findings = new ArrayList<>(refusal.stream().toList());
+    findings.addAll(StoppedUpdateCheck.findings(client.podList(), speakers));
     findings.addAll(settings(client, progress, workloads));
     findings.addAll(
         DoctorChecks.findings(

@@ -47,7 +47,7 @@ public final class SettingsCheck {
   private final List<Problem> findings = new ArrayList<>();
 
   private SettingsCheck(Tree daemonSet, Tree configMap, List<Tree> roles) {
-    container = container(daemonSet);
+    container = container(daemonSet.at("spec", "template", "spec"));
     Tree data = configMap.at("data");
     settings = data.fields().keySet().stream().collect(Collectors.toMap(name -> name, data::text));
     this.roles = roles;
@@ -72,8 +72,8 @@ public final class SettingsCheck {
     findings.add(Problem.error("InvalidSetting", about, reason, fix));
   }
 
-  private static Tree container(Tree daemonSet) {
-    return daemonSet.at("spec", "template", "spec").objects("containers").stream()
+  private static Tree container(Tree podSpec) {
+    return podSpec.objects("containers").stream()
         .filter(container -> container.text("name").equals("speaker"))
         .findFirst()
         .orElse(Tree.EMPTY);
@@ -84,7 +84,17 @@ public final class SettingsCheck {
    * container.
    */
   public static Optional<String> source(Tree daemonSet) {
-    return container(daemonSet).objects("envFrom").stream()
+    return sourceInPod(daemonSet.at("spec", "template", "spec"));
+  }
+
+  /** Returns the names of the variables that a pod's spec sets for the speaker. */
+  public static List<String> variablesInPod(Tree podSpec) {
+    return container(podSpec).objects("env").stream().map(entry -> entry.text("name")).toList();
+  }
+
+  /** Returns the name of the first ConfigMap in the {@code envFrom} of a pod's speaker. */
+  public static Optional<String> sourceInPod(Tree podSpec) {
+    return container(podSpec).objects("envFrom").stream()
         .map(from -> from.at("configMapRef").text("name"))
         .filter(name -> !name.isEmpty())
         .findFirst();

@@ -75,12 +75,29 @@ public final class ClusterAccess implements AutoCloseable {
    * removes its field.
    */
   public void patch(String path, Map<String, ?> change) throws AccessException {
+    write("change", "PATCH", path, change, ApiConnection.MERGE_PATCH);
+  }
+
+  /** Applies a strategic merge patch, such as the data of a ControllerRevision. */
+  public void patchStrategically(String path, Tree change) throws AccessException {
+    write("change", "PATCH", path, change.fields(), ApiConnection.STRATEGIC_PATCH);
+  }
+
+  /** Creates an object in the collection at {@code path}. */
+  public void create(String path, Map<String, ?> object) throws AccessException {
+    write("create", "POST", path, object, ApiConnection.OBJECT);
+  }
+
+  /** Deletes the object at {@code path}, without waiting until it is gone. */
+  public void delete(String path) throws AccessException {
+    write("delete", "DELETE", path, Map.of(), ApiConnection.OBJECT);
+  }
+
+  private void write(String what, String method, String path, Map<String, ?> content, String type)
+      throws AccessException {
     JsonObject body =
-        new GsonBuilder().serializeNulls().create().toJsonTree(change).getAsJsonObject();
-    ask(
-        "change",
-        path,
-        () -> connection.write("PATCH", path, body, ApiConnection.MERGE_PATCH, Timeouts.REQUEST));
+        new GsonBuilder().serializeNulls().create().toJsonTree(content).getAsJsonObject();
+    ask(what, path, () -> connection.write(method, path, body, type, Timeouts.REQUEST));
   }
 
   /**

@@ -12,6 +12,7 @@ import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.announcer.wire.Wire;
 import io.herald.announcer.wire.WireProblem;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.bootstrap.settings.SettingsLoader;
 import io.herald.datapath.RingStatus;
 import io.herald.datapath.Shares;
 import io.herald.datapath.features.AddressRules;
@@ -187,6 +188,22 @@ public final class StateSections {
                 settings.services().configMap(),
                 settings.kubernetes().withdrawDeadEndpoints()));
     state.section("speaker", () -> speaker);
+  }
+
+  /**
+   * Registers the section {@code variables}, which is served only to requests that name it. It has
+   * the variable of every setting, with its value in {@code environment} or null. A stopped update
+   * is undone with these values, because the ConfigMap keeps no earlier ones.
+   */
+  public static void registerVariables(StateRegistry state, Map<String, String> environment) {
+    state.expensiveSection(
+        "variables",
+        () -> {
+          JsonObject variables = new JsonObject();
+          SettingsLoader.variables()
+              .forEach(name -> variables.addProperty(name, environment.get(name)));
+          return variables;
+        });
   }
 
   /**

@@ -1,0 +1,44 @@
+package io.herald.commands.doctor;
+
+import io.herald.kubernetes.pods.PodList;
+import io.herald.model.problem.Problem;
+import io.herald.speaker.startup.UpdateTrial;
+import io.herald.speaker.status.SpeakerPod;
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds a rolling update that waits for a pod that does not become ready. It does no I/O. */
+final class StoppedUpdateCheck {
+  /** The age after which a new pod should be ready even with the longest update trial. */
+  private static final Duration MAX_START = Duration.ofMinutes(5);
+
+  private StoppedUpdateCheck() {}
+
+  /**
+   * Returns a problem for each such pod, unless its speaker reports that problem itself. It is a
+   * warning while the pod may still recover from a first failure to start.
+   */
+  static List<Problem> findings(PodList pods, Speakers speakers) {
+    return pods.awaited().stream()
+        .flatMap(pod -> speakers.all().stream().filter(v -> v.pod().name().equals(pod.name())))
+        .flatMap(view -> finding(view).stream())
+        .toList();
+  }
+
+  private static Optional<Problem> finding(SpeakerView view) {
+    SpeakerPod pod = view.pod();
+    List<String> codes = view.problems().stream().map(Problem::code).toList();
+    boolean stopped =
+        pod.isStuck() || codes.contains("InvalidSetting") || !pod.isYoungerThan(MAX_START);
+    if (!stopped || codes.contains(UpdateTrial.STOPPED)) {
+      return Optional.empty();
+    }
+    String reason = pod.notRunningReason().isEmpty() ? "" : " (" + pod.notRunningReason() + ")";
+    return Optional.of(
+        UpdateTrial.stopped(pod.node(), "its new pod " + pod.name() + " is not ready" + reason)
+            .warningIf(pod.beingReplaced()));
+  }
+}
