@@ -2,26 +2,35 @@ package io.herald.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.herald.lab.apiserver.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that an update whose pods fail stops at the first node, and that a good one finishes. */
+/**
+ * Tests that a bad update stops at the first node and can be undone, and that a good one finishes.
+ */
 @OnCluster
 class BadUpdateIT {
   private static final String SPEAKERS = "-n herald-system patch daemonset speaker -p ";
+  private static final String SETTINGS =
+      "/api/v1/namespaces/herald-system/configmaps/herald-settings";
   private static final String CONTAINER =
       "{\"spec\":{\"template\":{\"spec\":{\"containers\":[%s]}}}}";
 
   private final TestCluster herald;
   private String address;
   private List<String> before;
+  private String revision;
 
   BadUpdateIT(TestCluster herald) {
     this.herald = herald;
@@ -34,15 +43,25 @@ class BadUpdateIT {
     address = herald.awaitAddress("web");
     herald.awaitStandbys(address);
     before = pods();
+    revision =
+        herald
+            .kubectl(
+                "-n herald-system get pods -o jsonpath={.items[0].metadata.labels.controller-revision-hash}")
+            .strip();
   }
 
   @AfterEach
   void repair() {
     herald.kubectl(SPEAKERS + CONTAINER.formatted("{\"name\":\"dying\",\"$patch\":\"delete\"}"));
+    herald.kubectl("-n herald-system set env daemonset/speaker HERALD_KUBERNETES_KUBECONFIG-");
+    herald.api().delete(SETTINGS);
+    herald.kubectl("-n herald-system delete bgppeers,bgpadvertisements --all");
+    herald.kubectl(
+        "-n herald-system delete role,rolebinding herald-speaker-bgp --ignore-not-found");
   }
 
   @Test
-  void podThatDiesSoonAfterItsSpeakerWorks_replacesNoOther_andBinInstallSaysSo(
+  void podThatDiesSoonAfterItsSpeakerWorks_replacesNoOther_andBinInstallUndoesIt(
       @TempDir Path folder) {
     herald.kubectl(
         SPEAKERS
@@ -52,8 +71,81 @@ class BadUpdateIT {
     var result = new Terminal(herald.cluster(), folder).run("bin/install --force");
 
     assertThat(result.exit()).as(result.output()).isEqualTo(1);
-    assertThat(result.output()).contains("container dying", "keeps dying", "rollout undo");
+    assertThat(result.output()).contains("container dying", "keeps dying", "are ready again");
+    assertRestored();
+  }
+
+  @Test
+  void binInstall_withAMissingImageAndAWrongSetting_leavesSpeakersThatSurviveRestarts(
+      @TempDir Path folder) {
+    setWrongLogLevel();
+
+    var result =
+        new Terminal(herald.cluster(), folder).run("bin/install --force --image herald:missing");
+
+    assertThat(result.exit()).as(result.output()).isEqualTo(1);
+    assertThat(result.output()).contains("cannot get the image", "are ready again");
+    assertRestored();
+    herald.replaceSpeakers();
+    herald.awaitPage(address);
+  }
+
+  @Test
+  void wrongSetting_afterTwoAttempts_isUndoneAsDoctorSays(@TempDir Path folder) {
+    var terminal = new Terminal(herald.cluster(), folder);
+    setWrongLogLevel();
+    herald.kubectl("-n herald-system rollout restart daemonset/speaker");
+    awaitStop(terminal);
+    setMemory("321Mi");
+    assertThat(awaitStop(terminal)).contains("kubectl herald undo");
+
+    assertThat(terminal.succeed("bin/herald undo")).contains("Removed HERALD_LOG_LEVEL");
+
+    herald.awaitSpeakers();
+    assertRestored();
+  }
+
+  @Test
+  void allocatorThatCannotConnect_replacesNoOther_andBinInstallUndoesIt(@TempDir Path folder) {
+    herald.kubectl(
+        "-n herald-system set env daemonset/speaker HERALD_KUBERNETES_KUBECONFIG=/missing");
+
+    var result = new Terminal(herald.cluster(), folder).run("bin/install --force");
+
+    assertThat(result.exit()).as(result.output()).isEqualTo(1);
+    assertThat(result.output()).contains("has a fault: the allocator (", "are ready again");
+    assertRestored();
+  }
+
+  @Test
+  void frrThatCannotBeReached_replacesNoOther(@TempDir Path folder) throws IOException {
+    assumeTrue(Files.exists(TestCluster.FRR_IMAGE), "run bin/image frr first");
+    herald.cluster().load(TestCluster.FRR_IMAGE);
+    var router = herald.router(1);
+    herald.kubectl("apply -k target/manifests/overlays/bgp");
+    herald.replaceSpeakers();
+    herald.apply(
+        """
+        {apiVersion: metallb.io/v1beta2, kind: BGPPeer, metadata: {name: router, namespace: herald-system},
+         spec: {myASN: 64512, peerASN: 64513, peerAddress: %s}}
+        ---
+        {apiVersion: metallb.io/v1beta1, kind: BGPAdvertisement, metadata: {name: router, namespace: herald-system}}
+        """
+            .formatted(router.host().addresses().ipv4()));
+    herald.awaitRoutes(router, address + "/32");
+    before = pods();
+
+    herald.kubectl(
+        "-n herald-system set env daemonset/speaker -c speaker HERALD_BGP_FRR_SOCKETS=/tmp");
+
+    assertThat(awaitStop(new Terminal(herald.cluster(), folder)))
+        .contains("FRR (", "BGPPeer router (");
     assertOnlyOneIsReplaced();
+
+    herald.kubectl(
+        "-n herald-system set env daemonset/speaker -c speaker HERALD_BGP_FRR_SOCKETS=/run/frr/");
+    herald.awaitSpeakers();
+    assertThat(pods()).doesNotContainAnyElementsOf(before);
   }
 
   @Test
@@ -72,6 +164,45 @@ class BadUpdateIT {
     Figures.print(
         "an update of all speakers", Figures.seconds(Duration.ofNanos(System.nanoTime() - begun)));
     assertThat(pods()).doesNotContainAnyElementsOf(before);
+    assertThat(startTimes()).filteredOn(time -> time.toSeconds() >= 40).hasSize(1);
+  }
+
+  /** Returns how long each speaker's pod took to become ready. */
+  private List<Duration> startTimes() {
+    return herald
+        .kubectl(
+            "-n herald-system get pods --no-headers -o custom-columns="
+                + "A:.metadata.creationTimestamp,B:.status.conditions[?(@.type==\"Ready\")].lastTransitionTime")
+        .lines()
+        .map(line -> line.split(" +", -1))
+        .map(times -> Duration.between(Instant.parse(times[0]), Instant.parse(times[1])))
+        .toList();
+  }
+
+  private void setWrongLogLevel() {
+    herald.kubectl(
+        "-n herald-system create configmap herald-settings --from-literal=HERALD_LOG_LEVEL=warning");
+  }
+
+  /** Waits until {@code doctor} reports a stopped update, and returns its output on one line. */
+  private static String awaitStop(Terminal terminal) {
+    return await()
+        .atMost(Duration.ofMinutes(3))
+        .pollInterval(Duration.ofSeconds(10))
+        .until(
+            () -> terminal.run("bin/herald doctor").output().replaceAll("\\s+", " "),
+            output -> output.contains("[UpdateStopped]"));
+  }
+
+  /** Asserts that all speakers have one revision again, and that no wrong setting remains. */
+  private void assertRestored() {
+    assertOnlyOneIsReplaced();
+    assertThat(herald.api().list("/api/v1/namespaces/herald-system/pods"))
+        .map(pod -> Json.text(pod, "metadata", "labels", "controller-revision-hash"))
+        .containsOnly(revision)
+        .hasSameSizeAs(before);
+    assertThat(herald.api().get(SETTINGS).map(settings -> settings.path("data").size()).orElse(0))
+        .isZero();
   }
 
   private void setMemory(String limit) {
