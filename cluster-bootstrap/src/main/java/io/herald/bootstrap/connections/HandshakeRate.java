@@ -12,9 +12,10 @@ import java.util.function.Predicate;
  * Limits the CPU time that failing TLS handshakes on the remoting port can take from Akka's
  * heartbeats, which run on the same threads. Thread-safe.
  *
- * <p>Handshakes that succeed are never limited. Once hundreds have failed or were abandoned, each
- * known speaker's address may open only a few connections a second, and all other addresses share
- * one such allowance. A flood from one address therefore does not lock out the other speakers.
+ * <p>Only handshakes that fail or are unfinished count toward the limit. Once hundreds have failed
+ * or were abandoned, each known speaker's address may open only a few connections a second, and all
+ * other addresses share one such allowance. A flood from one address therefore does not lock out
+ * the other speakers.
  */
 public final class HandshakeRate extends Setup {
   /**

@@ -47,8 +47,8 @@ public final class DeadPodResets {
   static final int MAX_REMEMBERED = 40_000;
 
   /**
-   * The same limit for one address. It holds all pods of the largest Service that the node rules
-   * cover, twice.
+   * The most combinations of a removed pod and a port that are remembered for one address. This is
+   * twice the number in the largest Service that the node rules cover.
    */
   static final int MAX_REMEMBERED_PER_ADDRESS = 2000;
 

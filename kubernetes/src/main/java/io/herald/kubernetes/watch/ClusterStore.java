@@ -139,8 +139,9 @@ final class ClusterStore {
   }
 
   /**
-   * Returns whether Herald may announce an address of this Service, or probes it. The call waits
-   * until the Services have been listed, because their watch runs beside that of the caller.
+   * Returns whether this Service may have an address that Herald announces, or is the API server's
+   * Service, which Herald probes. The call blocks until the Services have been listed, because the
+   * watch of the EndpointSlices can make it earlier.
    */
   boolean mayBeAnnounced(ServiceKey key) {
     synchronized (lock) {

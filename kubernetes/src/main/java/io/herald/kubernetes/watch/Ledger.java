@@ -38,8 +38,9 @@ final class Ledger<K, V> {
     }
 
     /**
-     * Returns the bytes that count toward the total. The excess of objects that must be kept does
-     * not count, because it would put other namespaces over budget.
+     * Returns the bytes that count toward the total. Objects that must be kept can take a namespace
+     * above its own limit. The bytes above that limit are not counted, because they would put other
+     * namespaces over budget.
      */
     long share() {
       return Math.min(bytes, budget.bytesPerNamespace());

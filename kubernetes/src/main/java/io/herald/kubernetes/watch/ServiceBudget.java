@@ -87,8 +87,9 @@ record ServiceBudget(HeapShares heap) implements Budget<ServiceKey, Service> {
   }
 
   /**
-   * Returns a load balancer with only the fields that it needs to keep its addresses. The
-   * annotations that request addresses or a pool are removed, which no assigned address depends on.
+   * Returns a load balancer with only the fields that it needs to keep its addresses. MetalLB's
+   * annotations that request specific addresses or a pool are removed, because an address that is
+   * already assigned does not depend on them.
    */
   @Override
   public Optional<Service> minimum(Service service) {

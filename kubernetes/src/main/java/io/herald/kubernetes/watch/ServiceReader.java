@@ -89,7 +89,8 @@ final class ServiceReader {
               "status conditions")
           .atMost(MAX_INGRESS, "status loadBalancer ingress")
           .atMost(
-              // Read one more than is kept of anything, so that an excess is still noticed.
+              // Read one item more than the highest limit of these fields, so that the parser can
+              // tell when a limit is exceeded.
               ServicePort.MAX_PORTS + 1,
               "metadata labels",
               "spec ports",

@@ -18,9 +18,9 @@ import java.util.Optional;
  * @param problems the problems of the most recently read configuration, which is valid unless one
  *     of them is an error
  * @param pending the changes in the most recently read configuration that are not active yet
- * @param overBudget the namespaces whose objects need more memory than they may use, each with the
- *     plural name of such a kind. The snapshot has every Service of theirs that has an address, but
- *     may lack other objects
+ * @param overBudget the namespaces whose objects need more memory than they may use, each mapped to
+ *     a kind whose budget it exceeds, such as {@code services}. The snapshot still has every load
+ *     balancer with an assigned address in these namespaces, but may lack their other objects
  */
 public record ClusterSnapshot(
     Map<ServiceKey, Service> services,

@@ -109,7 +109,8 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
 
   /**
    * Returns the route for {@code /metrics} alone, which the management port and the metrics port
-   * both serve. It needs no token, so its clients share their renderings and one thread.
+   * both serve. Any host can request it without a token. To limit the CPU cost, one thread renders
+   * the page, and waiting requests share the result.
    */
   static Route metrics(PrometheusRegistry metrics) {
     var page =

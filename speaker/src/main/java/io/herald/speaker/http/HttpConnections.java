@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 
 /**
- * Limits the number of open HTTP connections, and the total size of the responses that they have
- * not read yet. A new connection is always accepted. When a limit is exceeded, the oldest
- * connection of the client that uses most is aborted, so a flood displaces only its own
- * connections. Thread-safe.
+ * Limits the number of open HTTP connections, and the total size of the responses on those
+ * connections. A new connection is always accepted. When a limit is exceeded, the oldest connection
+ * of the client that uses most is aborted, so a flood displaces only its own connections.
+ * Thread-safe.
  */
 final class HttpConnections {
   /**
@@ -24,12 +24,15 @@ final class HttpConnections {
    */
   static final int MAX_CONNECTIONS = 256;
 
-  /** The size limit of all unsent responses. A single response may exceed it. */
+  /**
+   * The size limit of the responses on all open connections together. A single response may exceed
+   * it.
+   */
   static final long MAX_UNSENT_BYTES = 16 << 20;
 
   /**
-   * The number of connections from the node itself up to which none of them is aborted for the
-   * limit of connections. The kubelet's probes therefore survive a flood from many addresses.
+   * While the node itself has at most this many connections, none of them is aborted to enforce
+   * {@link #MAX_CONNECTIONS}. The kubelet's probes therefore survive a flood from many addresses.
    */
   static final int RESERVED_FOR_NODE = 8;
 

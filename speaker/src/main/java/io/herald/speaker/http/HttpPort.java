@@ -125,9 +125,10 @@ final class HttpPort {
             client.isLoopbackAddress() || client.equals(socket.localAddress().getAddress()),
             () -> reset.abort(new IOException("too many connections")));
     var inbound = guard(reset).limitWeighted(MAX_REQUEST_BYTES, bytes -> (long) bytes.size());
-    // The connection counts until the kernel has taken the whole response. With a write buffer of
-    // one byte, Akka asks for the next element only then, and only that ends the lazy source.
-    // Without it, a client that never reads could keep its response after the stream has ended.
+    // The connection counts until the kernel has taken the whole response. The appended lazy source
+    // keeps the stream open until Akka requests another element. With a write buffer of one byte,
+    // Akka does so only after the kernel has taken all earlier bytes. Otherwise the response to a
+    // client that never reads would stay in memory without being counted.
     var outbound =
         Flow.of(ByteString.class)
             .concatLazy(Source.lazySource(Source::<ByteString>empty))

@@ -40,8 +40,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks the parts of a speaker that an update can break although the speaker is ready: FRR and its
  * sessions, the node rules, and the allocator's access to the API server. A result maps the name of
- * each part that a speaker uses to its fault, or to an empty string if it works. The results of
- * other speakers come from what earlier releases report too. Not thread-safe.
+ * each part that a speaker uses to its fault, or to an empty string if it works. The results for
+ * other speakers use only data that earlier releases also report, because those speakers may not be
+ * updated yet. Not thread-safe.
  */
 final class TrialChecks {
   private static final Logger log = LoggerFactory.getLogger(TrialChecks.class);

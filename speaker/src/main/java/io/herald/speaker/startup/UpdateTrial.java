@@ -128,8 +128,9 @@ public final class UpdateTrial {
           }
         }
         if (update.isPresent()) {
-          // Require a cluster too, because the other conditions are registered only while the
-          // speaker starts. The first round makes the pod unready before any check can block.
+          // The speaker must also have joined a cluster, because before that some readiness
+          // conditions are not registered yet. Round 0 skips the checks, which can block, so that
+          // the pod is marked unready first.
           boolean serves =
               round > 0
                   && joined.getAsBoolean()
@@ -157,8 +158,9 @@ public final class UpdateTrial {
    * speaker stops working. Each of the first five restarts also adds the configured length to the
    * period, so that a pod that keeps crashing does not pass by luck.
    *
-   * <p>A speaker of a proven revision skips the period, except while only its node has a fault. Its
-   * BGP sessions thus get time to come up before the next node's go down.
+   * <p>A speaker of a proven revision skips the period, unless it has a fault in {@link
+   * TrialFaults#ofNode}. It then waits until the fault or the period ends, so that its BGP sessions
+   * can come up before the next speaker is replaced.
    *
    * @param serves whether the speaker meets the other readiness conditions
    */
