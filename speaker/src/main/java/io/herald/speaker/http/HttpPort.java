@@ -68,7 +68,9 @@ final class HttpPort {
   /** The kernel's send buffer for a connection, which counts toward the container's memory. */
   private static final int SEND_BUFFER_BYTES = 64 << 10;
 
-  private static final int BACKLOG = 1024;
+  /** The kernel's accept queue is short, because a probe must wait for every connection in it. */
+  private static final int BACKLOG = 100;
+
   private static final int HANDSHAKES_PER_SECOND = 10;
   private static final int HANDSHAKE_BURST = 100;
 

@@ -11,6 +11,7 @@ import io.herald.speaker.SpeakerThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -50,7 +51,8 @@ class KeepAliveTest {
     var keys = Map.of("HERALD_ENCRYPTION_FOLDER", encrypted ? folder.toString() : "");
     try (var one = new SpeakerThread(network.settings(keys, 1, 1, 2));
         var two = new SpeakerThread(network.settings(keys, 2, 1, 2));
-        var hung = new ServerSocket(0, 1, InetAddress.getByName(Loopback.host(1)))) {
+        var hung = new ServerSocket(0, 1, InetAddress.getByName(Loopback.host(1)));
+        var hungHttp = new ServerSocket(0, 1, InetAddress.getByName(Loopback.host(1)))) {
       await().until(() -> one.up().size() == 2 && two.up().size() == 2);
       awaitProbed(REMOTE, network.meshPort());
       awaitProbed(LOCAL, network.meshPort());
@@ -60,17 +62,18 @@ class KeepAliveTest {
       system.classicSystem().actorSelection("akka://herald@" + peer + "/user").tell("ping", null);
       awaitProbed(REMOTE, hung.getLocalPort());
 
-      String alive = "http://" + Loopback.host(2) + ":" + network.managementPort() + "/alive";
-      var http = Http.get(system);
+      Http.get(system)
+          .singleRequest(
+              HttpRequest.GET("http://" + Loopback.host(1) + ":" + hungHttp.getLocalPort()));
+      awaitProbed(REMOTE, hungHttp.getLocalPort());
+
       await()
-          .ignoreExceptions()
           .untilAsserted(
               () -> {
-                // The pool closes an idle connection, so each attempt needs a request.
-                var response = http.singleRequest(HttpRequest.GET(alive));
-                response.toCompletableFuture().join().discardEntityBytes(system);
-                assertProbed(REMOTE, network.managementPort());
-                assertProbed(LOCAL, network.managementPort());
+                // The speaker closes a silent connection soon, so each attempt opens a new one.
+                try (var silent = new Socket(Loopback.host(2), network.managementPort())) {
+                  assertProbed(LOCAL, silent.getPort());
+                }
               });
     }
   }
