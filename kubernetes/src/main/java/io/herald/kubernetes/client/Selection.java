@@ -82,7 +82,7 @@ public final class Selection {
    * lists. A single object with a hundred thousand labels would otherwise need tens of megabytes
    * while it is parsed.
    */
-  public Selection atMost(int count, String... paths) {
+  public Selection withLimit(int count, String... paths) {
     Selection selection = this;
     for (String path : paths) {
       selection = selection.limited(count, path.split(" ", -1), 0);

@@ -64,7 +64,7 @@ public record Kind<T>(
           "namespaces",
           "/api/v1/namespaces",
           Map.of(),
-          ObjectReader.LABELS.atMost(Labels.MAX_LABELS + 1, "metadata labels").and(NAME),
+          ObjectReader.LABELS.withLimit(Labels.MAX_LABELS + 1, "metadata labels").and(NAME),
           object -> ObjectReader.named(object, ObjectReader.namespace(object)),
           false);
 

@@ -67,8 +67,8 @@ public final class ObjectReader {
               "endpoints conditions ready",
               "endpoints conditions serving",
               "endpoints conditions terminating")
-          .atMost(Exposure.MAX_PORTS, "ports")
-          .atMost(1, "endpoints addresses");
+          .withLimit(Exposure.MAX_PORTS, "ports")
+          .withLimit(1, "endpoints addresses");
 
   static final Selection CONFIG_MAP =
       Selection.of("data " + ConfigMapSource.KEY, "binaryData " + ConfigMapSource.KEY);

@@ -87,8 +87,8 @@ final class ServiceReader {
               "status loadBalancer ingress ip",
               "status loadBalancer ingress hostname",
               "status conditions")
-          .atMost(MAX_INGRESS, "status loadBalancer ingress")
-          .atMost(
+          .withLimit(MAX_INGRESS, "status loadBalancer ingress")
+          .withLimit(
               // Read one item more than the highest limit of these fields, so that the parser can
               // tell when a limit is exceeded.
               ServicePort.MAX_PORTS + 1,

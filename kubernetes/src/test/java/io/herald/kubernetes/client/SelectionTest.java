@@ -47,7 +47,7 @@ class SelectionTest {
 
   @Test
   void atMost_keepsTheFirstFieldsAndItems() throws IOException {
-    Selection limited = Selection.of("a", "l p", "m").atMost(2, "a", "l", "m").and("z");
+    Selection limited = Selection.of("a", "l p", "m").withLimit(2, "a", "l", "m").and("z");
 
     assertThat(
             read(

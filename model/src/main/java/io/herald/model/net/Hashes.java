@@ -1,6 +1,6 @@
 package io.herald.model.net;
 
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.SplittableRandom;
 
 /**
  * Hash functions for addresses and names. They scatter consecutive values, such as a pool's
@@ -20,7 +20,7 @@ public final class Hashes {
   private static final int BLOCK_BITS = 5;
 
   /** The start value and the multiplier of {@link #seeded}, which must be odd. */
-  private static final long SEED = ThreadLocalRandom.current().nextLong() | 1;
+  private static final long SEED = new SplittableRandom().nextLong() | 1;
 
   private Hashes() {}
 
