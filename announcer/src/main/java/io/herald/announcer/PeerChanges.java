@@ -92,13 +92,18 @@ final class PeerChanges {
 
   /**
    * Tells the failure detector that the nodes named in these messages are up, since a message that
-   * they announce an address has just arrived.
+   * they announce an address has just arrived. Nodes whose uptime is already known are left out.
+   * The message would change nothing for them, but would make the failure detector recompute its
+   * view.
    */
   void confirmClaimants(List<Claim> received) {
     received.stream()
         .map(Claim::node)
         .filter(node -> !node.equals(context.node()))
         .distinct()
+        .filter(
+            node ->
+                !states.containsKey(node) || states.get(node).uptime() == NodeState.Uptime.UNKNOWN)
         .forEach(node -> context.out().toNodeFailureDetector(new NodeEvidence.ConfirmedUp(node)));
   }
 

@@ -1,13 +1,13 @@
 package io.herald.actors.replication;
 
 import akka.actor.Address;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
-import akka.cluster.ClusterEvent.ClusterDomainEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.UniqueAddress;
-import akka.cluster.typed.Subscribe;
 import io.herald.model.net.Hosts;
 import io.herald.model.plan.MemberId;
 import java.time.Duration;
@@ -61,13 +61,12 @@ public final class Members {
   /**
    * Makes an actor receive the message {@code poll} whenever the Akka cluster changes, and also
    * once a second. The timer is needed because Akka may update {@code cluster.state()} only after
-   * it has published the event.
+   * it has published the event. A burst of changes causes only a few messages.
    */
   public static <T> void poll(ActorContext<T> context, TimerScheduler<T> timers, T poll) {
-    var changes = context.messageAdapter(ClusterDomainEvent.class, event -> poll);
-    akka.cluster.typed.Cluster.get(context.getSystem())
-        .subscriptions()
-        .tell(Subscribe.create(changes, ClusterDomainEvent.class));
+    ActorRef<T> self = context.getSelf();
+    context.spawnAnonymous(
+        ClusterChanges.create(() -> self.tell(poll)), DispatcherSelector.sameAsParent());
     timers.startTimerWithFixedDelay(poll, Duration.ofSeconds(1));
   }
 }

@@ -4,6 +4,7 @@ import io.herald.bootstrap.merge.Membership.Entry;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,12 @@ public final class MergeProbes {
    * many consecutive requests have failed. Discovery adds it again if it still exists.
    */
   private static final int MAX_FAILURES = 30;
+
+  /**
+   * The most speakers outside this cluster that are asked in one round. Any member can describe its
+   * cluster, so more requests would only add load.
+   */
+  static final int MAX_FOREIGN_PER_ROUND = 3;
 
   private static final int ROUNDS_TO_REJOIN = 2;
 
@@ -55,6 +62,7 @@ public final class MergeProbes {
 
   private final ClusterView view;
   private final Map<String, History> histories = new HashMap<>();
+  private final Set<String> foreignQueue = new LinkedHashSet<>();
   private Set<String> members = Set.of();
   private Set<String> behindOnGossip = Set.of();
   private int turn;
@@ -77,9 +85,10 @@ public final class MergeProbes {
   }
 
   /**
-   * Returns the hosts to ask for their cluster summary next. These are all known speakers outside
-   * this cluster, any host whose verdict to rejoin still needs confirming, and one of the members
-   * that may have removed this speaker. Such members are asked in turn, one per call.
+   * Returns the hosts to ask for their cluster summary next. These are a few of the known speakers
+   * outside this cluster, any host whose verdict to rejoin still needs confirming, and one of the
+   * members that may have removed this speaker. Successive rounds rotate through the outside
+   * speakers and through those members.
    */
   public Set<String> nextRound(Membership own) {
     if (!own.hasJoined()) {
@@ -90,8 +99,9 @@ public final class MergeProbes {
     suspects.forEach(healthy::remove);
     healthy.add(Membership.normalize(own.self().host()));
     healthy.forEach(view::removeForeignHost);
-    Set<String> hosts = new TreeSet<>(view.foreignHosts());
-    histories.keySet().removeIf(host -> !hosts.contains(host) && !suspects.contains(host));
+    Set<String> foreign = view.foreignHosts();
+    histories.keySet().removeIf(host -> !foreign.contains(host) && !suspects.contains(host));
+    Set<String> hosts = nextForeign(foreign);
     histories.forEach(
         (host, history) -> {
           if (history.rejoins() > 0) {
@@ -102,6 +112,16 @@ public final class MergeProbes {
       hosts.add(suspects.get(Math.floorMod(turn++, suspects.size())));
     }
     return hosts;
+  }
+
+  /** Returns the speakers outside this cluster that have waited longest for a request. */
+  private Set<String> nextForeign(Set<String> foreign) {
+    foreignQueue.retainAll(foreign);
+    foreignQueue.addAll(new TreeSet<>(foreign));
+    List<String> next = foreignQueue.stream().limit(MAX_FOREIGN_PER_ROUND).toList();
+    next.forEach(foreignQueue::remove);
+    foreignQueue.addAll(next);
+    return new TreeSet<>(next);
   }
 
   /**

@@ -86,4 +86,14 @@ class MergeProbesTest {
       assertThat(probes.answered(own, "b", foreign).rejoinNow()).isEqualTo(answer == answers);
     }
   }
+
+  @Test
+  void nextRound_manyForeignSpeakers_areProbedAFewAtATime_andInTurn() {
+    var own = membership("a1", "a1");
+    List.of("b", "c", "d", "e", "f").forEach(view::addForeignHost);
+
+    assertThat(probes.nextRound(own)).containsExactly("b", "c", "d");
+    assertThat(probes.nextRound(own)).containsExactly("b", "e", "f");
+    assertThat(probes.nextRound(own)).containsExactly("c", "d", "e");
+  }
 }
