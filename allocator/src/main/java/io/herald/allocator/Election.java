@@ -13,7 +13,7 @@ import java.util.Set;
  * <p>The election does not have to be exact, because the Lease ensures that only one speaker
  * allocates addresses. This class does no I/O.
  */
-final class Election {
+public final class Election {
 
   /**
    * How long the Lease may be without a holder before the next oldest speaker contends for it too.
@@ -34,14 +34,14 @@ final class Election {
    * @param lost whether the member seems dead, because Akka cannot reach it or its heartbeats have
    *     stopped
    */
-  record Candidate<M>(M id, boolean lost) {}
+  public record Candidate<M>(M id, boolean lost) {}
 
   /**
    * The cluster members that run an {@link AllocatorActor}. Normally there is exactly one.
    *
    * @param withoutLease those among them that do not hold the Lease
    */
-  record Planners<M>(Set<M> all, Set<M> withoutLease) {
+  public record Planners<M>(Set<M> all, Set<M> withoutLease) {
     boolean holds(M member) {
       return all.contains(member) && !withoutLease.contains(member);
     }
@@ -54,7 +54,8 @@ final class Election {
    * @param byAge the cluster members, the oldest first
    * @param idle how long the Lease has been without a holder
    */
-  static <M> boolean contends(M self, List<Candidate<M>> byAge, Planners<M> acting, Duration idle) {
+  public static <M> boolean contends(
+      M self, List<Candidate<M>> byAge, Planners<M> acting, Duration idle) {
     List<M> alive = alive(byAge);
     if (!alive.contains(self) || acting.all().contains(self)) {
       return alive.contains(self);

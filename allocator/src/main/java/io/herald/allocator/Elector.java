@@ -16,6 +16,7 @@ import akka.cluster.typed.Cluster;
 import io.herald.actors.nodes.NodeFeed;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.replication.Members;
+import io.herald.actors.replication.TrustSetup;
 import io.herald.model.nodes.NodeView;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class Elector {
 
   private final ActorContext<Command> context;
   private final Cluster cluster;
+  private final TrustSetup trust;
   private final AllocatorSettings settings;
   private final AllocatorPorts ports;
   private final Consumer<Set<Address>> listener;
@@ -78,6 +80,7 @@ public final class Elector {
     this.ports = ports;
     this.listener = listener;
     cluster = Cluster.get(context.getSystem());
+    trust = TrustSetup.of(context.getSystem());
     NodeFeed.of(context.getSystem()).subscribe(context.messageAdapter(NodeView.class, Nodes::new));
     ActorRef<Receptionist.Listing> listed =
         context.messageAdapter(Receptionist.Listing.class, Listed::new);
@@ -174,7 +177,8 @@ public final class Elector {
             member ->
                 new Election.Candidate<>(
                     member.address(),
-                    unreachable.contains(member) || lostHosts.contains(Members.host(member))))
+                    (unreachable.contains(member) && !trust.overrulesMark(member))
+                        || lostHosts.contains(Members.host(member))))
         .toList();
   }
 

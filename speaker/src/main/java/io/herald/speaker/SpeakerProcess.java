@@ -8,6 +8,7 @@ import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
+import io.herald.actors.replication.TrustSetup;
 import io.herald.bootstrap.connections.HandshakeRate;
 import io.herald.bootstrap.downing.DowningSetup;
 import io.herald.bootstrap.forming.AkkaConfig;
@@ -252,6 +253,7 @@ public final class SpeakerProcess implements SpeakerControl {
             BootstrapSetup.create(AkkaConfig.of(settings)),
             new FormingSetup(settings, context.knownSpeakers()),
             new DowningSetup(context.cluster()),
+            new TrustSetup(components.heartbeat().service().trust()),
             new HandshakeRate(context.knownSpeakers()::contains, System::nanoTime),
             new RoutesSetup(
                 settings.network(),

@@ -12,6 +12,7 @@ import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
 import io.herald.actors.replication.LiveMembers;
 import io.herald.actors.replication.Members;
+import io.herald.actors.replication.TrustSetup;
 import io.herald.bootstrap.internals.AkkaInternals;
 import io.herald.model.plan.MemberId;
 import java.time.Duration;
@@ -44,6 +45,7 @@ final class Downing {
   private final Cluster cluster;
   private final DowningRule<UniqueAddress> rule;
   private final LiveMembers liveMembers;
+  private final TrustSetup trust;
   private final Supplier<Set<Address>> allocators;
   private final Supplier<Set<MemberId>> memberIds;
 
@@ -55,6 +57,7 @@ final class Downing {
     this.cluster = Cluster.get(system);
     this.rule = new DowningRule<>(timeouts, STALL_THRESHOLD, now());
     this.liveMembers = LiveMembers.of(system);
+    this.trust = TrustSetup.of(system);
     this.allocators = allocators;
     this.memberIds = memberIds;
   }
@@ -124,7 +127,7 @@ final class Downing {
           new DowningRule.MemberView<>(
               address,
               address.equals(cluster.selfUniqueAddress()),
-              !state.unreachable().contains(member),
+              !state.unreachable().contains(member) || trust.overrulesMark(member),
               lostHosts.contains(Members.host(member)),
               state.seenBy().contains(member.address()),
               stage(member, announcing),

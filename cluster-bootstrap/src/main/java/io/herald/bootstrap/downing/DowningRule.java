@@ -1,5 +1,6 @@
 package io.herald.bootstrap.downing;
 
+import io.herald.model.nodes.HeartbeatTrust;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -30,9 +31,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>When.</b> The member must have been lost without interruption for 30 s ({@link
  * Timeouts#unreachable()}). If its UDP heartbeats have stopped too, two independent failure
- * detectors agree, and 2 s are enough ({@link Timeouts#silent()}). A process that was paused sees
- * all members as unreachable, so all timers restart if two calls are more than {@code
- * stallThreshold} apart.
+ * detectors agree, and 2 s are enough ({@link Timeouts#silent()}). If many members are lost, the
+ * cause is probably a partition, and each must have been lost for three minutes ({@link
+ * Timeouts#manyLost()}). A process that was paused sees all members as unreachable, so all timers
+ * restart if two calls are more than {@code stallThreshold} apart.
  *
  * <p><b>By which speaker.</b> Normally only one speaker decides, so that the two sides of a
  * partition do not remove each other:
@@ -49,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If both sides do remove each other, they merge when the partition heals. A full member never
  * removes itself. A speaker that has been stuck joining or leaving for 120 s does, which ends its
- * actor system.
+ * actor system. It too waits longer while many members are lost.
  *
  * @param <M> identifies a member; a speaker that restarts or rejoins is a different member
  */
@@ -113,7 +115,17 @@ public final class DowningRule<M> {
    *     removals
    * @param silent the shorter timeout that applies if the member's UDP heartbeats have stopped too
    */
-  public record Timeouts(Duration unreachable, Duration silent) {}
+  public record Timeouts(Duration unreachable, Duration silent) {
+    /**
+     * Returns the timeout while more than {@link HeartbeatTrust#FEW_MEMBERS} members are lost. The
+     * timeout is longer than usual, because each removed member would have to rejoin and repeat its
+     * TLS handshakes with all others. With the default settings, it still expires well before the
+     * other speakers stop standing in for a speaker that cannot join.
+     */
+    Duration manyLost() {
+      return unreachable.multipliedBy(6);
+    }
+  }
 
   /**
    * Where an active allocator runs: on this speaker, on another reachable speaker, or on no speaker
@@ -148,7 +160,8 @@ public final class DowningRule<M> {
    *
    * @param id identifies the member; a speaker that restarts or rejoins gets a new ID
    * @param self whether the member is this speaker
-   * @param reachable whether no member has marked it unreachable
+   * @param reachable whether no member has marked it unreachable, or its heartbeats overrule the
+   *     mark
    * @param silent whether its UDP heartbeats have stopped
    * @param seenGossip whether it has seen the latest version of Akka's membership gossip, and is
    *     therefore alive and connected
@@ -207,7 +220,10 @@ public final class DowningRule<M> {
     boolean blocked = convergenceNeeded && members.stream().anyMatch(MemberView::isLost);
     blockedSince = since(blockedSince, blocked, now);
     selfWaitingSince = since(selfWaitingSince, selfWaiting.isPresent(), now);
-    if (hasLasted(selfWaitingSince, timeouts.unreachable().plus(STUCK_TIMEOUT), now)) {
+    boolean manyLost =
+        members.stream().filter(MemberView::isLost).count() > HeartbeatTrust.FEW_MEMBERS;
+    Duration timeout = manyLost ? timeouts.manyLost() : timeouts.unreachable();
+    if (hasLasted(selfWaitingSince, timeout.plus(STUCK_TIMEOUT), now)) {
       return Set.of(selfWaiting.orElseThrow().id());
     }
     boolean overloaded = isOverloaded(members, now);
@@ -219,9 +235,9 @@ public final class DowningRule<M> {
         silent.add(member.id());
       }
     }
-    var unreachableTimedOut =
-        presentForAtLeast(unreachableSince, unreachable, timeouts.unreachable(), now);
-    var silentTimedOut = presentForAtLeast(silentSince, silent, timeouts.silent(), now);
+    var unreachableTimedOut = presentForAtLeast(unreachableSince, unreachable, timeout, now);
+    var silentTimedOut =
+        presentForAtLeast(silentSince, silent, manyLost ? timeout : timeouts.silent(), now);
     var reporters = lostReporters(members, overloaded);
     var reportTimedOut = presentForAtLeast(reportingSince, reporters, timeouts.unreachable(), now);
     var reportIsStale = presentForAtLeast(reportingSince, reporters, STALE_REPORT_TIMEOUT, now);

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Records which speakers have been unreachable for 30 s or more, so that the TLS connections that
- * were opened to them before then are replaced. Thread-safe.
+ * Records which speakers have been unreachable for {@link #LONG_OUTAGE} or more, so that the TLS
+ * connections that were opened to them before then are replaced. Thread-safe.
  *
  * <p>Keepalive does not end a connection that has unacknowledged data. TCP retransmits that data
  * instead, by default for 15 minutes, and doubles the interval up to two minutes. Such a connection
@@ -21,9 +21,11 @@ public final class PeerOutages implements Extension {
 
   /**
    * How long a host must be unreachable before the connections to it are replaced. After a shorter
-   * outage, waiting for TCP to retransmit costs less than new TLS handshakes.
+   * outage, waiting for TCP to retransmit costs less than new TLS handshakes. The value is below 25
+   * s because TCP retransmits about 25 s and 51 s into an outage, so an old connection could
+   * otherwise stay silent for another 26 s.
    */
-  private static final Duration LONG_OUTAGE = Duration.ofSeconds(30);
+  private static final Duration LONG_OUTAGE = Duration.ofSeconds(15);
 
   private static final AbstractExtensionId<PeerOutages> ID =
       new AbstractExtensionId<>() {

@@ -34,12 +34,22 @@ class DowningRuleTest {
 
   /** Members that block the join are removed, and a single speaker decides that. */
   @ParameterizedTest(name = "{1} of {0} lost")
-  @CsvSource({"1,0", "2,0", "2,1", "3,1", "3,2", "5,1", "5,2", "5,3", "5,4", "7,6"})
+  @CsvSource({"1,0", "2,0", "2,1", "3,1", "3,2", "5,1", "5,2", "5,3", "7,3"})
   void check_memberJoins_allocatorsSpeakerRemovesTheLostMembers(int size, int lost) {
     var members = with(NEWCOMER, members(size, 0, range(0, size - lost)));
 
     assertThat(lookEverySecond(10, Allocator.HERE, members)).isEqualTo(range(size - lost, size));
     assertThat(lookEverySecond(10, Allocator.ELSEWHERE, members)).isEmpty();
+  }
+
+  /** A rack has lost power, or a partition is going to heal. */
+  @ParameterizedTest(name = "{1} of {0} lost")
+  @CsvSource({"5,4", "7,6", "100,50"})
+  void check_manyMembersAreLost_areRemovedOnlyAfterTheLongTimeout(int size, int lost) {
+    var members = with(NEWCOMER, members(size, 0, range(0, size - lost)));
+
+    assertThat(lookEverySecond(30, Allocator.HERE, members)).isEmpty();
+    assertThat(lookEverySecond(31, Allocator.HERE, members)).isEqualTo(range(size - lost, size));
   }
 
   /**
@@ -71,8 +81,8 @@ class DowningRuleTest {
               ? Allocator.NOWHERE
               : self == 0 || self == left ? Allocator.HERE : Allocator.ELSEWHERE;
       var members = members(left + right, self, reachable);
-      lookEverySecond(20, where, members);
-      var seen = rule.membersToRemove(with(NEWCOMER, members), where, ofSeconds(21));
+      lookEverySecond(30, where, members);
+      var seen = rule.membersToRemove(with(NEWCOMER, members), where, ofSeconds(31));
       if (!seen.isEmpty()) {
         assertThat(seen).hasSize(isLeft ? right : left);
         removed.add(isLeft ? "left" : "right");
@@ -82,17 +92,17 @@ class DowningRuleTest {
   }
 
   /**
-   * Four of seven full members are lost, and no allocator is active. The three others and a
-   * newcomer each get their turn, in case the older ones are stuck or run a release that never
-   * decides here.
+   * Three of six full members are lost, including the oldest, and no allocator is active. The three
+   * others and a newcomer each get their turn, in case the older ones are stuck or run a release
+   * that never decides here.
    */
   @ParameterizedTest(name = "speaker {0} removes at {1}")
-  @CsvSource({"4, 21", "5, 26", "6, 31"})
+  @CsvSource({"3, 21", "4, 26", "5, 31"})
   void check_minorityIsBlocked_itsSpeakersDecideInTurn(int self, int second) {
-    var members = with(NEWCOMER, members(7, self, range(4, 7)));
+    var members = with(NEWCOMER, members(6, self, range(3, 6)));
 
     assertThat(lookEverySecond(second - 1, Allocator.NOWHERE, members)).isEmpty();
-    assertThat(lookEverySecond(second, Allocator.NOWHERE, members)).isEqualTo(range(0, 4));
+    assertThat(lookEverySecond(second, Allocator.NOWHERE, members)).isEqualTo(range(0, 3));
   }
 
   @ParameterizedTest(name = "{0} came back: removed after 3 s: {1}")

@@ -1,6 +1,5 @@
 package io.herald.bootstrap.internals;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import akka.actor.ActorSystem;
@@ -50,11 +49,10 @@ class AkkaInternalsTest {
   }
 
   @Test
-  void clusterSize_ofAnUnknownEventStream_fails() {
-    new ClusterSize.Loader().lookup().get(system).set(7);
+  void failureDetector_ofAnUnknownEventStream_fails() {
+    var config = system.settings().config().getConfig("akka.cluster.failure-detector");
 
-    assertThat(ClusterSize.of(system.eventStream()).get()).isEqualTo(7);
-    assertThatThrownBy(() -> ClusterSize.of(new EventStream(system)))
+    assertThatThrownBy(() -> new MemberFailureDetector(config, new EventStream(system)))
         .hasMessageContaining("event stream");
   }
 }

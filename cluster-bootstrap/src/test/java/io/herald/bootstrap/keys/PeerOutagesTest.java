@@ -11,10 +11,10 @@ class PeerOutagesTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "a long outage,                    a,   0, 45, 999, true",
-    "a long outage that has ended,     a,   0, 45,  41, true",
-    "not long yet,                     a,   0, 39, 999, false",
-    "a short outage,                   a,   0, 99,  39, false",
+    "a long outage,                    a,   0, 30, 999, true",
+    "a long outage that has ended,     a,   0, 30,  26, true",
+    "not long yet,                     a,   0, 24, 999, false",
+    "a short outage,                   a,   0, 99,  24, false",
     "a connection opened since,        a,  20, 99, 999, false",
     "a connection to a reachable host, b,   0, 99, 999, false",
   })

@@ -3,6 +3,7 @@ package io.herald.bootstrap.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.testing.FixedSeeds;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,8 @@ class ConvergenceTest {
   /** Longer than any timeout that could still undo the result. */
   private static final int STABLE = 130;
 
+  private static final int HANDSHAKE_SECONDS = 30;
+
   @Test
   void anySeed_afterTheFaultsEnd_speakersFormOneStableCluster() {
     long first = FixedSeeds.seedOr(1);
@@ -41,5 +44,29 @@ class ConvergenceTest {
         }
       }
     }
+  }
+
+  /** Gossip unites the marks of both halves long before all handshakes are done. */
+  @Test
+  void hundredSpeakers_halvesReconnect_threeContend_andNoneRejoins() {
+    var network = new ModelNetwork(1, 100);
+    network.tick();
+    network.partitionInHalves();
+    while (network.now < 12) {
+      network.tick();
+    }
+    assertThat(network.contenders()).as("three on each side").hasSize(6);
+    network.healWithHandshakes(HANDSHAKE_SECONDS);
+
+    int healed = network.now;
+    var contenders = new TreeSet<String>();
+    do {
+      network.tick();
+      contenders.addAll(network.contenders());
+      assertThat(network.now - healed).isLessThan(HANDSHAKE_SECONDS);
+    } while (!network.isOneCluster());
+
+    assertThat(contenders).containsExactly("node000", "node001", "node002");
+    assertThat(network.started).isEqualTo(100);
   }
 }

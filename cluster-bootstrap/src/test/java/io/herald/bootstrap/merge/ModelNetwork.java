@@ -1,7 +1,10 @@
 package io.herald.bootstrap.merge;
 
 import io.herald.bootstrap.merge.Gossip.Status;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import io.herald.model.plan.MemberId;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +31,9 @@ final class ModelNetwork {
   /** Hosts that accept connections, but rarely respond. */
   private final Set<String> slow = new HashSet<>();
 
+  /** The time from which two hosts have a TLS connection again, after a partition. */
+  private final Map<List<String>, Integer> connectedAt = new HashMap<>();
+
   private boolean api;
   private @Nullable ModelSpeaker leaseHolder;
   int now;
@@ -41,6 +47,48 @@ final class ModelNetwork {
     random.nextLong();
     hosts = IntStream.range(0, 2 + random.nextInt(9)).mapToObj(i -> "node" + i).toList();
     api = random.nextBoolean();
+  }
+
+  /** Creates a network without faults, whose speakers are one cluster. */
+  ModelNetwork(long seed, int size) {
+    random = new Random(seed);
+    hosts = IntStream.range(0, size).mapToObj("node%03d"::formatted).toList();
+    api = true;
+    hosts.forEach(this::start);
+    Gossip all = Gossip.EMPTY;
+    for (ModelSpeaker speaker : speakers.values()) {
+      all = all.with(speaker.memberId, Status.UP);
+    }
+    for (ModelSpeaker speaker : speakers.values()) {
+      speaker.gossip = all;
+    }
+  }
+
+  /** Cuts every second node off from the others. */
+  void partitionInHalves() {
+    IntStream.range(0, hosts.size() / 2).forEach(i -> cutOff.add(hosts.get(2 * i + 1)));
+  }
+
+  /** Ends the partition. Each connection across it then needs up to this long for its handshake. */
+  void healWithHandshakes(int seconds) {
+    for (String one : cutOff) {
+      for (String other : hosts) {
+        if (!cutOff.contains(other)) {
+          int ready = now + 1 + random.nextInt(seconds);
+          connectedAt.put(List.of(one, other), ready);
+          connectedAt.put(List.of(other, one), ready);
+        }
+      }
+    }
+    heal();
+  }
+
+  /** Returns the hosts of the speakers that would start an allocator if they saw none. */
+  List<String> contenders() {
+    return speakers.values().stream()
+        .filter(ModelSpeaker::wouldContend)
+        .map(speaker -> speaker.host)
+        .toList();
   }
 
   /** Starts the speakers while faults occur, at a rate that depends on the seed. */
@@ -173,7 +221,21 @@ final class ModelNetwork {
    * speakers.
    */
   Optional<ModelSpeaker> callMesh(String from, String to) {
-    return call(from, to).filter(speaker -> meshBlocked.contains(from) == meshBlocked.contains(to));
+    return call(from, to)
+        .filter(speaker -> meshBlocked.contains(from) == meshBlocked.contains(to))
+        .filter(speaker -> now >= connectedAt.getOrDefault(List.of(from, to), 0));
+  }
+
+  /**
+   * Returns the speaker at {@code from}, if its UDP heartbeats arrive. They also do from a slow
+   * speaker, and from one whose TCP port is blocked, which is the harder case.
+   */
+  Optional<ModelSpeaker> sendsUdp(String from, String to) {
+    return connect(to, from);
+  }
+
+  IpAddress address(String host) {
+    return new IpAddress(IpFamily.IPV4, 0, Integer.parseInt(host.substring("node".length())));
   }
 
   <T> T pick(List<T> choices) {

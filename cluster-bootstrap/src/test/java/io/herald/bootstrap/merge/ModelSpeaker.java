@@ -1,5 +1,6 @@
 package io.herald.bootstrap.merge;
 
+import io.herald.allocator.Election;
 import io.herald.bootstrap.downing.DowningRule;
 import io.herald.bootstrap.downing.DowningRule.Allocator;
 import io.herald.bootstrap.downing.DowningRule.Stage;
@@ -7,12 +8,14 @@ import io.herald.bootstrap.forming.FormingRule;
 import io.herald.bootstrap.forming.QueueRule;
 import io.herald.bootstrap.merge.Gossip.Status;
 import io.herald.bootstrap.merge.MergeRule.Verdict;
+import io.herald.model.nodes.HeartbeatTrust;
 import io.herald.model.plan.MemberId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -43,6 +46,7 @@ final class ModelSpeaker {
   private final MergeProbes probes;
   private final DowningRule<MemberId> downing;
   private final Set<String> answered = new HashSet<>();
+  private final HeartbeatTrust trust;
   private final Map<MemberId, Integer> missed = new HashMap<>();
 
   /**
@@ -66,6 +70,7 @@ final class ModelSpeaker {
     this.probes = new MergeProbes(view);
     this.downing = new DowningRule<>(TIMEOUTS, seconds(2), seconds(network.now));
     this.since = network.now;
+    this.trust = new HeartbeatTrust(() -> seconds(network.now).toNanos());
   }
 
   boolean is(Status status) {
@@ -209,6 +214,9 @@ final class ModelSpeaker {
   private void heartbeat() {
     var unreachable = new HashSet<MemberId>();
     for (MemberId member : gossip.members().keySet()) {
+      if (!member.equals(memberId)) {
+        receiveUdpHeartbeat(member.host());
+      }
       boolean answers =
           member.equals(memberId)
               || network
@@ -217,11 +225,42 @@ final class ModelSpeaker {
                   .isPresent();
       if (answers) {
         missed.remove(member);
-      } else if (missed.merge(member, 1, Integer::sum) >= UNREACHABLE_AFTER) {
+      } else if (missed.merge(member, 1, Integer::sum) >= UNREACHABLE_AFTER
+          && !trust.excusesSilence(
+              network.address(member.host()),
+              seconds(network.now + UNREACHABLE_AFTER - missed.get(member)).toNanos())) {
         unreachable.add(member);
       }
     }
     change(gossip.observe(memberId, unreachable));
+  }
+
+  private void receiveUdpHeartbeat(String from) {
+    Optional<ModelSpeaker> sender = network.sendsUdp(from, host);
+    if (sender.isPresent()) {
+      if (sender.get().is(Status.UP)
+          && sender.get().view.own().identity().equals(view.own().identity())) {
+        trust.recordHeartbeat(network.address(from));
+      } else {
+        trust.revoke(network.address(from));
+      }
+    }
+  }
+
+  /** Returns whether the election and the downing rule take a member for reachable. */
+  private boolean countsAsReachable(MemberId member) {
+    return isReachable(member) || trust.overrulesMark(network.address(member.host()));
+  }
+
+  /** Returns whether this speaker would start an allocator if it saw none for a long time. */
+  boolean wouldContend() {
+    var candidates =
+        gossip.byAge().stream()
+            .filter(one -> gossip.status(one) == Status.UP)
+            .map(one -> new Election.Candidate<>(one, !countsAsReachable(one)))
+            .toList();
+    return Election.contends(
+        memberId, candidates, new Election.Planners<>(Set.of(), Set.of()), Duration.ofHours(1));
   }
 
   private boolean refuses(MemberId other) {
@@ -263,7 +302,7 @@ final class ModelSpeaker {
                     new DowningRule.MemberView<>(
                         one,
                         one.equals(memberId),
-                        isReachable(one),
+                        countsAsReachable(one),
                         network
                             .connect(host, one.host())
                             .filter(s -> s.memberId.equals(one))
@@ -289,7 +328,10 @@ final class ModelSpeaker {
         .orElse(Allocator.NOWHERE);
   }
 
-  /** The model omits heartbeats, which find other clusters sooner but only among known speakers. */
+  /**
+   * The model's heartbeats report no other clusters, which real ones find sooner among known
+   * speakers.
+   */
   private void merge() {
     Membership own = membership();
     int age = network.now - since;

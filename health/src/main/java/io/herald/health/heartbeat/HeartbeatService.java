@@ -1,6 +1,8 @@
 package io.herald.health.heartbeat;
 
 import io.herald.health.probe.TcpProbe;
+import io.herald.model.net.IpAddress;
+import io.herald.model.nodes.HeartbeatTrust;
 import io.herald.model.threads.Progress;
 import io.herald.model.threads.ThrottledErrorLog;
 import java.io.IOException;
@@ -69,6 +71,7 @@ public final class HeartbeatService implements AutoCloseable {
   private final ByteBuffer in = ByteBuffer.allocateDirect(PeerMessageCodec.MAX_LENGTH + 1);
   private final Consumer<SelectionKey> reader = this::read;
   private final Thread thread;
+  private final HeartbeatTrust trust = new HeartbeatTrust(System::nanoTime);
   private final HeartbeatCounters counters = new HeartbeatCounters();
   private final ThrottledErrorLog errorLog = new ThrottledErrorLog(log);
   private HeartbeatCodec codec;
@@ -222,6 +225,11 @@ public final class HeartbeatService implements AutoCloseable {
    */
   public boolean hearsAnyPeer() {
     return table.hearsAnyPeer(now());
+  }
+
+  /** Returns the record of the cluster members whose heartbeats arrive. */
+  public HeartbeatTrust trust() {
+    return trust;
   }
 
   public HeartbeatStats stats() {
@@ -430,6 +438,9 @@ public final class HeartbeatService implements AutoCloseable {
         PeerMessageCodec.isPeerMessage(in) ? messageCodec.decode(in) : codec.decode(in);
     if (decoded instanceof Heartbeat heartbeat) {
       decoded = table.received(from, heartbeat, now());
+      if (decoded instanceof Heartbeat && table.isVerified(from, heartbeat)) {
+        updateTrust(from, table.isFromMember(heartbeat));
+      }
     } else if (decoded instanceof PeerMessage message) {
       decoded = table.received(from, message);
     }
@@ -437,6 +448,15 @@ public final class HeartbeatService implements AutoCloseable {
       counters.rejected(reason);
     } else {
       counters.received.increment();
+    }
+  }
+
+  private void updateTrust(InetSocketAddress peer, boolean isLiveMember) {
+    IpAddress host = IpAddress.of(peer.getAddress());
+    if (isLiveMember) {
+      trust.recordHeartbeat(host);
+    } else {
+      trust.revoke(host);
     }
   }
 
@@ -481,6 +501,11 @@ public final class HeartbeatService implements AutoCloseable {
 
     @Override
     public void observed(Observation observation) {
+      // A paused process stays trusted for a while, because pauses are common under overload.
+      if (observation instanceof Observation.Suspected suspected
+          && suspected.reason() != Suspicion.STALLED) {
+        updateTrust(suspected.peer(), false);
+      }
       try {
         listener.accept(observation);
       } catch (RuntimeException e) {

@@ -175,6 +175,21 @@ public final class PeerTable {
     return heartbeat;
   }
 
+  /** Returns whether this heartbeat was the latest that the table has accepted from its sender. */
+  boolean isVerified(InetSocketAddress from, Heartbeat heartbeat) {
+    Entry entry = peers.get(from);
+    return entry != null
+        && entry.state.incarnation() == heartbeat.incarnation()
+        && entry.state.sender().sequence() == heartbeat.sequence();
+  }
+
+  /** Returns whether a heartbeat's sender is in this speaker's Akka cluster, and is not leaving. */
+  boolean isFromMember(Heartbeat heartbeat) {
+    return !heartbeat.leaving()
+        && heartbeat.cluster().equals(self.cluster())
+        && !heartbeat.cluster().equals(ClusterIdentity.NONE);
+  }
+
   /**
    * Creates a message that is addressed to the process running at {@code peer}. Returns nothing if
    * no verified heartbeat has identified that process yet.

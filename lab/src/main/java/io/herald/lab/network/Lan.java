@@ -142,6 +142,11 @@ public final class Lan {
     split(some, others, "meta l4proto { tcp, udp } th dport " + port);
   }
 
+  /** Like {@link #block}, but lets UDP pass, as a firewall with an incomplete rule does. */
+  public void blockTcp(int port, Collection<Host> some, Collection<Host> others) {
+    split(some, others, "tcp dport " + port);
+  }
+
   private void split(Collection<Host> some, Collection<Host> others, String frames) {
     heal();
     lan.runWithInput(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.herald.announcer.arpndp.ProbePlan;
 import io.herald.lab.Lab;
+import io.herald.lab.bench.Workload;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
 import java.time.Duration;
@@ -72,5 +73,49 @@ class MeshCutIT {
     } finally {
       lab.lan().heal();
     }
+  }
+
+  /**
+   * The allocator's heartbeats still arrive, so the other speakers trust it at first, although its
+   * plans no longer reach them. They must stop doing so, and then follow a pod that has moved.
+   */
+  @Test
+  void onlyTcpOfTheAllocatorIsBlocked_addressesStayAnswered_andStillFollowTheirPods() {
+    var workload = new Workload(lab);
+    var allocator = workload.awaitAllocator(Cluster.WAIT_TIMEOUT);
+    var others = lab.nodes().stream().filter(node -> node != allocator).toList();
+    workload.pods(Cluster.WAIT_TIMEOUT);
+    cluster.configure(localService(others.get(0)));
+    var address = cluster.serve("local");
+    cluster.expect().awaitStandbys(address);
+    var questions = cluster.client().start(ProbeSpec.neighbor(address).every(50));
+
+    lab.lan().blockTcp(PORT, List.of(allocator.host()), others.stream().map(Node::host).toList());
+    try {
+      long blocked = System.nanoTime();
+      cluster.configure(localService(others.get(1)));
+      Lab.poll(
+          "the address to follow its pod",
+          Cluster.WAIT_TIMEOUT,
+          () -> lab.announcer(address).filter(others.get(1)::equals));
+
+      System.out.printf(
+          "figure: the address followed its pod after %.1f s%n",
+          (System.nanoTime() - blocked) / 1e9);
+      assertThat(questions.stop().longestGapMillis()).isLessThan(DEATH_BOUND.toMillis());
+    } finally {
+      lab.lan().heal();
+      lab.nodes().forEach(node -> lab.api().delete("v1", "Pod", "default", Workload.podName(node)));
+    }
+  }
+
+  private static String localService(Node podsNode) {
+    return """
+        apiVersion: v1
+        kind: Service
+        metadata: {name: local, namespace: default}
+        spec: {type: LoadBalancer, externalTrafficPolicy: Local, selector: {bench/node: %s}, ports: [{port: 80}]}
+        """
+        .formatted(podsNode.name());
   }
 }

@@ -7,15 +7,14 @@ import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import io.herald.actors.replication.Members;
 import io.herald.bootstrap.downing.OldReleases;
-import io.herald.bootstrap.internals.ClusterSize;
 import io.herald.bootstrap.keys.PeerOutages;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An actor that passes Akka's cluster membership to three classes that are not actors. {@link
- * PeerOutages} gets the unreachable hosts, {@link ClusterSize} gets the number of members, and
- * {@link OldReleases} removes the members whose release cannot read the plan.
+ * An actor that passes Akka's cluster membership to two classes that are not actors. {@link
+ * PeerOutages} gets the unreachable hosts, and {@link OldReleases} removes the members whose
+ * release cannot read the plan.
  */
 public final class MembershipRelay {
   /**
@@ -29,7 +28,7 @@ public final class MembershipRelay {
 
   private final Cluster cluster;
   private final PeerOutages outages;
-  private final ClusterSize size;
+
   private final OldReleases oldReleases;
 
   /**
@@ -41,7 +40,7 @@ public final class MembershipRelay {
   private MembershipRelay(ActorSystem<?> system) {
     cluster = Cluster.get(system);
     outages = PeerOutages.of(system);
-    size = ClusterSize.of(system.classicSystem().eventStream());
+
     oldReleases = new OldReleases(cluster);
   }
 
@@ -63,7 +62,7 @@ public final class MembershipRelay {
         System.nanoTime());
     if (state != lastState) {
       lastState = state;
-      size.set(state.members().size());
+
       oldReleases.removeFrom(state);
     }
     return Behaviors.same();
