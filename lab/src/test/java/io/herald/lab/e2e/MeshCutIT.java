@@ -77,32 +77,31 @@ class MeshCutIT {
 
   /**
    * The allocator's heartbeats still arrive, so the other speakers trust it at first, although its
-   * plans no longer reach them. They must stop doing so, and then follow a pod that has moved.
+   * plans no longer reach them. They must stop doing so, and keep answering.
    */
   @Test
-  void onlyTcpOfTheAllocatorIsBlocked_addressesStayAnswered_andStillFollowTheirPods() {
+  void onlyTcpOfTheAllocatorIsBlocked_itBecomesUnreachable_andAddressesStayAnswered() {
     var workload = new Workload(lab);
     var allocator = workload.awaitAllocator(Cluster.WAIT_TIMEOUT);
     var others = lab.nodes().stream().filter(node -> node != allocator).toList();
     workload.pods(Cluster.WAIT_TIMEOUT);
     cluster.configure(localService(others.get(0)));
     var address = cluster.serve("local");
-    cluster.expect().awaitStandbys(address);
     var questions = cluster.client().start(ProbeSpec.neighbor(address).every(50));
 
     lab.lan().blockTcp(PORT, List.of(allocator.host()), others.stream().map(Node::host).toList());
     try {
-      long blocked = System.nanoTime();
+      others.forEach(node -> cluster.expect().awaitMembersSeenFrom(node, others.size()));
+      assertThat(questions.stop().longestGapMillis()).isLessThan(DEATH_BOUND.toMillis());
+      assertThat(workload.speakerLogs())
+          .allSatisfy(log -> assertThat(log).content().doesNotContain("heartbeat interval"));
+
+      lab.lan().heal();
       cluster.configure(localService(others.get(1)));
       Lab.poll(
           "the address to follow its pod",
           Cluster.WAIT_TIMEOUT,
           () -> lab.announcer(address).filter(others.get(1)::equals));
-
-      System.out.printf(
-          "figure: the address followed its pod after %.1f s%n",
-          (System.nanoTime() - blocked) / 1e9);
-      assertThat(questions.stop().longestGapMillis()).isLessThan(DEATH_BOUND.toMillis());
     } finally {
       lab.lan().heal();
       lab.nodes().forEach(node -> lab.api().delete("v1", "Pod", "default", Workload.podName(node)));

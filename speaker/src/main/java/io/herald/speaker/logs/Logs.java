@@ -27,7 +27,7 @@ public final class Logs {
           Level.INFO,
           // This logger warns of every Akka heartbeat that is late by two thirds of the acceptable
           // pause, which is no failure.
-          "akka.remote.PhiAccrualFailureDetector",
+          "io.herald.bootstrap.internals.MemberFailureDetector",
           Level.ERROR,
           // This logger reports an error for each speaker that it cannot reach while this one looks
           // for a cluster. Herald logs those speakers itself.
