@@ -7,6 +7,7 @@ import akka.actor.CoordinatedShutdown;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Cluster;
+import akka.management.cluster.bootstrap.ClusterBootstrap;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import io.herald.actors.replication.TrustSetup;
 import io.herald.bootstrap.connections.HandshakeRate;
@@ -282,6 +283,7 @@ public final class SpeakerProcess implements SpeakerControl {
 
   private void join(ActorSystem<?> system, Set<Address> seeds) {
     Cluster.get(system).registerOnMemberUp(() -> wasUp = true);
+    Cluster.get(system).registerOnMemberUp(context.queue()::recordJoined);
     // Limit the time for termination also when Akka itself starts the shutdown, as it does when
     // this member is removed from the cluster.
     var deadline = terminationDeadline;
@@ -294,12 +296,18 @@ public final class SpeakerProcess implements SpeakerControl {
                     startTimeout(deadline, TERMINATION_TIMEOUT_SECONDS)));
     MetricsPort.open(system, context.settings(), context.metrics());
     ManagementPort.open(system, context.settings().network());
-    if (seeds.isEmpty()) {
-      JoinQueue.enter(system.classicSystem(), context.settings(), context.queue());
-    } else {
-      JoinWatch.start(system.classicSystem(), context.settings(), seeds);
-      Cluster.get(system).joinSeedNodes(new ArrayList<>(seeds));
-    }
+    JoinQueue.enter(
+        system.classicSystem(),
+        context.settings(),
+        context.queue(),
+        () -> {
+          if (seeds.isEmpty()) {
+            ClusterBootstrap.get(system).start();
+          } else {
+            JoinWatch.start(system.classicSystem(), context.settings(), seeds);
+            Cluster.get(system).joinSeedNodes(new ArrayList<>(seeds));
+          }
+        });
   }
 
   private Set<Address> takeSeeds() {

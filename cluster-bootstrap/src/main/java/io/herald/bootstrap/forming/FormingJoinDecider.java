@@ -45,7 +45,7 @@ public final class FormingJoinDecider implements JoinDecider {
    * The maximum number of cluster members that a join request is sent to. One answer is enough, and
    * each member that is asked costs TLS handshakes.
    */
-  private static final int MAX_SEEDS = 3;
+  public static final int MAX_SEEDS = 3;
 
   /**
    * The minimum time between two checks of the other speakers' management ports. Each check opens a

@@ -5,7 +5,6 @@ import akka.actor.CoordinatedShutdown;
 import akka.discovery.Discovery;
 import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery.Resolved;
-import akka.management.cluster.bootstrap.ClusterBootstrap;
 import io.herald.bootstrap.forming.QueueRule.State;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.model.net.Hosts;
@@ -26,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays the start of Akka's Cluster Bootstrap until it is this speaker's turn to join, so that
+ * Delays a speaker that starts or rejoins until it is its turn to join the Akka cluster, so that
  * many speakers do not join at once. A thread of its own polls the speaker's predecessor in the
  * queue over HTTP, until {@link QueueRule} ends the wait.
  */
@@ -50,24 +49,27 @@ public final class JoinQueue {
   private final ActorSystem system;
   private final Settings settings;
   private final QueuePlace place;
+  private final Runnable join;
   private final boolean starved = isStarved();
   private final WaitLog waitLog = new WaitLog(log, System::nanoTime);
 
-  private JoinQueue(ActorSystem system, Settings settings, QueuePlace place) {
+  private JoinQueue(ActorSystem system, Settings settings, QueuePlace place, Runnable join) {
+    this.join = join;
     this.system = system;
     this.settings = settings;
     this.place = place;
   }
 
   /**
-   * Waits in the background for this speaker's turn, and then starts Cluster Bootstrap. The wait
-   * ends early if the actor system terminates.
+   * Waits in the background for this speaker's turn, and then runs {@code join}. The wait ends
+   * early if the actor system terminates.
    *
    * <p>Call this on the thread that started the actor system, because the time that the calling
    * thread has waited for a CPU shows whether the node is overloaded.
    */
-  public static void enter(ActorSystem system, Settings settings, QueuePlace place) {
-    Threads.start("herald-forming", new JoinQueue(system, settings, place)::run);
+  public static void enter(ActorSystem system, Settings settings, QueuePlace place, Runnable join) {
+    place.enter();
+    Threads.start("herald-forming", new JoinQueue(system, settings, place, join)::run);
   }
 
   private static boolean isStarved() {
@@ -80,13 +82,12 @@ public final class JoinQueue {
   }
 
   private void run() {
-    place.enter();
     try {
       predecessor().ifPresent(this::await);
     } finally {
       place.leave();
       if (isRunning()) {
-        ClusterBootstrap.get(system).start();
+        join.run();
       }
     }
   }

@@ -16,14 +16,25 @@ public final class QueuePlace {
 
   private final LongSupplier nanoTime;
   private boolean queued;
+  private boolean joined;
   private Optional<Long> firstTurn = Optional.empty();
 
   public QueuePlace(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
+  /**
+   * Records that this speaker has become a cluster member. If it has to rejoin later, the speakers
+   * behind it then wait for it again.
+   */
+  public synchronized void recordJoined() {
+    joined = true;
+  }
+
   synchronized void enter() {
     queued = true;
+    firstTurn = joined ? Optional.empty() : firstTurn;
+    joined = false;
   }
 
   synchronized void leave() {
@@ -34,8 +45,9 @@ public final class QueuePlace {
   /**
    * Returns the state to report to the speakers that wait for this one to join. It is {@code
    * SETTLED}, which ends their wait, if this speaker could act as a standby, or if 120 s have
-   * passed since this process first left the queue. A speaker that can never join thus delays the
-   * others once, and not at each of their restarts.
+   * passed since its first turn in the queue. That time starts again when a former member has to
+   * rejoin. A speaker that can never join thus delays the others once, and not at each of their
+   * restarts.
    *
    * @param standby whether this speaker has everything that it needs to take over an address
    */

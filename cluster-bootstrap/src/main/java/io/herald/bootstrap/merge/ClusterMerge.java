@@ -10,6 +10,7 @@ import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import io.herald.actors.replication.Members;
 import io.herald.bootstrap.forming.AkkaConfig;
+import io.herald.bootstrap.forming.FormingJoinDecider;
 import io.herald.bootstrap.keys.SpeakerKeys;
 import io.herald.bootstrap.lifecycle.ShutdownReason;
 import io.herald.bootstrap.lifecycle.SpeakerControl;
@@ -17,6 +18,7 @@ import io.herald.bootstrap.merge.MergeRule.Verdict;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.model.plan.MemberId;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -139,7 +141,7 @@ public final class ClusterMerge {
     var own = membership();
     var outcome = probes.answered(own, host, foreign);
     if (outcome.rejoinNow()) {
-      control.rejoin(seeds(foreign), "merging into the cluster of the speaker at " + host);
+      control.rejoin(seeds(host, foreign), "merging into the cluster of the speaker at " + host);
       probes.update(membership());
     } else if (outcome.verdict() == Verdict.REMOVE) {
       MergeRule.departed(own, foreign).forEach(this::remove);
@@ -162,10 +164,17 @@ public final class ClusterMerge {
     cluster.down(address(member));
   }
 
-  private Set<Address> seeds(ClusterSummary foreign) {
+  /**
+   * Returns a few members of the other cluster, including the one at {@code host} that answered.
+   */
+  private Set<Address> seeds(String host, ClusterSummary foreign) {
     return foreign.members().stream()
         .map(id -> address(new MemberId(id)))
         .filter(address -> !address.equals(cluster.selfAddress()))
+        .sorted(
+            Comparator.comparing(
+                address -> !Membership.normalize(Members.host(address)).equals(host)))
+        .limit(FormingJoinDecider.MAX_SEEDS)
         .collect(Collectors.toSet());
   }
 

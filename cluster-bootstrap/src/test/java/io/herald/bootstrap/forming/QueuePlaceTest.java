@@ -32,4 +32,17 @@ class QueuePlaceTest {
 
     assertThat(place.state(false)).isEqualTo(QueueRule.State.SETTLED);
   }
+
+  @Test
+  void speakerThatWasAMember_isWaitedForWhenItRejoins() {
+    place.enter();
+    place.leave();
+    place.recordJoined();
+    now.set(Duration.ofHours(1).toNanos());
+
+    place.enter();
+    place.leave();
+
+    assertThat(place.state(false)).isEqualTo(QueueRule.State.JOINING);
+  }
 }
