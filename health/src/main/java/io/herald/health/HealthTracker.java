@@ -49,8 +49,13 @@ public final class HealthTracker {
   }
 
   public void record(NodeEvidence evidence) {
-    evidence.addTo(nodes);
+    add(evidence);
     refresh();
+  }
+
+  /** Applies evidence without publishing its effect, which the next {@link #refresh} does. */
+  void add(NodeEvidence evidence) {
+    evidence.addTo(nodes);
   }
 
   /**
@@ -62,7 +67,7 @@ public final class HealthTracker {
     sendDueProbes();
   }
 
-  private void refresh() {
+  void refresh() {
     NodeHealthView next = new NodeHealthView(nodes.view(), nodes.states());
     if (!next.equals(published)) {
       published = next;

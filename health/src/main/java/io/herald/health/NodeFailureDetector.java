@@ -31,6 +31,7 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +60,9 @@ import org.slf4j.LoggerFactory;
  *       Takeovers then wait until a {@link LanCheck} shows that this node still has a network.
  *   <li>A node that runs without its speaker may fail later. The results of ARP, kubelet and
  *       forwarding probes therefore arrive as {@link NodeEvidence}.
- *   <li>If no heartbeat has ever arrived from a node, Akka's slower failure detector decides.
+ *   <li>A speaker that is not watched sends slow heartbeats, one every 2 s. It counts as
+ *       unreachable when they stop. If no heartbeat has ever arrived from a node, Akka's failure
+ *       detector decides.
  * </ol>
  *
  * <p>This class only connects these sources. It passes all evidence to {@link HealthTracker}, and
@@ -127,7 +130,9 @@ public final class NodeFailureDetector {
 
   private enum Event implements Command {
     MEMBERS,
-    TICK
+    TICK,
+    /** The evidence that was in the mailbox has been applied, so the view can be published. */
+    PUBLISH
   }
 
   private final ActorRef<Command> self;
@@ -142,6 +147,11 @@ public final class NodeFailureDetector {
   private Plan plan = Plan.EMPTY;
   private List<SpreadAddress> spread = List.of();
   private Set<String> unreachable = Set.of();
+  private boolean hasUnpublishedEvidence;
+
+  /** The IP addresses of the unwatched speakers whose slow heartbeats have stopped. */
+  private final Set<String> expiredHosts = new HashSet<>();
+
   private Optional<LanCheck> lanCheck = Optional.empty();
   private Optional<MeshKeys> signingKeys = Optional.empty();
 
@@ -178,8 +188,9 @@ public final class NodeFailureDetector {
     timers.startTimerWithFixedDelay(Event.TICK, HealthTracker.TICK);
     return Behaviors.receive(Command.class)
         .onMessage(Listen.class, next -> run(() -> onListen(next)))
-        .onMessage(Evidence.class, added -> run(() -> tracker.record(added.evidence())))
+        .onMessage(Evidence.class, added -> run(() -> record(added.evidence())))
         .onMessageEquals(Event.TICK, () -> run(this::onTick))
+        .onMessageEquals(Event.PUBLISH, () -> run(this::publishPending))
         .onMessage(ReportsChanged.class, changed -> run(() -> onReports(changed.reports())))
         .onMessage(PlanChanged.class, changed -> run(() -> onPlan(changed.plan(), spread)))
         .onMessage(SpreadChanged.class, changed -> run(() -> onPlan(plan, changed.table())))
@@ -217,6 +228,25 @@ public final class NodeFailureDetector {
     self.tell(new Observed(observation));
   }
 
+  /**
+   * Applies evidence, and publishes the view after the messages that are already in the mailbox.
+   * When a partition heals, the return of dozens of nodes thus causes only a few views.
+   */
+  private void record(NodeEvidence evidence) {
+    tracker.add(evidence);
+    if (!hasUnpublishedEvidence) {
+      hasUnpublishedEvidence = true;
+      self.tell(Event.PUBLISH);
+    }
+  }
+
+  private void publishPending() {
+    if (hasUnpublishedEvidence) {
+      hasUnpublishedEvidence = false;
+      tracker.refresh();
+    }
+  }
+
   private void onListen(Listen next) {
     listener = next;
     publish(tracker.current());
@@ -236,7 +266,7 @@ public final class NodeFailureDetector {
 
   private void onReports(Map<String, SpeakerReport> reports) {
     Set<InetSocketAddress> changed = directory.updateReports(reports);
-    tracker.record(new NodeEvidence.Reports(reports));
+    record(new NodeEvidence.Reports(reports));
     setup.claimSender().updateAddresses(directory.addressesByNode());
     updatePeers();
     updateUnreachable();
@@ -270,18 +300,18 @@ public final class NodeFailureDetector {
     heartbeats.updatePeers(peers);
     Stream<String> watched =
         peers.watched().stream().flatMap(peer -> directory.nodeAt(peer).stream());
-    tracker.record(new NodeEvidence.Watched(watched.collect(Collectors.toSet())));
+    record(new NodeEvidence.Watched(watched.collect(Collectors.toSet())));
   }
 
   /**
-   * Records which owners, standbys and backends Akka's failure detector cannot reach. This decides
-   * the status of the nodes from which no heartbeat has ever arrived.
+   * Records which owners, standbys and backends have stopped sending slow heartbeats, or cannot be
+   * reached by Akka. This decides the status of the nodes that have no heartbeat status.
    */
   private void updateUnreachable() {
-    Set<String> lost = directory.lostCandidates(members.lost());
+    Set<String> lost = directory.lostCandidates(members.lost().or(expiredHosts::contains));
     if (!lost.equals(unreachable)) {
       unreachable = lost;
-      tracker.record(new NodeEvidence.Unreachable(lost));
+      record(new NodeEvidence.Unreachable(lost));
     }
   }
 
@@ -301,10 +331,12 @@ public final class NodeFailureDetector {
       boolean silent = suspected.reason() == Suspicion.SILENT;
       recordStatus(peer, silent ? HeartbeatStatus.SILENT : HeartbeatStatus.NO_PROCESS, 0);
     } else if (observation instanceof Observation.Expired) {
-      // Let Akka's failure detector decide about this peer. Its heartbeats have stopped, but this
-      // speaker was not watching it and so has not probed its node.
+      // Count the peer as unreachable rather than as dead, so that its kubelet is asked first. This
+      // speaker was not watching the peer, and has not probed whether only its process is gone.
       recordStatus(peer, HeartbeatStatus.UNKNOWN, 0);
-      tracker.record(new NodeEvidence.Unreachable(unreachable));
+      expiredHosts.add(peer.getAddress().getHostAddress());
+      updateUnreachable();
+      record(new NodeEvidence.Unreachable(unreachable));
     } else if (observation instanceof Observation.MessageReceived message) {
       onClaims(peer, message.content());
     } else if (observation instanceof Observation.ForeignCluster) {
@@ -322,12 +354,17 @@ public final class NodeFailureDetector {
   }
 
   private void recordStatus(InetSocketAddress peer, HeartbeatStatus status, long process) {
+    if (status.isArriving()) {
+      expiredHosts.remove(peer.getAddress().getHostAddress());
+    }
     directory
         .nodeAt(peer)
-        .ifPresent(node -> tracker.record(new NodeEvidence.Heartbeat(node, status, process)));
+        .ifPresent(node -> record(new NodeEvidence.Heartbeat(node, status, process)));
   }
 
   private void onClaims(InetSocketAddress peer, byte[] message) {
+    // Publish the view first, so that the listener knows that the sender is alive.
+    publishPending();
     try {
       listener.onClaims().accept(setup.claimSender().receive(peer, message));
     } catch (IllegalArgumentException e) {
@@ -347,7 +384,7 @@ public final class NodeFailureDetector {
       NodeIdentity silent = directory.identityOf(node.get());
       lanCheck =
           Optional.of(new LanCheck(setup.lan(), setup.heartbeat(), silent, System.nanoTime()));
-      tracker.record(new NodeEvidence.ContactLost());
+      record(new NodeEvidence.ContactLost());
       checkLan();
     }
   }

@@ -59,8 +59,8 @@ public final class NodeStates {
     boolean kernelAlive;
 
     /**
-     * True if the node has no heartbeat status and counts as down only because Akka's failure
-     * detector cannot reach it.
+     * True if the node has no heartbeat status and counts as down only because it is {@linkplain
+     * #unreachable(Set) unreachable}.
      */
     boolean unreachable;
 
@@ -180,8 +180,9 @@ public final class NodeStates {
   }
 
   /**
-   * Sets the nodes that Akka's failure detector cannot reach. That slower detector counts only for
-   * a node without a heartbeat status, such as one that died before this speaker started.
+   * Sets the nodes that Akka cannot reach, or whose heartbeats stopped while they were not watched.
+   * That counts only for a node without a heartbeat status, such as one that died before this
+   * speaker started.
    */
   public void unreachable(Set<String> names) {
     names.forEach(this::node);
