@@ -316,6 +316,7 @@ final class AllocatorActor {
             new Planner(
                 api.lease()::term,
                 plan,
+                inputs.isFounder(),
                 settings.placement(),
                 inputs::missingSpeakers,
                 inputs::missingOnLiveNodes,
@@ -335,7 +336,10 @@ final class AllocatorActor {
 
   private Behavior<AllocatorCommand> onNodeHealthChanged(NodeHealthChanged changed) {
     switch (inputs.updateNodes(changed.view())) {
-      case IMMEDIATE_PASS -> runPass();
+      case IMMEDIATE_PASS -> {
+        schedule.recordActivity();
+        runPass();
+      }
       case THROTTLED_PASS -> schedule.request();
       case NO_PASS -> {}
     }
@@ -425,6 +429,7 @@ final class AllocatorActor {
 
   private Behavior<AllocatorCommand> onStatusWritten(StatusWritten written) {
     backlog.finishWrite();
+    schedule.recordActivity();
     if (reconciler.onWriteResult(written.update(), written.result(), System.nanoTime())) {
       schedule.request();
     }
@@ -446,7 +451,7 @@ final class AllocatorActor {
   private Behavior<AllocatorCommand> onDue(PassSchedule.Due due) {
     switch (due) {
       case REQUESTED_PASS -> schedule.runRequested(this::runPass);
-      case PERIODIC_PASS -> runPeriodicPass();
+      case PERIODIC_PASS -> schedule.runPeriodic(this::runPeriodicPass);
       case FIRST_PLACEMENT -> {
         placementStart.endWait();
         runPass();
@@ -672,6 +677,10 @@ final class AllocatorActor {
     Optional<ClusterSnapshot> snapshot = inputs.snapshot();
     snapshot.ifPresent(read -> speakerWatch.tell(new SpeakerWatch.Nodes(read.nodes().keySet())));
     runPass();
+    // Quarantines and DHCP leases expire without any input changing, so no pass may be skipped.
+    if (!quarantine.ofOtherHosts().isEmpty() || !dynamicPools.demand().equals(PoolDemand.NONE)) {
+      schedule.recordActivity();
+    }
     if (watch.mayAllocate() && snapshot.isPresent()) {
       // Report a missing configuration on the Services only in a periodic pass, because users often
       // apply a Service and the configuration together, and the Service may arrive first.

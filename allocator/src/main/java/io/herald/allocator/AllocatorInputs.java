@@ -179,6 +179,11 @@ final class AllocatorInputs {
     return live.missingOnLiveNodes(view);
   }
 
+  /** Returns whether this speaker was the first member of its Akka cluster. */
+  boolean isFounder() {
+    return cluster.selfMember().upNumber() == 1;
+  }
+
   boolean haveAllReported() {
     return live.allReported();
   }

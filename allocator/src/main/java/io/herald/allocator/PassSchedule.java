@@ -14,7 +14,8 @@ import java.time.Duration;
  *
  * <p>A pass normally follows a change at once. When changes keep coming, passes pause so that they
  * use at most a fifth of a CPU core ({@link CpuThrottle}), and for up to a second while many
- * statuses wait to be written ({@link WriteBacklog}). A periodic pass runs every 5 s in any case.
+ * statuses wait to be written ({@link WriteBacklog}). A periodic pass runs every 5 s, or less often
+ * in a large cluster in which nothing changes ({@link IdlePasses}).
  */
 final class PassSchedule {
 
@@ -61,6 +62,7 @@ final class PassSchedule {
   private final TimerScheduler<AllocatorCommand> timers;
   private final WriteBacklog backlog;
   private final CpuThrottle throttle = new CpuThrottle(System.nanoTime());
+  private final IdlePasses idle = new IdlePasses(System.nanoTime());
   private State state = State.IDLE;
 
   PassSchedule(
@@ -78,6 +80,7 @@ final class PassSchedule {
    * that a burst of changes causes only one pass.
    */
   void request() {
+    recordActivity();
     if (state == State.PASS_REQUESTED) {
       return;
     }
@@ -101,6 +104,20 @@ final class PassSchedule {
     long cpu = CpuThrottle.cpuTime();
     pass.run();
     throttle.recordPass(begun, CpuThrottle.cpuTime() - cpu, System.nanoTime());
+  }
+
+  /** Runs a periodic allocation pass, unless the allocator is idle and has run one recently. */
+  void runPeriodic(Runnable pass) {
+    if (!idle.skips(System.nanoTime())) {
+      long cpu = CpuThrottle.cpuTime();
+      pass.run();
+      idle.recordPass(CpuThrottle.cpuTime() - cpu, System.nanoTime());
+    }
+  }
+
+  /** Keeps the periodic passes at their usual interval for the next few minutes. */
+  void recordActivity() {
+    idle.recordActivity(System.nanoTime());
   }
 
   void requestLater() {

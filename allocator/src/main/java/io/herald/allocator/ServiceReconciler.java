@@ -251,7 +251,8 @@ final class ServiceReconciler {
         reportedClaims.newerThan(planner.plan()),
         adopted,
         planner.stablePodNodes(pass.nanos()),
-        planner.unservedAddresses(pass.speakers(), pass.nanos()));
+        planner.unservedAddresses(pass.speakers(), pass.nanos()),
+        planner.placedEarly(pass.speakers(), snapshot.nodes().size(), pass.nanos()));
   }
 
   /**

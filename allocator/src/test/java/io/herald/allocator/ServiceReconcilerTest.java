@@ -44,6 +44,7 @@ class ServiceReconcilerTest {
       new Planner(
           () -> 1,
           Plan.EMPTY,
+          /* coldStart= */ false,
           new PlacementSettings(false, false, PlacementSettings.DEFAULT_MAX_CANDIDATES, "a"),
           Set::of,
           List::of,

@@ -128,6 +128,11 @@ public final class AnnouncementController implements SpeakerOutput {
   }
 
   @Override
+  public void toMember(String hostPort, List<Claim> claims) {
+    otherSpeakers.tell(hostPort, claims);
+  }
+
+  @Override
   public void toNode(String node, List<Claim> claims) {
     receivers.claimSender().accept(node, claims);
   }

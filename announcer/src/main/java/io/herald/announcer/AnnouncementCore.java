@@ -110,10 +110,9 @@ public final class AnnouncementCore {
       tracker.candidacies().forEach(reconciliation::reconcile);
     } else if (command instanceof Connected connected) {
       tracker.peers().updateConnected(connected.hostPorts());
-      claims.recordMembersChanged();
-      claims.tellNewcomers(standIn::claimsOfDownSpeakers);
+      claims.onConnected(connected.hostPorts(), standIn::claimsOfDownSpeakers);
     } else if (command instanceof WithdrawnAfterPause withdrawn) {
-      onWithdrawnAfterPause(withdrawn.addresses());
+      withdrawn.addresses().forEach(reconciliation::reconcile);
     } else if (command instanceof PodTerminating request) {
       podShutdown.begin(request);
     } else {
@@ -155,19 +154,12 @@ public final class AnnouncementCore {
     nodeShutdown.advance();
   }
 
-  private void onWithdrawnAfterPause(Set<IpAddress> addresses) {
-    log.atWarn()
-        .addKeyValue("addresses", addresses.size())
-        .log("the process was paused; not answering until the LAN has been probed");
-    addresses.forEach(reconciliation::reconcile);
-  }
-
   private void onClaimsReceived(ClaimsReceived received) {
     boolean repeated = received.claims().stream().allMatch(tracker::isRepeated);
     received.claims().forEach(claim -> claims.onClaim(claim, received.viaHeartbeat()));
     peers.confirmClaimants(received.claims());
     // Skip the costly stand-in update if the message only repeats earlier ones. Around a partition,
-    // every speaker repeats its list of addresses to all others twice a second.
+    // every speaker repeats its list of addresses twice a second.
     if (!repeated || standIn.isOutdated()) {
       standIn.update();
     }

@@ -57,8 +57,9 @@ import org.slf4j.LoggerFactory;
  * entry in {@code AddressWire}: {@code announce} starts the replies and the gratuitous frames,
  * {@code stopAnnouncing} leaves only the replies, and {@code withdraw} ends those too. That entry
  * is also the announcer's state. It outlives the actor system, so clients get replies during a
- * restart and a new announcer continues where the last one stopped. Only announcers add entries,
- * but an urgent withdrawal bypasses them, for example after a long pause of the process.
+ * restart and a new announcer continues where the last one stopped. Only announcers add new
+ * entries. An urgent withdrawal bypasses them, and so does {@code PauseRecovery} after a long pause
+ * of the process.
  *
  * <p><b>Messages.</b> The local controller sends {@link Prestart}, {@link Announce}, {@link
  * HandOver}, {@link AcceptHandOver}, {@link RefuseHandOver}, {@link StopAnswering} and {@link

@@ -5,14 +5,18 @@ import io.herald.announcer.takeover.ClaimOrder;
 import io.herald.announcer.takeover.SituationTracker;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Claim;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Exchanges claims, the messages in which a node says that it announces an address, and so resolves
@@ -22,30 +26,43 @@ import java.util.function.Supplier;
  * at once. A node that receives a lower claim replies with its own, and repeats its gratuitous
  * frames so that clients end up with the right MAC address.
  *
- * <p>Claims travel through the Akka cluster twice a second until the plan confirms them. They also
- * go over the heartbeat sockets to speakers that the cluster does not reach or that have just
- * returned, because Akka takes seconds to reconnect. A node that was cut off therefore yields about
- * 50 ms after the partition ends.
+ * <p>Claims travel through the Akka cluster until the plan confirms them: twice a second to the
+ * nodes that the plan lists for the address, and less often to all others. They also go over the
+ * heartbeat sockets to speakers that the cluster does not reach or that have just returned, because
+ * Akka takes seconds to reconnect. A node that was cut off therefore yields about 50 ms after the
+ * partition ends.
  */
 final class Claims {
 
   /**
-   * For how long after a change of cluster members the messages of {@link #tellNewcomers} are
-   * repeated, in case a new member misses the first one.
+   * For how long the messages of {@link #tellNewcomers} are repeated to a speaker that the Akka
+   * cluster has begun to reach, in case it misses the first one.
    */
   private static final Duration NEW_MEMBER_PERIOD = Duration.ofSeconds(5);
+
+  /**
+   * How often an unconfirmed takeover is repeated to the nodes that the plan does not list for the
+   * address. They need it only to stop standing in for the previous owner, and remember it for 10
+   * s.
+   */
+  private static final Duration BROADCAST_INTERVAL = Duration.ofSeconds(4);
 
   private final AnnouncerContext context;
   private final SituationTracker tracker;
   private final Reconciliation reconciliation;
 
   private final Set<IpAddress> changedAddresses = new HashSet<>();
-  private OptionalLong membersChangedAt = OptionalLong.empty();
+
+  /** When the Akka cluster began to reach each other speaker, by {@code host:port}. */
+  private final Map<String, Long> connectedSince = new HashMap<>();
+
+  private long broadcastAt;
 
   Claims(AnnouncerContext context, SituationTracker tracker, Reconciliation reconciliation) {
     this.context = context;
     this.tracker = tracker;
     this.reconciliation = reconciliation;
+    broadcastAt = context.now();
   }
 
   /**
@@ -80,8 +97,7 @@ final class Claims {
             .flatMap(address -> tracker.own().claim(address).stream())
             .toList();
     List<Claim> provisional = started.stream().filter(Claim::provisional).toList();
-    tellCluster(provisional);
-    tellDisconnected(provisional);
+    tellEveryone(provisional);
     tellAllocator(started);
     changedAddresses.clear();
   }
@@ -115,7 +131,9 @@ final class Claims {
   }
 
   private void answer(String node, Claim claim, boolean viaHeartbeat) {
-    tellCluster(List.of(claim));
+    Map<String, List<Claim>> receivers = byInvolvedNode(List.of(claim));
+    receivers.put(node, List.of(claim));
+    receivers.forEach(this::tellMember);
     if (viaHeartbeat || tracker.peers().disconnected().contains(node)) {
       context.out().toNode(node, List.of(claim));
     }
@@ -147,46 +165,97 @@ final class Claims {
     }
   }
 
-  void recordMembersChanged() {
-    membersChangedAt = OptionalLong.of(context.now());
+  /**
+   * Records which speakers the Akka cluster reaches, and sends the messages of {@link
+   * #tellNewcomers} to those that it did not reach before.
+   */
+  void onConnected(Set<String> hostPorts, Supplier<List<Claim>> downClaims) {
+    connectedSince.keySet().retainAll(hostPorts);
+    List<String> added =
+        hostPorts.stream().filter(each -> !connectedSince.containsKey(each)).toList();
+    added.forEach(hostPort -> connectedSince.put(hostPort, context.now()));
+    tellNewcomers(added, downClaims);
   }
 
   /**
-   * Tells all speakers about this node's unconfirmed takeovers and about speakers that are down, if
-   * the cluster's members have changed in the last 5 s. A speaker that has just joined cannot find
-   * either in the plan.
+   * Tells the speakers that the Akka cluster began to reach in the last 5 s about this node's
+   * unconfirmed takeovers, and about speakers that are down. A speaker that has just joined cannot
+   * find either in the plan.
    *
    * @param downClaims supplies one message in the name of each speaker that is down while its node
    *     works
    */
   void tellNewcomers(Supplier<List<Claim>> downClaims) {
-    if (membersChangedAt.isPresent()
-        && context.now() - membersChangedAt.getAsLong() < NEW_MEMBER_PERIOD.toNanos()) {
-      tellCluster(tracker.own().provisional());
-      tellCluster(downClaims.get());
+    long now = context.now();
+    tellNewcomers(
+        connectedSince.keySet().stream()
+            .filter(hostPort -> now - connectedSince.get(hostPort) < NEW_MEMBER_PERIOD.toNanos())
+            .toList(),
+        downClaims);
+  }
+
+  private void tellNewcomers(List<String> hostPorts, Supplier<List<Claim>> downClaims) {
+    List<Claim> claims =
+        hostPorts.isEmpty()
+            ? List.of()
+            : Stream.concat(tracker.own().provisional().stream(), downClaims.get().stream())
+                .toList();
+    if (!claims.isEmpty()) {
+      hostPorts.forEach(hostPort -> context.out().toMember(hostPort, claims));
     }
   }
 
   /**
-   * Sends this node's takeovers again until the plan confirms them, because other speakers discard
-   * a takeover that is not repeated for 2 s. Speakers that the Akka cluster may not reach, as after
-   * a partition, get all of this node's addresses over the heartbeat sockets.
+   * Sends this node's takeovers again until the plan confirms them, because the owner and standbys
+   * discard a takeover that is not repeated for 2 s. Those of them that the Akka cluster may not
+   * reach, as after a partition, get the confirmed claims too, over the heartbeat sockets.
    */
   void repeat() {
     List<Claim> provisional = tracker.own().provisional();
-    tellCluster(provisional);
-    tellDisconnected(tracker.own().claims());
+    if (context.now() - broadcastAt >= BROADCAST_INTERVAL.toNanos()) {
+      broadcastAt = context.now();
+      tellEveryone(provisional);
+    } else {
+      byInvolvedNode(provisional).forEach(this::tellMember);
+    }
+    Set<String> disconnected = tracker.peers().disconnected();
+    if (!disconnected.isEmpty()) {
+      Map<String, List<Claim>> receivers = byInvolvedNode(tracker.own().claims());
+      receivers.keySet().retainAll(disconnected);
+      receivers.forEach(context.out()::toNode);
+    }
     tellAllocator(provisional);
   }
 
-  private void tellCluster(List<Claim> claims) {
-    if (!claims.isEmpty()) {
-      context.out().toCluster(claims);
+  /**
+   * Returns, for each other node, the claims for addresses of which it is the owner, a standby or a
+   * former owner. Every node gets the claim for an address that is not in this speaker's plan.
+   */
+  private Map<String, List<Claim>> byInvolvedNode(List<Claim> claims) {
+    Map<String, List<Claim>> byNode = new HashMap<>();
+    for (Claim claim : claims) {
+      tracker
+          .plan()
+          .assignment(claim.address())
+          .map(Assignment::involvedNodes)
+          .orElseGet(() -> tracker.peers().nodes().nodes().keySet().stream())
+          .distinct()
+          .forEach(node -> byNode.computeIfAbsent(node, unused -> new ArrayList<>()).add(claim));
     }
+    byNode.remove(context.node());
+    return byNode;
   }
 
-  private void tellDisconnected(List<Claim> claims) {
+  private void tellMember(String node, List<Claim> claims) {
+    tracker
+        .peers()
+        .memberIdOf(node)
+        .ifPresent(member -> context.out().toMember(member.hostPort(), claims));
+  }
+
+  private void tellEveryone(List<Claim> claims) {
     if (!claims.isEmpty()) {
+      context.out().toCluster(claims);
       tracker.peers().disconnected().forEach(node -> context.out().toNode(node, claims));
     }
   }

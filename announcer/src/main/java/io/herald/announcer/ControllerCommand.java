@@ -77,7 +77,8 @@ public sealed interface ControllerCommand {
 
   /**
    * The packet I/O has stopped answering for these addresses, because this process was paused for
-   * so long that other nodes may have taken them over.
+   * so long that other nodes may have taken them over. It already answers again for those that no
+   * other host uses.
    */
   record WithdrawnAfterPause(Set<IpAddress> addresses) implements ControllerCommand {}
 

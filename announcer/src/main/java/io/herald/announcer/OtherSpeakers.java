@@ -13,10 +13,11 @@ import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.MemberId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Finds the other speakers through Akka's receptionist, and sends messages to them. Thread-safe.
@@ -40,7 +41,9 @@ final class OtherSpeakers {
   private static final int MAX_CLAIMS_PER_MESSAGE = 400;
 
   private volatile Set<ActorRef<AnnouncerCommand>> announcers = Set.of();
-  private volatile Set<ActorRef<TakeoverCommand>> takeovers = Set.of();
+
+  /** The other speakers' receivers of claims, by {@code host:port}. */
+  private volatile Map<String, ActorRef<TakeoverCommand>> takeovers = Map.of();
 
   /**
    * Registers the controller with Akka's receptionist, so that other speakers can send to it, and
@@ -56,7 +59,7 @@ final class OtherSpeakers {
             Behaviors.receiveMessage(
                 listing -> {
                   update(listing);
-                  self.tell(new ControllerCommand.Connected(hostPorts()));
+                  self.tell(new ControllerCommand.Connected(takeovers.keySet()));
                   return Behaviors.same();
                 }),
             "listings");
@@ -84,15 +87,12 @@ final class OtherSpeakers {
     if (listing.isForKey(ANNOUNCERS)) {
       announcers = listing.getServiceInstances(ANNOUNCERS);
     } else {
-      takeovers = listing.getServiceInstances(TAKEOVERS);
+      Map<String, ActorRef<TakeoverCommand>> listed = new HashMap<>();
+      listing
+          .getServiceInstances(TAKEOVERS)
+          .forEach(speaker -> hostPort(speaker).ifPresent(remote -> listed.put(remote, speaker)));
+      takeovers = Map.copyOf(listed);
     }
-  }
-
-  /** Returns the {@code host:port} of every other speaker that Akka's receptionist lists. */
-  private Set<String> hostPorts() {
-    return takeovers.stream()
-        .flatMap(speaker -> hostPort(speaker).stream())
-        .collect(Collectors.toSet());
   }
 
   /** Returns the {@code host:port} of an actor's system, or empty if the actor is local. */
@@ -101,14 +101,16 @@ final class OtherSpeakers {
     return address.getHost().flatMap(host -> address.getPort().map(port -> host + ":" + port));
   }
 
-  /**
-   * Tells every speaker in the Akka cluster, including this one, that the addresses in {@code
-   * claims} are announced.
-   */
+  /** Tells every other speaker that the addresses in {@code claims} are announced. */
   void tell(List<Claim> claims) {
-    for (List<Claim> part : messages(claims)) {
-      TakeoverCommand.Claims message = new TakeoverCommand.Claims(part);
-      takeovers.forEach(speaker -> speaker.tell(message));
+    takeovers.keySet().forEach(hostPort -> tell(hostPort, claims));
+  }
+
+  /** Tells one speaker that the addresses are announced, if Akka's receptionist lists it. */
+  void tell(String hostPort, List<Claim> claims) {
+    ActorRef<TakeoverCommand> speaker = takeovers.get(hostPort);
+    if (speaker != null) {
+      messages(claims).forEach(part -> speaker.tell(new TakeoverCommand.Claims(part)));
     }
   }
 

@@ -38,10 +38,13 @@ public interface SpeakerOutput {
   void toNodeFailureDetector(NodeEvidence evidence);
 
   /**
-   * Tells every speaker that the Akka cluster reaches, including this one, that the addresses in
-   * {@code claims} are announced.
+   * Tells every other speaker that the Akka cluster reaches that the addresses in {@code claims}
+   * are announced.
    */
   void toCluster(List<Claim> claims);
+
+  /** Like {@link #toCluster}, but tells only the speaker at {@code hostPort}. */
+  void toMember(String hostPort, List<Claim> claims);
 
   /**
    * Tells one node that this node announces the addresses in {@code claims}. The message goes over

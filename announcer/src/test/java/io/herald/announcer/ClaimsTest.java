@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -86,5 +87,39 @@ class ClaimsTest {
 
     assertThat(told).hasSize(5).containsOnly(TAKEN);
     assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void takeover_isRepeatedToTheOwner_andOnlyNowAndThenToEveryone() {
+    for (int tick = 0; tick < 8; tick++) {
+      now += AnnouncementCore.TICK.toNanos();
+      claims.repeat();
+    }
+
+    assertThat(out.toldToMembers).hasSize(8).endsWith("all").containsOnlyOnce("all");
+    assertThat(out.toldToMembers.subList(0, 7)).containsOnly("127.0.0.1:7946");
+  }
+
+  @Test
+  void disconnectedNode_getsRepeatedClaimsOnlyIfThePlanListsIt() {
+    Views.set(tracker, "other", NodeStatus.UP, 0);
+    claims.repeat();
+    assertThat(told).isEmpty();
+
+    Views.set(tracker, "a", NodeStatus.UP, 0);
+    claims.repeat();
+    assertThat(told).containsExactly(TAKEN);
+  }
+
+  @Test
+  void newMember_isTheOnlyOneThatIsToldAgain() {
+    claims.onConnected(Set.of("old:1"), List::of);
+    now += Duration.ofMinutes(1).toNanos();
+    out.toldToMembers.clear();
+
+    claims.onConnected(Set.of("old:1", "new:1"), List::of);
+    claims.tellNewcomers(List::of);
+
+    assertThat(out.toldToMembers).containsExactly("new:1", "new:1");
   }
 }

@@ -15,6 +15,9 @@ final class RecordingOutput implements SpeakerOutput {
 
   final List<Claim> toldToNodes = new CopyOnWriteArrayList<>();
 
+  /** The {@code host:port} of the receiver of each message through the Akka cluster, or "all". */
+  final List<String> toldToMembers = new CopyOnWriteArrayList<>();
+
   private final BiConsumer<AnnouncerId, AnnouncerCommand> announcers;
 
   RecordingOutput(BiConsumer<AnnouncerId, AnnouncerCommand> announcers) {
@@ -44,5 +47,12 @@ final class RecordingOutput implements SpeakerOutput {
   public void toNodeFailureDetector(NodeEvidence evidence) {}
 
   @Override
-  public void toCluster(List<Claim> claims) {}
+  public void toCluster(List<Claim> claims) {
+    toldToMembers.add("all");
+  }
+
+  @Override
+  public void toMember(String hostPort, List<Claim> claims) {
+    toldToMembers.add(hostPort);
+  }
 }

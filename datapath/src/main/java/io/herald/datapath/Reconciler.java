@@ -231,7 +231,7 @@ final class Reconciler {
             pathProber.results(),
             false)
         .withPods(pathProber.pods())
-        .withRings(ringStatus().rings());
+        .withRings(hasRings() ? ringProber.replicatedReports() : List.of());
   }
 
   /**
@@ -420,10 +420,7 @@ final class Reconciler {
   private Set<String> responsiveNodes(NodeView nodes) {
     Set<String> responsive = new HashSet<>(nodes.names(entry -> entry.status() == NodeStatus.UP));
     responsive.removeAll(nodes.failures().keySet());
-    ringProber
-        .rings()
-        .values()
-        .forEach(ring -> ring.members().forEach(peer -> responsive.add(peer.node())));
+    responsive.addAll(ringProber.members());
     return responsive;
   }
 

@@ -15,12 +15,12 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Assignment;
 import io.herald.model.report.RingReport;
 import io.herald.model.report.SpeakerReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -37,8 +38,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out to which other nodes this node can pass the packets of a layer 2 address that has
- * moved. The nodes of one network segment form a {@link Ring}. The prober sends a probe to each of
- * them twice a second, and a {@link RingVerifier} for each ring evaluates which probes came back.
+ * moved. The nodes of one network segment form a {@link Ring}. The prober sends a round of probes
+ * to them twice a second, and a {@link RingVerifier} for each ring evaluates which probes came
+ * back.
  *
  * <p>The results are read by netlink, because starting {@code nft} twice a second would cost an
  * idle speaker too much CPU time. Not thread-safe.
@@ -66,6 +68,7 @@ final class RingProber {
   private final LongSupplier clock;
   private final Map<LocalView.LinkFamily, RingVerifier> verifiers = new HashMap<>();
   private Set<IpAddress> addresses = Set.of();
+  private Map<LocalView.LinkFamily, Ring> rings = Map.of();
   private long sentAt;
   private boolean needsUpdate;
 
@@ -110,6 +113,12 @@ final class RingProber {
     // because a verifier's time advances only when probes are sent on its interface.
     Set<String> links = own.links().stream().map(Link::name).collect(Collectors.toSet());
     verifiers.keySet().removeIf(path -> !links.contains(path.link()));
+    List<Assignment> planned =
+        inputs.plan().assignments().values().stream()
+            .filter(assignment -> addresses.contains(assignment.address()))
+            .toList();
+    rings = new HashMap<>();
+    verifiers.forEach((path, verifier) -> rings.put(path, verifier.ringFor(planned)));
   }
 
   /**
@@ -124,9 +133,8 @@ final class RingProber {
     return addresses;
   }
 
+  /** Returns the rings for the nftables rules, as of the last call of {@link #update}. */
   Map<LocalView.LinkFamily, Ring> rings() {
-    Map<LocalView.LinkFamily, Ring> rings = new HashMap<>();
-    verifiers.forEach((path, verifier) -> rings.put(path, verifier.ring()));
     return rings;
   }
 
@@ -135,7 +143,12 @@ final class RingProber {
    * family. The list is sorted by interface and family.
    */
   List<RingReport> reports() {
-    return reports(verifier -> true);
+    return reports(verifier -> true, RingVerifier::verifiedNodes);
+  }
+
+  /** Like {@link #reports()}, but for the speaker's status report, which may lag behind. */
+  List<RingReport> replicatedReports() {
+    return reports(verifier -> true, RingVerifier::reportedNodes);
   }
 
   /**
@@ -143,15 +156,16 @@ final class RingProber {
    * least one has a running speaker with the node rules. The usual cause is a packet filter.
    */
   List<RingReport> blocked() {
-    return reports(RingVerifier::isBlocked);
+    return reports(RingVerifier::isBlocked, RingVerifier::verifiedNodes);
   }
 
-  private List<RingReport> reports(Predicate<RingVerifier> wanted) {
+  private List<RingReport> reports(
+      Predicate<RingVerifier> wanted, Function<RingVerifier, List<String>> nodes) {
     List<RingReport> reports = new ArrayList<>();
     verifiers.forEach(
         (path, verifier) -> {
           if (wanted.test(verifier)) {
-            reports.add(new RingReport(path.link(), path.family(), verifier.verifiedNodes()));
+            reports.add(new RingReport(path.link(), path.family(), nodes.apply(verifier)));
           }
         });
     reports.sort(Comparator.comparing(RingReport::link).thenComparing(RingReport::family));
@@ -163,11 +177,21 @@ final class RingProber {
    * because they do not return the probes.
    */
   Set<String> nonMembers() {
-    Set<String> nonMembers = new HashSet<>();
-    Collection<Ring> rings = rings().values();
-    rings.forEach(ring -> ring.peers().forEach(peer -> nonMembers.add(peer.node())));
-    rings.forEach(ring -> ring.members().forEach(peer -> nonMembers.remove(peer.node())));
+    Set<String> nonMembers = nodes(Ring::peers);
+    nonMembers.removeAll(members());
     return nonMembers;
+  }
+
+  /** Returns the nodes to which this node may pass packets on any interface. */
+  Set<String> members() {
+    return nodes(Ring::members);
+  }
+
+  private Set<String> nodes(Function<Ring, List<Ring.Peer>> peers) {
+    return verifiers.values().stream()
+        .flatMap(verifier -> peers.apply(verifier.ring()).stream())
+        .map(Ring.Peer::node)
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   /** Returns the nanoseconds until the next probes are due. */

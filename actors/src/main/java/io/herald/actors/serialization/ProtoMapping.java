@@ -1,6 +1,7 @@
 package io.herald.actors.serialization;
 
 import com.google.protobuf.ByteString;
+import io.herald.actors.serialization.proto.Fallbacks;
 import io.herald.actors.serialization.proto.PartVersion;
 import io.herald.actors.serialization.proto.PlanHead;
 import io.herald.actors.serialization.proto.PlanPart;
@@ -23,7 +24,10 @@ import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ServiceKey;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -76,18 +80,40 @@ final class ProtoMapping {
   }
 
   static PlanPart toProto(MultipartPlan.Part part) {
-    return PlanPart.newBuilder()
-        .setVersion(toProto(part.version()))
-        .setCount(part.count())
-        .addAllAssignments(part.assignments().stream().map(ProtoMapping::toProto).toList())
-        .build();
+    var builder = PlanPart.newBuilder().setVersion(toProto(part.version())).setCount(part.count());
+    Map<List<Candidate>, Integer> lists = new LinkedHashMap<>();
+    for (Assignment assignment : part.assignments()) {
+      int position =
+          assignment.fallbacks().isEmpty() ? 0 : 1 + indexIn(lists, assignment.fallbacks());
+      builder.addAssignments(toProto(assignment).toBuilder().setFallbacks(position));
+    }
+    Map<Candidate, Integer> nodes = new LinkedHashMap<>();
+    for (List<Candidate> list : lists.keySet()) {
+      builder.addFallbacks(
+          Fallbacks.newBuilder()
+              .addAllNodes(list.stream().map(node -> indexIn(nodes, node)).toList()));
+    }
+    nodes.keySet().forEach(node -> builder.addFallbackNodes(toProto(node)));
+    return builder.build();
+  }
+
+  /** Returns the index of a value in a dictionary, and appends the value if it is new. */
+  private static <T> int indexIn(Map<T, Integer> dictionary, T value) {
+    return dictionary.computeIfAbsent(value, added -> dictionary.size());
   }
 
   static MultipartPlan.Part fromProto(PlanPart part) {
+    List<Candidate> nodes =
+        part.getFallbackNodesList().stream().map(ProtoMapping::fromProto).toList();
+    List<List<Candidate>> lists = new ArrayList<>(List.of(List.of()));
+    part.getFallbacksList()
+        .forEach(list -> lists.add(list.getNodesList().stream().map(nodes::get).toList()));
     return new MultipartPlan.Part(
         fromProto(part.getVersion()),
         part.getCount(),
-        part.getAssignmentsList().stream().map(ProtoMapping::fromProto).toList());
+        part.getAssignmentsList().stream()
+            .map(assignment -> fromProto(assignment, lists.get(assignment.getFallbacks())))
+            .toList());
   }
 
   static PartVersion toProto(PlanVersion version) {
@@ -103,37 +129,44 @@ final class ProtoMapping {
         io.herald.actors.serialization.proto.Assignment.newBuilder()
             .setAddress(toProto(assignment.address()))
             .setEpoch(assignment.epoch())
-            .setRetiring(assignment.retiring());
+            .setRetiring(assignment.retiring())
+            .addAllFormerOwners(assignment.formerOwners());
     assignment.services().forEach(service -> builder.addServices(toProto(service)));
-    for (Candidate candidate : assignment.candidates()) {
-      builder.addCandidates(
-          io.herald.actors.serialization.proto.Candidate.newBuilder()
-              .setNode(candidate.node())
-              .setAllLinks(candidate.links().all())
-              .addAllLinks(candidate.links().names()));
-    }
+    assignment.candidates().forEach(candidate -> builder.addCandidates(toProto(candidate)));
     return builder.build();
   }
 
+  /** Reads an assignment that is not part of a {@link PlanPart}, and so has no fallbacks. */
   static Assignment fromProto(io.herald.actors.serialization.proto.Assignment assignment) {
+    return fromProto(assignment, List.of());
+  }
+
+  private static Assignment fromProto(
+      io.herald.actors.serialization.proto.Assignment assignment, List<Candidate> fallbacks) {
     TreeSet<ServiceKey> services = new TreeSet<>();
     assignment.getServicesList().forEach(service -> services.add(fromProto(service)));
-    List<Candidate> candidates =
-        assignment.getCandidatesList().stream()
-            .map(
-                candidate ->
-                    new Candidate(
-                        candidate.getNode(),
-                        candidate.getAllLinks()
-                            ? LinkSelection.ALL
-                            : LinkSelection.of(candidate.getLinksList())))
-            .toList();
     return new Assignment(
         fromProto(assignment.getAddress()),
         services,
-        candidates,
+        assignment.getCandidatesList().stream().map(ProtoMapping::fromProto).toList(),
         assignment.getEpoch(),
-        assignment.getRetiring());
+        assignment.getRetiring(),
+        fallbacks,
+        assignment.getFormerOwnersList());
+  }
+
+  private static io.herald.actors.serialization.proto.Candidate toProto(Candidate candidate) {
+    return io.herald.actors.serialization.proto.Candidate.newBuilder()
+        .setNode(candidate.node())
+        .setAllLinks(candidate.links().all())
+        .addAllLinks(candidate.links().names())
+        .build();
+  }
+
+  private static Candidate fromProto(io.herald.actors.serialization.proto.Candidate candidate) {
+    return new Candidate(
+        candidate.getNode(),
+        candidate.getAllLinks() ? LinkSelection.ALL : LinkSelection.of(candidate.getLinksList()));
   }
 
   static Service toProto(ServiceKey service) {

@@ -163,6 +163,7 @@ final class SpreadMapping {
                 .toList())
         .setVirtualMacs(NodeRulesAddressMapping.toProto(status.virtualMacs()))
         .setReturnsProbes(!status.legacy())
+        .setAddressRings(status.addressRings())
         .addAllPods(
             status.pods().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
@@ -225,7 +226,8 @@ final class SpreadMapping {
         pods(status),
         status.getRingsList().stream()
             .map(ring -> fromProto(ring, status.getRingNodesList()))
-            .toList());
+            .toList(),
+        status.getAddressRings());
   }
 
   /**

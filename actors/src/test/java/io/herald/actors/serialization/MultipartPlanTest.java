@@ -12,6 +12,7 @@ import io.herald.model.plan.PlanAssembly;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.testing.FrameSize;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -211,5 +212,26 @@ class MultipartPlanTest {
     for (int i = 0; i < multipart.parts().size(); i++) {
       assembly.add(i, multipart.parts().get(i));
     }
+  }
+
+  @Test
+  void part_keepsTheFallbacksAndFormerOwnersOfEachAddress() throws IOException {
+    List<Assignment> assignments = new ArrayList<>();
+    for (Assignment plain : plan(1, 6, 12, 1).assignments().values()) {
+      int length = assignments.size() % 3;
+      assignments.add(
+          new Assignment(
+              plain.address(),
+              plain.services(),
+              plain.candidates(),
+              plain.epoch(),
+              false,
+              plain.candidates().subList(0, 2 * length),
+              List.of("a", "b").subList(0, length)));
+    }
+    var part = new MultipartPlan.Part(new PlanVersion(1, 1), 1, assignments);
+
+    assertThat(ReplicatedCodecs.PLAN_PART.read(ReplicatedCodecs.PLAN_PART.write(part)))
+        .isEqualTo(part);
   }
 }

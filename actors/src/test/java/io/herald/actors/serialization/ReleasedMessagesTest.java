@@ -110,6 +110,8 @@ class ReleasedMessagesTest {
         .extracting(Candidate::links)
         .containsExactly(LinkSelection.ALL, LinkSelection.of(List.of("eth0", "eth1")));
     assertThat(assignment.epoch()).isEqualTo(9);
+    assertThat(assignment.fallbacks()).isEmpty();
+    assertThat(assignment.formerOwners()).isEmpty();
     assertThat(assignment.retiring()).isEqualTo(!release.equals("60071ebb"));
   }
 

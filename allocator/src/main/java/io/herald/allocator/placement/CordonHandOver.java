@@ -1,15 +1,10 @@
 package io.herald.allocator.placement;
 
 import io.herald.model.api.Event;
-import io.herald.model.net.IpAddress;
-import io.herald.model.report.RingReport;
-import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.Node;
-import io.herald.model.snapshot.Service;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -21,45 +16,26 @@ import java.util.stream.Stream;
 final class CordonHandOver {
 
   private final Map<String, Node> nodes;
-  private final Map<String, SpeakerReport> reachable;
+  private final HarmlessMoves moves;
 
-  CordonHandOver(PlacementInput input) {
-    nodes = input.snapshot().nodes();
-    reachable =
-        input.speakers().stream()
-            .filter(report -> !report.unreachable())
-            .collect(
-                Collectors.toMap(SpeakerReport::node, report -> report, (first, second) -> first));
+  CordonHandOver(Map<String, Node> nodes, HarmlessMoves moves) {
+    this.nodes = nodes;
+    this.moves = moves;
   }
 
   /**
-   * Returns the nodes to which {@code owner} may hand over the address because it is cordoned. They
-   * have the highest rank, pass their health checks, were not cordoned at the same time, and have
-   * verified that they can forward packets to the owner. The list is empty if the address must
-   * stay, for example because the owner is not cordoned or a Service has flows that would break.
+   * Returns the nodes to which {@code owner} may hand over the address because it is cordoned. The
+   * move to them is harmless, and they were not cordoned at the same time. The list is empty if the
+   * address must stay, for example because the owner is not cordoned.
    */
   List<EligibleNode> targets(EvaluatedAddress evaluated, String owner) {
     return Optional.ofNullable(nodes.get(owner)).flatMap(Node::cordon).stream()
         .filter(cordon -> cordon.addresses().contains(evaluated.address()))
-        .filter(cordon -> reachable.containsKey(owner) && hasOnlyMovableTraffic(evaluated))
         .flatMap(
             cordon ->
-                evaluated.eligibleNodes().best().stream()
+                moves.targets(evaluated, owner).stream()
                     .filter(target -> !cordon.overlapping().contains(target.node())))
-        .filter(target -> !target.failsCheck() && passesPackets(target, evaluated.address(), owner))
         .toList();
-  }
-
-  private static boolean hasOnlyMovableTraffic(EvaluatedAddress evaluated) {
-    return evaluated.users().stream()
-        .map(AddressUser::service)
-        .allMatch(Service::keepsFlowsInAMove);
-  }
-
-  private boolean passesPackets(EligibleNode target, IpAddress address, String owner) {
-    SpeakerReport report = reachable.get(target.node());
-    return report != null
-        && RingReport.allReach(report.rings(), target.links(), address.family(), owner);
   }
 
   /**

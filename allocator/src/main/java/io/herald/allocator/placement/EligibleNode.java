@@ -87,6 +87,10 @@ record EligibleNode(
     }
   }
 
+  boolean mayBeStandby() {
+    return !availability.isLeaving() && !failsCheck;
+  }
+
   NodeRank nodeRank() {
     return new NodeRank(availability, notReady);
   }

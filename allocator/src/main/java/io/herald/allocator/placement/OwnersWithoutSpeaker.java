@@ -141,6 +141,7 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
         input.claims(),
         input.inUse(),
         input.stablePodNodes(),
-        input.unserved());
+        input.unserved(),
+        input.placedEarly());
   }
 }

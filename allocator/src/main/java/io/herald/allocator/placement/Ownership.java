@@ -35,8 +35,8 @@ import java.util.stream.Collectors;
  *   <li>Of the nodes with the highest rank, the one that owns the fewest addresses.
  * </ol>
  *
- * <p>If the chosen node is cordoned, {@link CordonHandOver} may move the address on. No address
- * moves only to balance the load. An instance is used for one plan. Not thread-safe.
+ * <p>If the chosen node is cordoned, {@link CordonHandOver} may move the address on. So may {@link
+ * StartupBalance}, once after a cold start. An instance is used for one plan. Not thread-safe.
  */
 final class Ownership {
 
@@ -53,6 +53,7 @@ final class Ownership {
   private final AddressCounts owned = new AddressCounts();
   private final SiblingAddresses siblings;
   private final CordonHandOver handOver;
+  private final StartupBalance balance;
   private final List<PlacedAddress> handedOver = new ArrayList<>();
 
   Ownership(PlacementInput input) {
@@ -67,7 +68,9 @@ final class Ownership {
             .map(SpeakerReport::node)
             .collect(Collectors.toSet());
     podLocality = new PodLocality(input.stablePodNodes(), unreachable);
-    handOver = new CordonHandOver(input);
+    HarmlessMoves moves = new HarmlessMoves(input.speakers());
+    handOver = new CordonHandOver(input.snapshot().nodes(), moves);
+    balance = new StartupBalance(input.placedEarly(), moves);
     siblings = new SiblingAddresses(input.addressesByService());
     for (Claim claim : input.claims()) {
       this.claims.computeIfAbsent(claim.address(), unused -> new ArrayList<>()).add(claim);
@@ -105,9 +108,35 @@ final class Ownership {
         choose(choices, evaluated, leastLoaded(evaluated));
       }
     }
+    rebalance(addresses, choices);
     return addresses.stream()
         .map(evaluated -> placed(evaluated, Optional.ofNullable(choices.get(evaluated.address()))))
         .toList();
+  }
+
+  /** Replaces the owners that {@link StartupBalance} allows to be replaced. */
+  private void rebalance(List<EvaluatedAddress> addresses, Map<IpAddress, Choice> choices) {
+    int moves = 0;
+    for (EvaluatedAddress evaluated : addresses) {
+      Choice current = choices.get(evaluated.address());
+      if (current == null || moves == StartupBalance.MAX_MOVES) {
+        continue;
+      }
+      String owner = current.owner().node();
+      List<EligibleNode> targets =
+          balance.targets(evaluated, owner, owned).stream()
+              .filter(target -> siblings.countOwnedBy(target.node(), evaluated.address()) == 0)
+              .toList();
+      Optional<Assignment> before = previous.assignment(evaluated.address());
+      if (!targets.isEmpty() && isOwner(owner, before) && preferred(evaluated, before).isEmpty()) {
+        EligibleNode next = leastLoaded(targets, evaluated.address());
+        String reason =
+            "%s took over from %s, which got too many addresses because it started earlier";
+        owned.add(owner, -1);
+        choose(choices, evaluated, new Choice(next, reason.formatted(next.node(), owner)));
+        moves++;
+      }
+    }
   }
 
   /** Returns the addresses that {@link #place} has moved because their owner is cordoned. */

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -43,9 +44,10 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>A move can break connections, so an address moves only for a cause, such as a better-ranked
- * node, a cordon or an operator's request. It never moves for balance, and does not return to a
- * former owner of equal rank. Failover does not wait for the allocator: a standby takes over by
- * itself and reports it, and the next plan confirms that node as the owner.
+ * node, a cordon or an operator's request. It moves for balance only once after a cold start
+ * ({@link StartupBalance}), and does not return to a former owner of equal rank. Failover does not
+ * wait for the allocator: a standby takes over by itself and reports it, and the next plan confirms
+ * that node as the owner.
  *
  * <p>Placement does no I/O, reads no clock and keeps no state. Every plan is computed in full from
  * a {@link PlacementInput}, so a new allocator is no special case. Rules that depend on time are
@@ -205,8 +207,16 @@ public final class Placement {
                 .owner()
                 .flatMap(owner -> placed.evaluated().retiring(owner.node()))
                 .isPresent();
+    List<Candidate> fallbacks = placed.evaluated().eligibleNodes().possibleStandbys();
+    Optional<String> owner = placed.owner().map(EligibleNode::node);
     return new Assignment(
-        placed.address(), placed.services(), candidates, placed.epoch(), retiring);
+        placed.address(),
+        placed.services(),
+        candidates,
+        placed.epoch(),
+        retiring,
+        candidates.containsAll(fallbacks) ? List.of() : fallbacks,
+        placed.previous().map(before -> before.formerOwnersAfterMoveTo(owner)).orElse(List.of()));
   }
 
   private static SortedMap<IpAddress, SortedSet<ServiceKey>> byAddress(PlacementInput input) {

@@ -25,6 +25,8 @@ import java.util.Set;
  *     {@link PlacementResult#nodesWithLocalPods}
  * @param unserved the addresses whose Service fails the forwarding check through their owner, each
  *     with a node through which the Service does answer
+ * @param placedEarly the addresses that got their owners while the speakers were still starting,
+ *     and may move once for balance
  */
 public record PlacementInput(
     ClusterSnapshot snapshot,
@@ -34,11 +36,12 @@ public record PlacementInput(
     Set<Claim> claims,
     Set<IpAddress> inUse,
     Map<IpAddress, Set<String>> stablePodNodes,
-    Map<IpAddress, String> unserved) {
+    Map<IpAddress, String> unserved,
+    Set<IpAddress> placedEarly) {
 
   /**
-   * Creates an input in which {@code inUse}, {@code stablePodNodes} and {@code unserved} are empty,
-   * for callers that do not track the cluster over time.
+   * Creates an input in which the components after {@code claims} are empty, for callers that do
+   * not track the cluster over time.
    */
   public PlacementInput(
       ClusterSnapshot snapshot,
@@ -46,6 +49,15 @@ public record PlacementInput(
       List<SpeakerReport> speakers,
       Plan previous,
       Set<Claim> claims) {
-    this(snapshot, addressesByService, speakers, previous, claims, Set.of(), Map.of(), Map.of());
+    this(
+        snapshot,
+        addressesByService,
+        speakers,
+        previous,
+        claims,
+        Set.of(),
+        Map.of(),
+        Map.of(),
+        Set.of());
   }
 }

@@ -1,5 +1,6 @@
 package io.herald.allocator.placement;
 
+import io.herald.model.plan.Candidate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -43,11 +44,14 @@ final class RankedNodes {
   static final RankedNodes NONE = new RankedNodes(List.of());
 
   private final List<EligibleNode> all;
+  private final List<Candidate> possibleStandbys;
   private final List<EligibleNode> best = new ArrayList<>();
   private final Map<String, EligibleNode> bestByNode = new HashMap<>();
 
   RankedNodes(List<EligibleNode> nodes) {
     all = nodes.stream().sorted(RANK.thenComparing(EligibleNode::node)).toList();
+    possibleStandbys =
+        all.stream().filter(EligibleNode::mayBeStandby).map(EligibleNode::asCandidate).toList();
     for (EligibleNode eligible : all) {
       if (eligible.equalsInRank(all.get(0))) {
         best.add(eligible);
@@ -59,6 +63,11 @@ final class RankedNodes {
   /** Returns all nodes that may announce the address, the highest rank first. */
   List<EligibleNode> all() {
     return all;
+  }
+
+  /** Returns the nodes that could take the address over, the highest rank first. */
+  List<Candidate> possibleStandbys() {
+    return possibleStandbys;
   }
 
   /**

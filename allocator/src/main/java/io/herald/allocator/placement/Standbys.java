@@ -151,9 +151,7 @@ final class Standbys {
   }
 
   private static boolean mayBeStandby(EligibleNode standby, String owner) {
-    return !standby.node().equals(owner)
-        && !standby.availability().isLeaving()
-        && !standby.failsCheck();
+    return !standby.node().equals(owner) && standby.mayBeStandby();
   }
 
   private static Set<EligibleNode> groupOf(GroupKey of) {

@@ -141,18 +141,19 @@ public final class UnreachableOwners {
               old.owner().stream(),
               next.candidates().stream().filter(candidate -> passesChecks(candidate, old)));
       return new Assignment(
-          old.address(), services, withAbsent(standbys, old), old.epoch(), old.retiring());
+          old.address(),
+          services,
+          withAbsent(standbys, old),
+          old.epoch(),
+          old.retiring(),
+          next.fallbacks(),
+          old.formerOwners());
     }
     // Append the former standbys whose speakers are missing, unless the new assignment has no
     // owner. The first node of the list is the owner, so one of them would then own the address.
     return next.candidates().isEmpty()
         ? next
-        : new Assignment(
-            next.address(),
-            next.services(),
-            withAbsent(next.candidates().stream(), old),
-            next.epoch(),
-            next.retiring());
+        : next.withCandidates(withAbsent(next.candidates().stream(), old));
   }
 
   private boolean passesChecks(Candidate candidate, Assignment assignment) {

@@ -28,6 +28,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +55,7 @@ public final class Planner {
   private final Moves moves = new Moves();
   private final StablePods stablePods = new StablePods();
   private final UnservedAddresses unserved = new UnservedAddresses();
+  private final EarlyPlacements early;
   private final PlanVersion firstContinuation;
   private boolean hasPublished;
   private Plan plan;
@@ -64,6 +66,8 @@ public final class Planner {
    * Creates a planner that continues from another allocator's plan, or from {@link Plan#EMPTY}.
    *
    * @param term supplies the Lease's term number, which is 0 while the Lease has not been acquired
+   * @param coldStart whether this speaker has founded the Akka cluster, so that other speakers may
+   *     still be starting
    * @param missingSpeakers supplies the nodes whose speakers are unreachable, or have left without
    *     announcing their shutdown
    * @param speakersDown supplies the last reports of those missing speakers whose nodes are still
@@ -72,6 +76,7 @@ public final class Planner {
   public Planner(
       LongSupplier term,
       Plan previous,
+      boolean coldStart,
       PlacementSettings settings,
       Supplier<Set<String>> missingSpeakers,
       Supplier<List<SpeakerReport>> speakersDown,
@@ -83,6 +88,7 @@ public final class Planner {
     this.speakersDown = speakersDown;
     this.publishPlan = publishPlan;
     this.publishEvent = publishEvent;
+    early = new EarlyPlacements(previous, coldStart);
     firstContinuation = previous.version().nextAfterGap(ThreadLocalRandom.current());
     plan = previous;
     observedPlan = previous;
@@ -115,6 +121,12 @@ public final class Planner {
    */
   public Map<IpAddress, String> unservedAddresses(Collection<SpeakerReport> speakers, long nanos) {
     return unserved.update(speakers, plan, nanos);
+  }
+
+  /** Returns the addresses that may move for balance, because they were placed in a cold start. */
+  public Set<IpAddress> placedEarly(Collection<SpeakerReport> speakers, int nodes, long nanos) {
+    Set<String> names = speakers.stream().map(SpeakerReport::node).collect(Collectors.toSet());
+    return early.update(names, nodes, plan, nanos);
   }
 
   /** Returns whether no allocator has made a plan in this cluster yet. */

@@ -140,4 +140,11 @@ class CordonTest {
 
     assertThat(ownerAfterCordoning("a")).isEqualTo("a");
   }
+
+  @Test
+  void serviceWithSessionAffinity_keepsTheAddress() {
+    announce(service("web").clientAffinity());
+
+    assertThat(ownerAfterCordoning("a")).isEqualTo("a");
+  }
 }

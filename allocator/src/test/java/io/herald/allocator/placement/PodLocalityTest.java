@@ -109,7 +109,14 @@ class PodLocalityTest {
     Site site = Site.with("a", "b", "c").service(near("s"), VIP);
     Planner planner =
         new Planner(
-            () -> 1, Plan.EMPTY, site.settings, Set::of, List::of, published -> {}, event -> {});
+            () -> 1,
+            Plan.EMPTY,
+            /* coldStart= */ false,
+            site.settings,
+            Set::of,
+            List::of,
+            published -> {},
+            event -> {});
     for (String second : words(seconds)) {
       String[] parts = second.split(":", -1);
       long nanos = Duration.ofSeconds(Long.parseLong(parts[0])).toNanos();

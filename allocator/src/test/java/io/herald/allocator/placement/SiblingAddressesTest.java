@@ -92,6 +92,7 @@ class SiblingAddressesTest {
         new Planner(
             () -> 1,
             site.plan,
+            /* coldStart= */ false,
             site.settings,
             () -> missingSpeakers,
             List::of,

@@ -56,6 +56,7 @@ final class Site {
   final Set<IpAddress> inUse = new HashSet<>();
   final Map<IpAddress, Set<String>> steady = new HashMap<>();
   final Map<IpAddress, String> unserved = new HashMap<>();
+  final Set<IpAddress> placedEarly = new HashSet<>();
   List<AddressPool> pools = List.of();
   List<L2Advertisement> advertisements = List.of(advertisement("all"));
   Plan plan = Plan.EMPTY;
@@ -268,7 +269,8 @@ final class Site {
         claims,
         inUse,
         steady,
-        unserved);
+        unserved,
+        placedEarly);
   }
 
   /** Makes the next plan and remembers it. */

@@ -275,6 +275,7 @@ class UnhealthyNodesTest {
         new Planner(
             () -> 1,
             site.plan,
+            /* coldStart= */ false,
             site.settings,
             () -> missingSpeakers,
             () -> away,

@@ -95,6 +95,7 @@ class UnreachableOwnersTest {
         new Planner(
             () -> 1,
             site.plan,
+            /* coldStart= */ false,
             site.settings,
             () -> Set.of("a"),
             () -> away,
@@ -146,6 +147,7 @@ class UnreachableOwnersTest {
         new Planner(
             () -> 1,
             site.plan,
+            /* coldStart= */ false,
             site.settings,
             () -> Set.of(names(missing)),
             () -> reports,

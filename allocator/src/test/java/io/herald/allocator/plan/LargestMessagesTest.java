@@ -55,19 +55,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Replicated values fit into Akka's frame with 24 speakers, 100 nodes and 10,000 Services. The
+ * Replicated values fit into Akka's frame with 64 speakers, 100 nodes and 10,000 Services. The
  * addresses are IPv6 and the names are long and random, which is the worst for compression.
  *
  * <p>Akka discards a message above {@code maximum-frame-size}, which leaves 127 kB for a value.
  * This test and {@code LargestCommandsTest} print the largest sizes:
  *
  * <ul>
- *   <li>Plan: 118 kB, or 23 kB without shared addresses. It names only the first Services of an
+ *   <li>Plan: 83 kB, or 36 kB without shared addresses. It names only the first Services of an
  *       address.
- *   <li>Part of the routing table: 68 kB. It names one Service of each address.
- *   <li>Part of the spread table: 92 kB. If it is too large, its buckets list fewer former nodes,
+ *   <li>Part of the routing table: 72 kB. It names one Service of each address.
+ *   <li>Part of the spread table: 119 kB. If it is too large, its buckets list fewer former nodes,
  *       and the search for a connection covers more nodes instead.
- *   <li>Speaker's report: 112 kB, or 32 kB without spreading. It confirms 4,444 new IPv6 addresses
+ *   <li>Speaker's report: 115 kB, or 55 kB without spreading. It confirms 3,333 new IPv6 addresses
  *       at a time. A node that has more than that on its interfaces does not spread.
  *   <li>Claims: 116 kB. A message has at most 400.
  *   <li>Hand-over: 34 kB. It names only the first Services.
@@ -81,7 +81,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("scale")
 class LargestMessagesTest {
 
-  private static final int SPEAKERS = 24;
+  private static final int SPEAKERS = 64;
   private static final int NODES = 100;
   private static final int SERVICES = 10_000;
   private static final int LIMIT = MessageSizes.of(FrameSize.CONFIG).limit();
@@ -102,11 +102,15 @@ class LargestMessagesTest {
               Stream.generate(() -> new ServiceKey(name(nameLength), name(nameLength)))
                   .limit(SERVICES / addresses)
                   .toList());
-      var candidates =
-          someSpeakers(PlacementSettings.DEFAULT_MAX_CANDIDATES).stream()
-              .map(node -> new Candidate(node, LinkSelection.of(List.of("enp1s0f0"))))
-              .toList();
-      assignments.add(new Assignment(address, services, candidates, random.nextInt(1000)));
+      assignments.add(
+          new Assignment(
+              address,
+              services,
+              candidates(someSpeakers(PlacementSettings.DEFAULT_MAX_CANDIDATES)),
+              random.nextInt(1000),
+              false,
+              candidates(someSpeakers(SPEAKERS / 2)),
+              someSpeakers(Assignment.MAX_FORMER_OWNERS)));
     }
     var pools =
         ADDRESSES.stream().limit(512).map(ipAddress -> new IpRange(ipAddress, ipAddress)).toList();
@@ -169,9 +173,9 @@ class LargestMessagesTest {
   @ParameterizedTest
   @CsvSource({
     "0, 0, 0, false",
-    "4000, 0, 4000, false",
-    "10000, 0, 4444, false",
-    "10000, 444, 4000, false",
+    "3000, 0, 3000, false",
+    "10000, 0, 3333, false",
+    "10000, 333, 3000, false",
     "10000, 10000, 0, true"
   })
   void speakerReport_fits(int installed, int held, int reported, boolean problem) {
@@ -195,7 +199,7 @@ class LargestMessagesTest {
                     new RingReport(
                         "enp1s0f0.1000",
                         IpFamily.IPV6,
-                        Stream.generate(this::name).limit(23).toList())));
+                        Stream.generate(this::name).limit(SPEAKERS - 1).toList())));
     var subnets =
         Stream.of("10.0.0.1/24", "2001:db8::1/64", "fe80::1/64").map(Cidr::parse).toList();
     var link =
@@ -234,6 +238,12 @@ class LargestMessagesTest {
 
     assertFits(
         "node list, nodes " + count, ReplicatedCodecs.NODE_LIST.write(new NodeList(1, nodes)));
+  }
+
+  private static List<Candidate> candidates(List<String> nodes) {
+    return nodes.stream()
+        .map(node -> new Candidate(node, LinkSelection.of(List.of("enp1s0f0"))))
+        .toList();
   }
 
   private static void assertFits(String what, byte[] message) {

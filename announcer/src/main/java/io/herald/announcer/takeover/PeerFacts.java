@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Combines the speakers' published reports, the nodes' health and the Akka cluster's connections,
@@ -235,6 +236,29 @@ public final class PeerFacts {
   boolean isSelfCutOff() {
     long now = nanoTime.getAsLong();
     return nodes.isolatedSince().filter(since -> now - since > MIN_ISOLATION.toNanos()).isPresent();
+  }
+
+  /**
+   * Returns whether the address's owner is dead, and no standby or fallback ahead of this node can
+   * answer.
+   */
+  boolean isLeftToSelf(Assignment planned) {
+    IpAddress address = planned.address();
+    return planned
+                .owner()
+                .map(owner -> takeoverStatuses.get(owner.node()))
+                .orElse(NodeStatus.UNKNOWN)
+            == NodeStatus.NODE_DOWN
+        && Stream.concat(planned.candidates().stream(), planned.fallbacks().stream())
+            .filter(
+                next ->
+                    next.node().equals(node)
+                        || (nodes.status(next.node()) == NodeStatus.UP
+                            && couldAnswer(next, address)
+                            && !nodes.fails(next.node(), address)))
+            .findFirst()
+            .filter(first -> first.node().equals(node))
+            .isPresent();
   }
 
   boolean isSettledOwner(Candidate owner) {

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Collects plans, node health, probe results and other speakers' messages as they arrive, and
@@ -304,22 +305,41 @@ public final class SituationTracker {
   }
 
   /**
-   * Returns the addresses for which both this node and {@code other} are the owner or a standby.
+   * Returns the addresses for which both this node and {@code other} are the owner or a standby,
+   * and those for which this node is the fallback.
    */
   public List<IpAddress> sharedWith(String other) {
     return plan.assignments().values().stream()
-        .filter(assignment -> assignment.candidate(other).isPresent())
-        .filter(assignment -> assignment.candidate(node).isPresent())
+        .filter(
+            planned ->
+                planned.candidate(node).isPresent()
+                    ? planned.candidate(other).isPresent()
+                    : asFallback(planned).isPresent())
         .map(Assignment::address)
         .toList();
   }
 
-  /** Returns the addresses for which this node is the owner or a standby. */
+  /** Returns the addresses for which this node is the owner, a standby or the fallback. */
   public List<IpAddress> candidacies() {
-    return plan.assignments().values().stream()
-        .filter(assignment -> assignment.candidate(node).isPresent())
-        .map(Assignment::address)
-        .toList();
+    return sharedWith(node);
+  }
+
+  /**
+   * Returns the assignment with this node as its last standby, if this node has to act as the
+   * address's fallback. That begins when the owner is dead and no node ahead of this one can
+   * answer, as in a network partition. This node keeps the role while it announces the address.
+   */
+  private Optional<Assignment> asFallback(Assignment planned) {
+    if (planned.fallbacks().isEmpty()
+        || planned.candidate(node).isPresent()
+        || (own.announcedAddress(planned.address()).isEmpty() && !peers.isLeftToSelf(planned))) {
+      return Optional.empty();
+    }
+    return planned.fallbacks().stream()
+        .filter(fallback -> fallback.node().equals(node))
+        .findFirst()
+        .map(self -> Stream.concat(planned.candidates().stream(), Stream.of(self)).toList())
+        .map(planned::withCandidates);
   }
 
   /**
@@ -346,7 +366,7 @@ public final class SituationTracker {
     Optional<Assignment> assignment =
         plan.version().equals(PlanVersion.NONE)
             ? announced.map(AnnouncedAddress::assignment)
-            : plan.assignment(address);
+            : plan.assignment(address).map(planned -> asFallback(planned).orElse(planned));
     LinkSelection selection =
         assignment
             .map(planned -> AnnouncedAddress.linksOf(node, planned))

@@ -39,7 +39,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -241,8 +240,8 @@ public final class Wire implements LanProbes, AutoCloseable {
   /**
    * Enables the detection of long pauses of this process, and returns a task that the heartbeat
    * thread must run at least once every {@code longestPause}. If the task is overdue, other nodes
-   * may have taken over. Every address is then withdrawn before another reply or announcement is
-   * sent, and {@link WireListener#withdrawnAfterStall} is called.
+   * may have taken over. {@link PauseRecovery} then runs before another reply or announcement is
+   * sent, and {@link WireListener#withdrawnAfterStall} is called when it has finished.
    */
   public Runnable detectStalls(Duration longestPause) {
     guard.setMaxStall(longestPause.toNanos());
@@ -377,14 +376,13 @@ public final class Wire implements LanProbes, AutoCloseable {
    * other nodes may have taken the addresses over.
    */
   private void withdrawAllAfterStall(long nanos) {
-    Set<IpAddress> withdrawn = Set.copyOf(entries.keySet());
-    if (!withdrawn.isEmpty()) {
+    if (!entries.isEmpty()) {
       log.atWarn()
           .addKeyValue("millis", nanos / 1_000_000)
-          .addKeyValue("addresses", withdrawn.size())
-          .log("this process was paused; withdrawing its addresses");
-      withdrawn.forEach(addresses::withdraw);
-      notifyListener(target -> target.withdrawnAfterStall(withdrawn));
+          .addKeyValue("addresses", entries.size())
+          .log("this process was paused; withdrawing its addresses until the LAN has been probed");
+      PauseRecovery.run(addresses)
+          .thenAccept(withdrawn -> notifyListener(target -> target.withdrawnAfterStall(withdrawn)));
     }
   }
 

@@ -30,7 +30,8 @@ public interface WireListener {
 
   /**
    * Called after this node has stopped answering for these addresses, because the process was
-   * paused for so long that other nodes may have taken them over.
+   * paused for so long that other nodes may have taken them over. The node already answers again
+   * for those that no other host uses.
    */
   default void withdrawnAfterStall(Set<IpAddress> addresses) {}
 

@@ -22,12 +22,11 @@ import java.util.stream.Stream;
 /**
  * The layer 2 addresses whose TCP connections must survive a move, and the nodes that may have
  * those connections. A connection stays on the node that accepted it, and its packets are passed
- * around all nodes of the network segment until they reach that node ({@link Ring}).
+ * from node to node until they reach that node ({@link Ring}).
  *
- * <p>Each speaker derives this from the plan and the speakers' status reports. No current or former
- * owner is recorded, so a move needs neither an nftables change nor the allocator, and an address
- * costs one set element instead of 128. The price is that a packet of an old connection takes up to
- * one hop for each speaker. Every node has the rules for every address in advance, because a packet
+ * <p>Each speaker derives this from the plan and the speakers' status reports. The owner and its
+ * standbys are in an address's ring before it moves, so a move waits neither for an nftables change
+ * nor for the allocator. Every node has the rules for every address in advance, because a packet
  * that arrived before its rule would reset the connection.
  *
  * @param segments the other nodes behind each interface of this node, for those network segments on
@@ -44,8 +43,10 @@ public record MovableAddresses(
    * @param probed an announced address that serves as the destination IP address of the probes to
    *     these nodes
    * @param predecessors the peers that report that they pass packets directly to this node
+   * @param addressRings whether all peers support a ring for each address
    */
-  public record Segment(IpAddress probed, List<Ring.Peer> peers, Set<String> predecessors) {}
+  public record Segment(
+      IpAddress probed, List<Ring.Peer> peers, Set<String> predecessors, boolean addressRings) {}
 
   /**
    * Returns the layer 2 addresses of the plan, and the nodes that share a network segment with this
@@ -93,6 +94,7 @@ public record MovableAddresses(
     Map<String, Link> links = new HashMap<>(Map.of(self, own));
     List<Ring.Peer> peers = new ArrayList<>();
     Set<String> predecessors = new HashSet<>();
+    Set<String> oldSpeakers = new HashSet<>();
     for (SpeakerReport report : reports) {
       for (Link link : report.links()) {
         Optional<IpAddress> nextHop = nextHop(own, link, family, report.memberId().host());
@@ -103,6 +105,9 @@ public record MovableAddresses(
           if (passesTo(self, report, link, family)) {
             predecessors.add(report.node());
           }
+          if (!report.nodeRules().orElseThrow().addressRings()) {
+            oldSpeakers.add(report.node());
+          }
         }
       }
     }
@@ -112,7 +117,9 @@ public record MovableAddresses(
                 links.containsKey(candidate.node())
                     && candidate.links().includes(links.get(candidate.node()).name()))
         .findFirst()
-        .map(candidate -> new Segment(announcers.get(candidate), peers, predecessors));
+        .map(
+            candidate ->
+                new Segment(announcers.get(candidate), peers, predecessors, oldSpeakers.isEmpty()));
   }
 
   private static boolean passesTo(String node, SpeakerReport report, Link link, IpFamily family) {

@@ -4,10 +4,13 @@ import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.plan.Assignment;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -45,6 +48,12 @@ public final class RingVerifier {
    */
   static final Duration LOADING_TIME = Duration.ofSeconds(15);
 
+  /**
+   * The most peers that get a probe in one round. On a larger segment the peers take turns, so that
+   * the number of frames does not grow with the cluster.
+   */
+  static final int MAX_PROBES = Ring.MAX_NODES - 1;
+
   private static final class PeerState {
     Ring.Peer peer;
     boolean member;
@@ -56,6 +65,12 @@ public final class RingVerifier {
      * either.
      */
     boolean outdated;
+
+    /** True if it was not this peer's turn in the last round of probes. */
+    boolean skipped;
+
+    /** The total length of the rounds in which this peer was skipped, since its last probe. */
+    Duration unprobed = Duration.ZERO;
 
     Duration silent = Duration.ZERO;
     Duration unlisted = Duration.ZERO;
@@ -74,6 +89,10 @@ public final class RingVerifier {
   private final Duration timeout;
   private final SortedMap<String, PeerState> peers;
   private MovableAddresses.Segment segment;
+  private List<String> reportedNodes = List.of();
+
+  /** Counts the rounds of probes, from a start that differs between the nodes. */
+  private long round;
 
   /**
    * Creates a verifier that initially passes packets to every peer that is not known to be down.
@@ -91,6 +110,7 @@ public final class RingVerifier {
     this.path = path;
     this.timeout = timeout;
     this.segment = segment;
+    round = self.hashCode();
     peers =
         new TreeMap<>(
             Comparator.comparing((String node) -> node.compareTo(self) < 0)
@@ -105,15 +125,24 @@ public final class RingVerifier {
    * kept for {@link #UNLISTED_TIMEOUT}.
    */
   public void update(Optional<MovableAddresses.Segment> next) {
-    segment = next.orElse(new MovableAddresses.Segment(segment.probed(), List.of(), Set.of()));
+    segment =
+        next.orElse(
+            new MovableAddresses.Segment(
+                segment.probed(), List.of(), Set.of(), segment.addressRings()));
     for (Ring.Peer peer : segment.peers()) {
       peers.computeIfAbsent(peer.node(), unused -> new PeerState(peer)).peer = peer;
     }
   }
 
-  /** Returns one probe for each peer on the network segment. */
+  /** Returns the probes of the next round, for the peers that have waited longest for one. */
   public List<PathProbe> probes() {
-    return peers.values().stream()
+    List<PeerState> due =
+        peers.values().stream()
+            .sorted(Comparator.comparing((PeerState tracked) -> tracked.unprobed).reversed())
+            .limit(MAX_PROBES)
+            .toList();
+    peers.values().forEach(tracked -> tracked.skipped = !due.contains(tracked));
+    return due.stream()
         .map(
             tracked ->
                 new PathProbe(
@@ -139,20 +168,27 @@ public final class RingVerifier {
     boolean lostOne = false;
     for (PeerState tracked : peers.values()) {
       String node = tracked.peer.node();
-      boolean answered =
-          !Collections.disjoint(returned, tracked.peer.macs())
-              && !nodes.fails(node, segment.probed());
       boolean timeoutSuspended = !carrier || nodes.awaited().contains(node);
-      tracked.silent = answered || timeoutSuspended ? Duration.ZERO : tracked.silent.plus(elapsed);
       tracked.unlisted =
           timeoutSuspended || segment.peers().contains(tracked.peer)
               ? Duration.ZERO
               : tracked.unlisted.plus(elapsed);
+      if (tracked.skipped) {
+        tracked.unprobed = tracked.unprobed.plus(elapsed);
+        continue;
+      }
+      // Count the skipped rounds as silence only if the peer missed the probe before them too.
+      Duration missed = tracked.silent.isZero() ? elapsed : elapsed.plus(tracked.unprobed);
+      tracked.unprobed = Duration.ZERO;
+      boolean answered =
+          !Collections.disjoint(returned, tracked.peer.macs())
+              && !nodes.fails(node, segment.probed());
+      tracked.silent = answered || timeoutSuspended ? Duration.ZERO : tracked.silent.plus(missed);
       boolean lost = tracked.member && tracked.silent.compareTo(timeout) >= 0;
       tracked.blocked =
           answered || timeoutSuspended || !shouldAnswer(tracked.peer, nodes)
               ? Duration.ZERO
-              : tracked.blocked.plus(elapsed);
+              : tracked.blocked.plus(missed);
       tracked.verified =
           answered || (tracked.verified && tracked.silent.compareTo(VERIFIED_FOR) < 0);
       tracked.member = answered || (tracked.member && !lost);
@@ -165,6 +201,31 @@ public final class RingVerifier {
       tracked.member &= !tracked.outdated;
     }
     peers.values().removeIf(tracked -> tracked.unlisted.compareTo(UNLISTED_TIMEOUT) >= 0);
+    if (!hasAddressRings() || ++round % peers.size() == 0) {
+      reportedNodes = verifiedNodes();
+    }
+  }
+
+  private boolean hasAddressRings() {
+    return peers.size() >= Ring.MAX_NODES && segment.addressRings();
+  }
+
+  /**
+   * Returns the {@link #verifiedNodes} for this speaker's status report. On a large segment with N
+   * peers, the result is refreshed only every N rounds. Every report goes to all speakers, and one
+   * node's failure would otherwise make all of them send theirs at once.
+   */
+  public List<String> reportedNodes() {
+    return reportedNodes;
+  }
+
+  /** Returns the ring for the nftables rules, which on a large segment depends on the address. */
+  public Ring ringFor(Collection<Assignment> addresses) {
+    return hasAddressRings()
+        ? ring()
+            .dividedAmong(
+                addresses.stream().filter(planned -> planned.address().family() == path.family()))
+        : ring();
   }
 
   private boolean shouldAnswer(Ring.Peer peer, NodeView nodes) {
@@ -187,7 +248,8 @@ public final class RingVerifier {
         members.stream()
             .limit(Math.max(0, members.size() - 1))
             .filter(peer -> !segment.predecessors().contains(peer.node()))
-            .toList());
+            .toList(),
+        Map.of());
   }
 
   /**
@@ -200,7 +262,7 @@ public final class RingVerifier {
   }
 
   /**
-   * Returns the names of the nodes that have returned a probe within the last 2 s and take part in
+   * Returns the names of the nodes that have not missed their probes for 2 s and take part in
    * passing packets, beginning with the node to which this node passes them.
    */
   public List<String> verifiedNodes() {

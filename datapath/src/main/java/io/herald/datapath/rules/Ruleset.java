@@ -15,6 +15,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -89,6 +90,8 @@ public final class Ruleset {
   private Set<MacAddress> nodes = Set.of();
   private Map<Target.Peer, IpAddress> peers = Map.of();
   private final Set<IpAddress> movableAddresses = new HashSet<>();
+  private final Map<LocalView.LinkFamily, Map<IpAddress, Ring.OfAddress>> addressRings =
+      new HashMap<>();
   private String ringChains = "";
   private Stage stage = Stage.UNDECLARED;
 
@@ -240,7 +243,7 @@ public final class Ruleset {
                     NETDEV, "nodes", mac, nodes.contains(mac), target.nodes().contains(mac)));
     nodes = target.nodes();
     loadPeers(elements, target.peers());
-    script += loadRings(target.rings());
+    script += loadRings(elements, target.rings());
     loadMovableAddresses(elements, target.movableAddresses());
     // Add a batch of spread addresses only if no other set element changes in this transaction.
     // Those other changes can be urgent, such as skipping a dead node, and a batch would slow them
@@ -264,13 +267,16 @@ public final class Ruleset {
 
   /**
    * Returns the script that rewrites the chain of each {@link Ring}, which passes packets to the
-   * next node. The result is an empty string if no chain has changed since the last call.
+   * next node. The result is an empty string if no chain has changed since the last call. The
+   * changes to the rings of single addresses are added to {@code elements}.
    */
-  private String loadRings(Map<LocalView.LinkFamily, Ring> rings) {
+  private String loadRings(Elements elements, Map<LocalView.LinkFamily, Ring> rings) {
     StringBuilder chains = new StringBuilder();
     for (Device device : schema.hasRings() ? schema.devices() : List.<Device>of()) {
       for (IpFamily family : schema.families()) {
-        Ring ring = rings.getOrDefault(new LocalView.LinkFamily(device.name(), family), Ring.EMPTY);
+        var path = new LocalView.LinkFamily(device.name(), family);
+        Ring ring = rings.getOrDefault(path, Ring.EMPTY);
+        loadAddressRings(elements, device, path, ring.byAddress());
         chains.append(
             Template.of(table, family)
                 .withDevice(device)
@@ -280,6 +286,42 @@ public final class Ruleset {
     String before = ringChains;
     ringChains = chains.toString();
     return ringChains.equals(before) ? "" : ringChains;
+  }
+
+  /** Adds the changes to the maps that hold the ring of each address, up to one batch of them. */
+  private void loadAddressRings(
+      Elements elements,
+      Device device,
+      LocalView.LinkFamily path,
+      Map<IpAddress, Ring.OfAddress> wanted) {
+    Map<IpAddress, Ring.OfAddress> loaded =
+        addressRings.computeIfAbsent(path, unused -> new HashMap<>());
+    IpFamily family = path.family();
+    List<IpAddress> changed =
+        Stream.concat(loaded.keySet().stream(), wanted.keySet().stream())
+            .filter(address -> !Objects.equals(loaded.get(address), wanted.get(address)))
+            .distinct()
+            .limit(MAX_BATCH * SpreadAddress.BUCKETS / 2)
+            .toList();
+    Function<Ring.OfAddress, String> chain =
+        ring -> "goto " + Schema.set("ring", family, device) + "_" + ring.size();
+    for (IpAddress address : changed) {
+      Optional<Ring.OfAddress> before = Optional.ofNullable(loaded.remove(address));
+      Optional<Ring.OfAddress> after = Optional.ofNullable(wanted.get(address));
+      after.ifPresent(ring -> loaded.put(address, ring));
+      elements.changeEntry(
+          Schema.tableFamily(family),
+          Schema.set("ring_next", family, device),
+          address.toString(),
+          before.map(Ring.OfAddress::nextHop),
+          after.map(Ring.OfAddress::nextHop));
+      elements.changeEntry(
+          Schema.tableFamily(family),
+          Schema.set("ring_size", family, device),
+          address.toString(),
+          before.map(chain),
+          after.map(chain));
+    }
   }
 
   /**

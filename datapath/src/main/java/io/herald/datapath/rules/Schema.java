@@ -137,7 +137,10 @@ public record Schema(
                       + SearchRules.RING_SETS
                       + PassRules.SETS
                       + ProbeRules.SET))
-          .append(template.expand(IngressRules.DEVICE_SETS + ProbeRules.DEVICE_SETS, devices));
+          .append(
+              template.expand(
+                  IngressRules.DEVICE_SETS + ProbeRules.DEVICE_SETS + SearchRules.DEVICE_SETS,
+                  devices));
     }
     return script.toString();
   }

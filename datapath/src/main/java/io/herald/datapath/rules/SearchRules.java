@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
  * nodes, and counts from at most 27 down to 16. Any node on the way can therefore turn a narrow
  * search into a wide one by lowering the TTL, as release 0.1.0 always does.
  *
- * <p>For a layer 2 address that is not spread, TCP packets and ICMP errors go once around all nodes
- * of the network segment ({@link Ring}).
+ * <p>For a layer 2 address that is not spread, TCP packets and ICMP errors go around a {@link
+ * Ring}.
  */
 final class SearchRules {
 
@@ -33,11 +33,10 @@ final class SearchRules {
   static final int NARROW_START = NARROW_END + SpreadAddress.MAX_LISTED - 1;
 
   /**
-   * The TTL with which a packet starts when it is passed around 24 nodes in search of its
-   * connection. {@link PingRules} assumes that a TTL from {@link #WIDE_END} to this value belongs
-   * to such a packet.
+   * The highest TTL with which a packet starts when it is passed around a {@link Ring}. {@link
+   * PingRules} assumes that a TTL from {@link #WIDE_END} to this value belongs to such a packet.
    */
-  static final int MAX_RING_START = WIDE_END + 24;
+  static final int MAX_RING_START = WIDE_END + Ring.MAX_NODES;
 
   static final String SETS =
       """
@@ -82,6 +81,16 @@ final class SearchRules {
       add set $ip $table ordinary { type $type; }
       add set $ip $table flooded { type $type; flags dynamic, timeout; timeout 5s; size 65535; }
       add set $ip $table ring_lease { type pkt_type; flags dynamic, timeout; timeout 2m; size 4; }
+      """;
+
+  /**
+   * The declarations of the maps that describe the ring of each address on a large network segment.
+   * {@code ring_next} has the next node, and {@code ring_size} the chain for the number of nodes.
+   */
+  static final String DEVICE_SETS =
+      """
+      add map $ip $table ring_next$d { type $type : $type; }
+      add map $ip $table ring_size$d { type $type : verdict; }
       """;
 
   /**
@@ -193,6 +202,9 @@ final class SearchRules {
    * node, which is the first of {@link Ring#members}. The chain is empty if there is no such node.
    */
   static String ring(Ring ring, boolean canReject) {
+    if (!ring.byAddress().isEmpty()) {
+      return addressRings(canReject);
+    }
     if (ring.members().isEmpty()) {
       return chain("$ip $table ring$d", "");
     }
@@ -203,12 +215,31 @@ final class SearchRules {
             .map(MacAddress::toString)
             .distinct()
             .collect(Collectors.joining(", "));
-    String pass = PassRules.passTo(ring.members().get(0).nextHop().toString());
     return chain(
         "$ip $table ring$d",
         (unexpected.isEmpty() ? "" : OUT_OF_ORDER.formatted(start, unexpected))
-            + AROUND_RING.formatted(
-                start, WIDE_END, pass, canReject ? RESET_BLOCKED.formatted(WIDE_END, start) : ""));
+            + around(start, ring.members().get(0).nextHop().toString(), canReject));
+  }
+
+  /**
+   * Returns the script for the chains that pass a packet around the ring of its address. The packet
+   * gets enough hops for two laps, because the nodes load a new plan at different moments, and
+   * their rings then differ in size.
+   */
+  private static String addressRings(boolean canReject) {
+    return IntStream.rangeClosed(2, Ring.MAX_NODES_OF_ADDRESS)
+            .mapToObj(
+                size ->
+                    chain(
+                        "$ip $table ring$d_" + size,
+                        around(WIDE_END + 2 * size, "$ip daddr map @ring_next$d", canReject)))
+            .collect(Collectors.joining())
+        + chain("$ip $table ring$d", "$ip daddr vmap @ring_size$d");
+  }
+
+  private static String around(int start, String nextHop, boolean canReject) {
+    String resetBlocked = canReject ? RESET_BLOCKED.formatted(WIDE_END, start) : "";
+    return AROUND_RING.formatted(start, WIDE_END, PassRules.passTo(nextHop), resetBlocked);
   }
 
   /**

@@ -44,7 +44,8 @@ class RingVerifierTest {
                         IpAddress.parse("10.0.0." + node),
                         List.of(new MacAddress(node))))
             .toList(),
-        Set.of());
+        Set.of(),
+        true);
   }
 
   private String membersAfter(long rounds, String answering) {

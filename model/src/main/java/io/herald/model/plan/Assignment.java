@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The plan's entry for one address, which names its owner and its standbys.
@@ -18,13 +19,20 @@ import java.util.TreeSet;
  *     address, the one with the lower epoch stops
  * @param retiring whether the owner is being drained. It then keeps the clients that have cached
  *     its MAC address, while the first standby answers the ARP and NDP requests of new clients
+ * @param fallbacks all nodes that could answer for the address, the best first, or an empty list if
+ *     {@code candidates} has them all. One of them answers on a side of a network partition that
+ *     has neither the owner nor a standby
+ * @param formerOwners the last few nodes that owned the address before, the latest first. They may
+ *     still have TCP connections of the address
  */
 public record Assignment(
     IpAddress address,
     SortedSet<ServiceKey> services,
     List<Candidate> candidates,
     long epoch,
-    boolean retiring) {
+    boolean retiring,
+    List<Candidate> fallbacks,
+    List<String> formerOwners) {
 
   /**
    * The epoch of an address that has never been announced before. If the owner finds that another
@@ -33,13 +41,29 @@ public record Assignment(
    */
   public static final long FIRST_EPOCH = 1;
 
+  /** How many former owners the plan lists for an address. */
+  public static final int MAX_FORMER_OWNERS = 5;
+
   private static final Interner<Assignment> SHARED = new Interner<>();
+  private static final Interner<List<Candidate>> SHARED_FALLBACKS = new Interner<>();
 
   /** Copies the collections, and clamps the epoch to the valid range. */
   public Assignment {
     epoch = Math.max(0, Math.min(epoch, Claim.MAX_EPOCH));
     services = Collections.unmodifiableSortedSet(new TreeSet<>(services));
     candidates = candidates.stream().map(Candidate::shared).toList();
+    fallbacks = fallbacks.isEmpty() ? List.of() : SHARED_FALLBACKS.of(List.copyOf(fallbacks));
+    formerOwners = List.copyOf(formerOwners);
+  }
+
+  /** Creates an assignment without fallbacks and former owners. */
+  public Assignment(
+      IpAddress address,
+      SortedSet<ServiceKey> services,
+      List<Candidate> candidates,
+      long epoch,
+      boolean retiring) {
+    this(address, services, candidates, epoch, retiring, List.of(), List.of());
   }
 
   /** Creates an assignment whose owner is not being drained. */
@@ -51,7 +75,27 @@ public record Assignment(
   public Assignment retiring(boolean isRetiring) {
     return isRetiring == retiring
         ? this
-        : new Assignment(address, services, candidates, epoch, isRetiring);
+        : new Assignment(address, services, candidates, epoch, isRetiring, fallbacks, formerOwners);
+  }
+
+  public Assignment withCandidates(List<Candidate> next) {
+    return new Assignment(address, services, next, epoch, retiring, fallbacks, formerOwners);
+  }
+
+  /** Returns the former owners that the next plan must list if it gives the address to a node. */
+  public List<String> formerOwnersAfterMoveTo(Optional<String> nextOwner) {
+    return Stream.concat(owner().map(Candidate::node).stream(), formerOwners.stream())
+        .filter(node -> !nextOwner.equals(Optional.of(node)))
+        .limit(MAX_FORMER_OWNERS)
+        .toList();
+  }
+
+  /**
+   * Returns the owner, the standbys and the former owners, which may have connections of the
+   * address. A node can occur twice.
+   */
+  public Stream<String> involvedNodes() {
+    return Stream.concat(candidates.stream().map(Candidate::node), formerOwners.stream());
   }
 
   /**
@@ -77,7 +121,7 @@ public record Assignment(
       }
       first.add(service);
     }
-    return new Assignment(address, first, candidates, epoch, retiring);
+    return new Assignment(address, first, candidates, epoch, retiring, fallbacks, formerOwners);
   }
 
   /** Returns the node that announces the address, or empty if no node may announce it. */

@@ -71,7 +71,7 @@ public record MultipartPlan(Head head, List<Part> parts) {
    * may share one address, and a part that is too large for a message would keep every later plan
    * from reaching the speakers.
    */
-  static final int MAX_NAME_CHARACTERS = 120_000;
+  static final int MAX_NAME_CHARACTERS = 60_000;
 
   public MultipartPlan {
     parts = List.copyOf(parts);

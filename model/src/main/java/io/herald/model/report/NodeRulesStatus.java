@@ -28,6 +28,8 @@ import java.util.TreeSet;
  * @param pods which pods answer this node's probes, for the few spread addresses that have a result
  * @param rings the other nodes whose connections survive when an address moves to this node.
  *     Speakers before release 0.5.0 report none
+ * @param addressRings whether the speaker can pass a packet among only the nodes that the plan
+ *     lists for its address. Speakers up to release 0.5.0 always pass it around all nodes
  */
 public record NodeRulesStatus(
     String problem,
@@ -38,7 +40,8 @@ public record NodeRulesStatus(
     boolean legacy,
     VirtualMacStatus virtualMacs,
     Map<IpAddress, PodReach> pods,
-    List<RingReport> rings) {
+    List<RingReport> rings,
+    boolean addressRings) {
   /**
    * The number of combinations of interface, IP family and port that a node probes individually.
    * Beyond this number, it probes a further combination only if no probed one has the same
@@ -50,7 +53,7 @@ public record NodeRulesStatus(
    * The number of bytes that the lists of spread addresses may take in a speaker's report. The
    * whole report has to fit into one message.
    */
-  private static final int MAX_ADDRESS_BYTES = 80_000;
+  private static final int MAX_ADDRESS_BYTES = 60_000;
 
   /**
    * The bytes that Protocol Buffers adds to each address in a list: one for the tag, and one for
@@ -105,7 +108,8 @@ public record NodeRulesStatus(
         legacy,
         VirtualMacStatus.NONE,
         Map.of(),
-        List.of());
+        List.of(),
+        !legacy);
   }
 
   /**
@@ -146,10 +150,20 @@ public record NodeRulesStatus(
           legacy,
           virtualMacs,
           pods,
-          rings);
+          rings,
+          addressRings);
     }
     return new NodeRulesStatus(
-        problem, settled, lowest(installed, space), held, paths, legacy, virtualMacs, pods, rings);
+        problem,
+        settled,
+        lowest(installed, space),
+        held,
+        paths,
+        legacy,
+        virtualMacs,
+        pods,
+        rings,
+        addressRings);
   }
 
   private static Set<IpAddress> lowest(Set<IpAddress> addresses, int bytes) {
@@ -174,16 +188,17 @@ public record NodeRulesStatus(
   }
 
   public NodeRulesStatus with(VirtualMacStatus next) {
-    return new NodeRulesStatus(problem, settled, installed, held, paths, legacy, next, pods, rings);
+    return new NodeRulesStatus(
+        problem, settled, installed, held, paths, legacy, next, pods, rings, addressRings);
   }
 
   public NodeRulesStatus withPods(Map<IpAddress, PodReach> next) {
     return new NodeRulesStatus(
-        problem, settled, installed, held, paths, legacy, virtualMacs, next, rings);
+        problem, settled, installed, held, paths, legacy, virtualMacs, next, rings, addressRings);
   }
 
   public NodeRulesStatus withRings(List<RingReport> next) {
     return new NodeRulesStatus(
-        problem, settled, installed, held, paths, legacy, virtualMacs, pods, next);
+        problem, settled, installed, held, paths, legacy, virtualMacs, pods, next, addressRings);
   }
 }

@@ -178,13 +178,15 @@ public record Service(
   }
 
   /**
-   * Returns whether the node rules can keep all flows of this Service on their pods when its
-   * address moves to another node. The node rules keep TCP connections, but UDP flows only if the
-   * Service is spread. The result is false for a Service whose ports are not all known.
+   * Returns whether the node rules can keep all clients of this Service on their pods when its
+   * address moves to another node. The node rules keep TCP connections. They keep UDP flows and
+   * session affinity only if the Service is spread. The result is false for a Service whose ports
+   * are not all known.
    */
   public boolean keepsFlowsInAMove() {
     Set<String> kept = isSpread() ? Set.of("TCP", "UDP") : Set.of("TCP");
     return !isReduced()
+        && (isSpread() || !clientAffinity)
         && exposure.ports().size() < Exposure.MAX_PORTS
         && exposure.ports().values().stream().map(ServicePort::protocol).allMatch(kept::contains);
   }

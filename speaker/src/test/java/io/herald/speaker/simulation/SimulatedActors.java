@@ -190,6 +190,15 @@ final class SimulatedActors implements SpeakerOutput {
   }
 
   @Override
+  public void toMember(String hostPort, List<Claim> claims) {
+    speaker
+        .others()
+        .filter(peer -> peer.hostPort().equals(hostPort))
+        .forEach(
+            peer -> world.tell(machine, peer, receiver -> receiver.hear(asSent(claims), false)));
+  }
+
+  @Override
   public void toNode(String node, List<Claim> claims) {
     if (!claims.isEmpty() && world.bug != Bug.CLAIMS_NEED_THE_CLUSTER) {
       List<Claim> sent = asSent(claims);

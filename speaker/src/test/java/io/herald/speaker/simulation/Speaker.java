@@ -5,6 +5,7 @@ import io.herald.announcer.ControllerCommand;
 import io.herald.announcer.ControllerCommand.ClaimsReceived;
 import io.herald.announcer.ControllerCommand.HealthChanged;
 import io.herald.announcer.takeover.AnnouncedAddress;
+import io.herald.announcer.wire.PauseRecovery;
 import io.herald.health.HealthTracker;
 import io.herald.health.NodeEvidence;
 import io.herald.health.NodeHealthView;
@@ -298,9 +299,10 @@ final class Speaker implements KubeletProbes {
   /** Does what the packet I/O's stall guard does after a long pause. */
   void silence() {
     if (world.bug != Bug.ANSWERS_AFTER_A_PAUSE) {
-      Set<IpAddress> addresses = new TreeSet<>(machine.wire.announced.keySet());
-      addresses.forEach(machine.wire::withdraw);
-      tell(new ControllerCommand.WithdrawnAfterPause(addresses));
+      PauseRecovery.run(machine.wire)
+          .thenAccept(
+              withdrawn ->
+                  tell(new ControllerCommand.WithdrawnAfterPause(new TreeSet<>(withdrawn))));
     }
   }
 
