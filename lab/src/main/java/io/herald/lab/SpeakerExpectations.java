@@ -81,7 +81,11 @@ public class SpeakerExpectations {
    * joins again.
    */
   public Set<String> members(Node node) {
-    var text = ask(node, "/cluster/members");
+    return membersIn(ask(node, "/cluster/members"));
+  }
+
+  /** Like {@link #members}, from the response to {@code /cluster/members}. */
+  public static Set<String> membersIn(String text) {
     if (text.isBlank()) {
       return Set.of();
     }

@@ -1,7 +1,6 @@
 package io.herald.cluster.trouble;
 
-import io.herald.lab.network.LabException;
-import io.herald.lab.network.Patience;
+import io.herald.lab.network.SharedLibrary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -10,9 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * Sets the wall clock of speakers, without affecting other processes, by preloading a small library
@@ -34,31 +31,8 @@ final class WrongClocks implements AutoCloseable {
    * @param folder the folder, from which a node's speaker also reads its clock offset
    */
   static WrongClocks in(Path folder) {
-    try (var source = Objects.requireNonNull(WrongClocks.class.getResourceAsStream(SOURCE))) {
-      var program = Files.createDirectories(folder).resolve(SOURCE);
-      Files.write(program, source.readAllBytes());
-      var compiler =
-          new ProcessBuilder(
-                  List.of(
-                      "cc",
-                      "-shared",
-                      "-fPIC",
-                      "-O2",
-                      "-o",
-                      folder.resolve(LIBRARY).toString(),
-                      program.toString()))
-              .inheritIO()
-              .start();
-      if (Patience.waitFor(compiler, "cc") != 0) {
-        throw new LabException(SOURCE + " cannot be compiled");
-      }
-      return new WrongClocks(folder);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new LabException("interrupted while compiling " + SOURCE, e);
-    }
+    SharedLibrary.compile(WrongClocks.class, SOURCE, folder.resolve(LIBRARY));
+    return new WrongClocks(folder);
   }
 
   /** Returns the environment for a speaker that sees the folder at its real path. */

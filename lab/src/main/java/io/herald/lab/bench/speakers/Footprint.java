@@ -2,7 +2,6 @@ package io.herald.lab.bench.speakers;
 
 import io.herald.lab.bench.Distribution;
 import io.herald.lab.bench.MarkdownTable;
-import io.herald.lab.network.Sleep;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -52,9 +51,9 @@ record Footprint(
 
   /** Measures every speaker of a lab. */
   static List<Footprint> measure(SpeakerLab speakers, Timing timing) {
-    Sleep.during(Duration.ofSeconds(timing.settleSeconds));
+    speakers.clock().sleep(Duration.ofSeconds(timing.settleSeconds));
     var before = speakers.usage();
-    Sleep.during(Duration.ofSeconds(timing.windowSeconds));
+    speakers.clock().sleep(Duration.ofSeconds(timing.windowSeconds));
     var after = speakers.usage();
     var allocator = speakers.allocator();
     return before.entrySet().stream()

@@ -59,7 +59,7 @@ public final class FootprintCommand extends Benchmark {
     }
     var measured = new ArrayList<List<Footprint>>();
     boolean archive;
-    try (var speakers = SpeakerLab.open("footprint", nodes)) {
+    try (var speakers = SpeakerLab.open("footprint", nodes, SpeakerLab.Setup.PLAIN)) {
       speakers.startGradually();
       for (int number : addresses) {
         speakers.growServices(number);

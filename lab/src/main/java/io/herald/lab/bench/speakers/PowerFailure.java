@@ -4,7 +4,6 @@ import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.MarkdownTable;
 import io.herald.lab.bench.Workload;
-import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Claim;
 import io.herald.lab.probe.ProbeSpec;
@@ -39,27 +38,29 @@ record PowerFailure(
   static PowerFailure measure(SpeakerLab speakers) {
     var lab = speakers.lab();
     var address = speakers.addresses().get(0);
-    var victim = lab.awaitAnnouncer(address, SpeakerLab.TIMEOUT);
+    var victim = speakers.awaitAnnouncer(address);
     boolean allocator = victim == speakers.allocator();
-    var probe = ProbeSpec.tcp(address, Workload.TCP_PORT).every(REQUEST_INTERVAL_MILLIS);
+    var probe =
+        ProbeSpec.tcp(address, Workload.TCP_PORT)
+            .every(REQUEST_INTERVAL_MILLIS * speakers.clock().slowdown());
     try (var requests = lab.client().start(probe)) {
-      Sleep.during(BEFORE);
+      speakers.clock().sleep(BEFORE);
       long off = lab.powerOff(victim);
       long withdrawn =
           Lab.poll(
               "the withdrawal of the pod on " + victim,
-              SpeakerLab.TIMEOUT,
+              speakers.timeout(),
               () -> isReady(lab, victim) ? Optional.empty() : Optional.of(System.nanoTime()));
-      Sleep.during(AFTER);
+      speakers.clock().sleep(AFTER);
       var seen = requests.stop();
-      long announced = firstClaim(lab, address, victim, off);
+      long announced = firstClaim(speakers, address, victim, off);
       lab.powerOn(victim);
       return new PowerFailure(
           speakers.size(),
           allocator,
-          SpeakerLab.seconds(off, announced),
-          SpeakerLab.seconds(off, withdrawn),
-          seen.lost() == 0 ? 0 : SpeakerLab.seconds(off, seen.lastLost()),
+          speakers.clock().seconds(off, announced),
+          speakers.clock().seconds(off, withdrawn),
+          seen.lost() == 0 ? 0 : speakers.clock().seconds(off, seen.lastLost()),
           seen.lost(),
           seen.sent());
     }
@@ -76,20 +77,22 @@ record PowerFailure(
   }
 
   /** Waits until the pods of all nodes are ready, as after the last failure. */
-  static void awaitPods(Lab lab) {
+  static void awaitPods(SpeakerLab speakers) {
+    var lab = speakers.lab();
     Lab.poll(
         "a ready pod on every node",
-        SpeakerLab.TIMEOUT,
+        speakers.timeout(),
         () ->
             Optional.of(lab.nodes().stream().allMatch(node -> isReady(lab, node)))
                 .filter(all -> all));
   }
 
-  private static long firstClaim(Lab lab, String address, Node victim, long since) {
+  private static long firstClaim(SpeakerLab speakers, String address, Node victim, long since) {
+    var lab = speakers.lab();
     var dead = victim.host().addresses().mac();
     return Lab.poll(
         "another node that announces " + address,
-        SpeakerLab.TIMEOUT,
+        speakers.timeout(),
         () ->
             lab.client().firstClaims(since).stream()
                 .filter(claim -> claim.address().equals(address) && !claim.mac().equals(dead))

@@ -63,6 +63,11 @@ record ProcessUsage(
     }
   }
 
+  /** Returns a copy whose time is that of the speakers' clock. */
+  ProcessUsage on(SlowClock clock) {
+    return new ProcessUsage(memory, threads, cpuTicks, threadTicks, sent, at / clock.slowdown());
+  }
+
   /** Returns a thread's stat file, or empty if the thread has just ended. */
   private static Optional<String> stat(Path task) {
     try {

@@ -41,10 +41,12 @@ record Rollout(
   static Rollout measure(SpeakerLab speakers, int maxUnavailable) {
     var lab = speakers.lab();
     var address = speakers.addresses().get(0);
-    var owners = lab.awaitAnnouncers(speakers.addresses(), SpeakerLab.TIMEOUT);
+    var owners = lab.awaitAnnouncers(speakers.addresses(), speakers.timeout());
     var machine = MachineTime.now();
     long start = System.nanoTime();
-    var probe = ProbeSpec.tcp(address, Workload.TCP_PORT).every(REQUEST_INTERVAL_MILLIS);
+    var probe =
+        ProbeSpec.tcp(address, Workload.TCP_PORT)
+            .every(REQUEST_INTERVAL_MILLIS * speakers.clock().slowdown());
     try (var held = HeldConnections.open(lab.clientHost(), address, Workload.TCP_PORT);
         var requests = lab.client().start(probe)) {
       for (int i = 0; i < speakers.size(); i += maxUnavailable) {
@@ -55,7 +57,7 @@ record Rollout(
       return new Rollout(
           speakers.size(),
           maxUnavailable,
-          SpeakerLab.seconds(start, System.nanoTime()),
+          speakers.clock().seconds(start, System.nanoTime()),
           held.cut(),
           moved(lab, owners, start),
           seen.lost(),
@@ -74,7 +76,7 @@ record Rollout(
       lab.api().delete("v1", "Pod", NAMESPACE, podName(node));
       ProcessHandle.of(lab.speaker(node).pid()).ifPresent(ProcessHandle::destroy);
     }
-    long deadline = System.nanoTime() + GRACE_PERIOD.toNanos();
+    long deadline = System.nanoTime() + speakers.clock().real(GRACE_PERIOD).toNanos();
     for (var node : nodes) {
       lab.speaker(node).terminate(Duration.ofNanos(deadline - System.nanoTime()));
       setFinalizers(lab, node, List.of());
