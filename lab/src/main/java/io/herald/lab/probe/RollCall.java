@@ -17,7 +17,7 @@ import org.pcap4j.core.PcapNativeException;
  *
  * @param addresses the addresses to query
  * @param notBy a MAC address whose answers are ignored, or empty to accept all answers
- * @param limitMillis the timeout
+ * @param limitMillis the timeout; every address is queried at least once
  */
 public record RollCall(Collection<String> addresses, String notBy, long limitMillis) {
   /** Every node processes each query, so a higher rate would add significant load. */
@@ -50,7 +50,7 @@ public record RollCall(Collection<String> addresses, String notBy, long limitMil
         };
     capture.listen(listener);
     try {
-      while (answered.size() < questions.size() && System.nanoTime() < end) {
+      do {
         for (var question : questions.entrySet()) {
           if (!answered.containsKey(names.get(question.getKey()))) {
             capture.send(question.getValue());
@@ -58,7 +58,7 @@ public record RollCall(Collection<String> addresses, String notBy, long limitMil
           }
         }
         LockSupport.parkNanos(BETWEEN_ROUNDS);
-      }
+      } while (answered.size() < questions.size() && System.nanoTime() < end);
     } finally {
       capture.unlisten(listener);
     }

@@ -17,13 +17,10 @@ import java.util.stream.Collectors;
 record Census(Map<String, Set<String>> answers) {
   private static final Duration WAIT = Duration.ofMillis(300);
 
-  /** This limit ends the roll call after its first round. */
-  private static final long ONE_ROUND_MILLIS = 100;
-
   static Census take(SpeakerLab speakers) {
     var client = speakers.lab().client();
     long since = System.nanoTime();
-    client.hold(new RollCall(speakers.addresses(), "", ONE_ROUND_MILLIS));
+    client.hold(new RollCall(speakers.addresses(), "", /* limitMillis= */ 0));
     speakers.clock().sleep(WAIT);
     var answers = new HashMap<String, Set<String>>();
     speakers.addresses().forEach(address -> answers.put(address, new HashSet<>()));
