@@ -232,7 +232,7 @@ final class Reconciliation {
     if (!situation.betterCandidates().isEmpty()) {
       return ProbePlan.LAST_RESORT;
     }
-    if (tracker.ownerMayLive(address)) {
+    if (tracker.ownerMayLive(address) || tracker.mayBeWithLaterOwner(address)) {
       return ProbePlan.RECHECK;
     }
     // Probe twice if this process has no history of the address, and only once in a takeover. The

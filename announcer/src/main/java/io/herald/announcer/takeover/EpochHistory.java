@@ -2,8 +2,10 @@ package io.herald.announcer.takeover;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Claim;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -14,6 +16,23 @@ final class EpochHistory {
 
   private final Map<IpAddress, Long> highestSeen = new HashMap<>();
   private final Map<IpAddress, Long> probeUpTo = new HashMap<>();
+  private final Map<IpAddress, Claim> claims = new HashMap<>();
+
+  /** Records another node's message that it announces an address. */
+  void recordClaim(Claim claim) {
+    claims.merge(
+        claim.address(), claim, (before, next) -> next.epoch() >= before.epoch() ? next : before);
+    recordSeen(claim.address(), claim.epoch());
+  }
+
+  /**
+   * Returns the other node that has announced the address with an epoch above the plan's, if any.
+   */
+  Optional<String> nodeAheadOf(Assignment planned) {
+    return Optional.ofNullable(claims.get(planned.address()))
+        .filter(claim -> claim.epoch() > planned.epoch())
+        .map(Claim::node);
+  }
 
   void recordSeen(IpAddress address, long epoch) {
     highestSeen.merge(address, epoch, Math::max);
@@ -31,6 +50,7 @@ final class EpochHistory {
   void retain(Set<IpAddress> addresses) {
     highestSeen.keySet().retainAll(addresses);
     probeUpTo.keySet().retainAll(addresses);
+    claims.keySet().retainAll(addresses);
   }
 
   long highestSeen(IpAddress address) {

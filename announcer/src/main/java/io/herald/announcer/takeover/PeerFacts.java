@@ -240,7 +240,8 @@ public final class PeerFacts {
 
   /**
    * Returns whether the address's owner is dead, and no standby or fallback ahead of this node can
-   * answer.
+   * answer. The result is false while no other node is up. If only the network of the heartbeats
+   * fails, every node would otherwise probe for every address.
    */
   boolean isLeftToSelf(Assignment planned) {
     IpAddress address = planned.address();
@@ -249,6 +250,7 @@ public final class PeerFacts {
                 .map(owner -> takeoverStatuses.get(owner.node()))
                 .orElse(NodeStatus.UNKNOWN)
             == NodeStatus.NODE_DOWN
+        && statuses.containsValue(NodeStatus.UP)
         && Stream.concat(planned.candidates().stream(), planned.fallbacks().stream())
             .filter(
                 next ->

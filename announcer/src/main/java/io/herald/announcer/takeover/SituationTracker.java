@@ -154,7 +154,7 @@ public final class SituationTracker {
    */
   public void recordClaim(Claim claim) {
     IpAddress address = claim.address();
-    epochs.recordSeen(address, claim.epoch());
+    epochs.recordClaim(claim);
     competitors.record(claim, own.claim(address));
   }
 
@@ -265,7 +265,8 @@ public final class SituationTracker {
   /**
    * Returns whether the address's owner may be alive although it counts as dead, which calls for a
    * more thorough probe before a takeover. That is the case if a speaker answered a probe for the
-   * address in the last 2 s, or if a restarted speaker sends heartbeats from the owner's node.
+   * address in the last 2 s, or if a restarted speaker sends heartbeats from the owner's node. A
+   * fallback always assumes it, because it has waited for seconds anyway.
    */
   public boolean ownerMayLive(IpAddress address) {
     return plan.assignment(address)
@@ -275,7 +276,20 @@ public final class SituationTracker {
         .filter(
             owner ->
                 peers.nodes().status(owner) == NodeStatus.RESTARTED
-                    || probeResults.hadSpeaker(address, nanoTime.getAsLong()))
+                    || probeResults.hadSpeaker(address, nanoTime.getAsLong())
+                    || plan.assignment(address).flatMap(this::asFallback).isPresent())
+        .isPresent();
+  }
+
+  /**
+   * Returns whether a node that is up has announced the address with an epoch above this node's
+   * plan. The plan is then probably outdated, so one late reply to a probe must not let this node
+   * take the address.
+   */
+  public boolean mayBeWithLaterOwner(IpAddress address) {
+    return plan.assignment(address)
+        .flatMap(epochs::nodeAheadOf)
+        .filter(other -> peers.nodes().status(other) == NodeStatus.UP)
         .isPresent();
   }
 

@@ -50,7 +50,8 @@ class FallbackTest {
           neither is, and this node is first | c | ab   | true
           an earlier fallback is up          | d | ab   | false
           it is gone too                     | d | abc  | true
-          this node may not announce it      | e | abcd | false
+          no other node is up at all         | d | abce | false
+          this node may not announce it      | e | abc  | false
           """)
   void fallback_takesOver_onlyIfNobodyBeforeItCan(
       String what, String self, String down, boolean takes) {
