@@ -289,7 +289,7 @@ public final class NodeFailureDetector {
   }
 
   private void onMembers() {
-    if (directory.updateMembers(members.byAge())) {
+    if (directory.updateMembers(members.byAge(), members.joining())) {
       updatePeers();
     }
     updateUnreachable();

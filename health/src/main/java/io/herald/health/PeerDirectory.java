@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Translates between node names and the socket addresses that the heartbeat protocol uses, and
@@ -40,6 +41,12 @@ final class PeerDirectory {
    * oldest member, so the members that are next in age watch its heartbeats.
    */
   private List<InetSocketAddress> membersByAge = List.of();
+
+  /**
+   * The heartbeat addresses of the joining speakers. They get heartbeats, so that they do not mark
+   * members as unreachable while the TLS handshakes are under way.
+   */
+  private List<InetSocketAddress> joining = List.of();
 
   PeerDirectory(InetSocketAddress local) {
     this.local = local;
@@ -88,11 +95,15 @@ final class PeerDirectory {
     return changed;
   }
 
-  /** Replaces the list of cluster members, and returns whether it has changed. */
-  boolean updateMembers(List<String> hostsByAge) {
-    List<InetSocketAddress> before = membersByAge;
+  /**
+   * Replaces the lists of full and of joining cluster members, and returns whether they have
+   * changed.
+   */
+  boolean updateMembers(List<String> hostsByAge, List<String> joiningHosts) {
+    var before = List.of(membersByAge, joining);
     membersByAge = hostsByAge.stream().map(this::addressOfHost).toList();
-    return !membersByAge.equals(before);
+    joining = joiningHosts.stream().map(this::addressOfHost).toList();
+    return !before.equals(List.of(membersByAge, joining));
   }
 
   /**
@@ -109,7 +120,9 @@ final class PeerDirectory {
             .map(list -> list.stream().filter(reports::containsKey).map(this::addressOf).toList())
             .collect(Collectors.toList());
     candidates.add(membersByAge);
-    return WatchPlan.DEFAULTS.peersOf(local, nodesByAddress.keySet(), membersByAge, candidates);
+    List<InetSocketAddress> members =
+        Stream.concat(membersByAge.stream(), joining.stream()).toList();
+    return WatchPlan.DEFAULTS.peersOf(local, nodesByAddress.keySet(), members, candidates);
   }
 
   /**

@@ -22,7 +22,12 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.nodes.SpeakerlessNode;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
+import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.MemberId;
+import io.herald.model.plan.Plan;
+import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -31,11 +36,13 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,6 +123,44 @@ class NodeFailureDetectorTest {
               });
     } finally {
       otherKit.shutdownTestKit();
+    }
+  }
+
+  /** Akka marks nobody here, because neither speaker is a cluster member. */
+  @Test
+  void unwatchedOwner_isDown_whenItsSlowHeartbeatsStop() throws IOException {
+    var settings =
+        new HeartbeatSettings(Duration.ofMillis(50), Duration.ofSeconds(2), Duration.ofSeconds(2));
+    int port = heartbeat.local().getPort();
+    var reports =
+        reports(IntStream.rangeClosed(2, 15).mapToObj(Integer::toString).toArray(String[]::new));
+    var planned =
+        new Assignment(
+            IpAddress.parse("192.0.2.1"),
+            new TreeSet<>(),
+            List.of(new Candidate("9", LinkSelection.ALL)),
+            1);
+    ActorTestKit ownersKit = ActorTestKit.create(kit.system().settings().config());
+    try (HeartbeatPort own =
+        HeartbeatPort.open(new InetSocketAddress("127.0.0.2", port), settings)) {
+      var monitor = monitor(kit, "2", own);
+      try (HeartbeatPort owners =
+          HeartbeatPort.open(new InetSocketAddress("127.0.0.9", port), settings)) {
+        MeshKey secret = MeshKey.derive(new byte[MeshKey.MINIMUM_SECRET_BYTES]);
+        for (var each : List.of(monitor, monitor(ownersKit, "9", owners))) {
+          each.tell(new NodeFailureDetector.SecretChanged(secret));
+          each.tell(new NodeFailureDetector.ReportsChanged(reports));
+          each.tell(
+              new NodeFailureDetector.PlanChanged(
+                  Plan.of(new PlanVersion(1, 1), List.of(planned), List.of())));
+        }
+        await().until(() -> view().status("9") == NodeStatus.UP);
+        assertThat(view().watched()).doesNotContain("9");
+      } finally {
+        ownersKit.shutdownTestKit();
+      }
+
+      await().until(() -> view().status("9") == NodeStatus.NODE_DOWN);
     }
   }
 

@@ -17,7 +17,8 @@ public final class ClusterView {
   private static final int MAX_FOREIGN_HOSTS = 64;
 
   private volatile ClusterSummary own = ClusterSummary.NONE;
-  private volatile Consumer<Optional<UUID>> identityListener = identity -> {};
+  private volatile Optional<UUID> identity = Optional.empty();
+  private volatile Consumer<Optional<UUID>> identityListener = next -> {};
   private volatile Set<Address> allocators = Set.of();
   private volatile Set<MemberId> memberIds = Set.of();
 
@@ -76,18 +77,22 @@ public final class ClusterView {
 
   /**
    * Sets the listener that receives the identity of this speaker's cluster, at once and after each
-   * change. It replaces any previous listener.
+   * change. It replaces any previous listener. A speaker has the identity while it is still
+   * joining, because its heartbeats must be trusted during the TLS handshakes with all members.
    */
   public void onIdentity(Consumer<Optional<UUID>> listener) {
     identityListener = listener;
-    listener.accept(own.identity());
+    listener.accept(identity);
   }
 
   void own(ClusterSummary summary) {
-    boolean changed = !summary.identity().equals(own.identity());
     own = summary;
-    if (changed) {
-      identityListener.accept(summary.identity());
+  }
+
+  void updateIdentity(Optional<UUID> next) {
+    if (!next.equals(identity)) {
+      identity = next;
+      identityListener.accept(next);
     }
   }
 

@@ -96,13 +96,19 @@ public record Membership(MemberId self, List<Entry> members) {
     if (!isFullMember()) {
       return ClusterSummary.NONE;
     }
-    Optional<UUID> identity =
-        members.stream()
-            .filter(Entry::admitted)
-            .findFirst()
-            .map(oldest -> oldest.memberId().id().getBytes(StandardCharsets.UTF_8))
-            .map(UUID::nameUUIDFromBytes);
-    return new ClusterSummary(identity, memberIds(true), memberIds(false));
+    return new ClusterSummary(identity(), memberIds(true), memberIds(false));
+  }
+
+  /**
+   * Returns the identity of the cluster in which this speaker is a member, even if it is still
+   * joining. The identity is derived from the ID of the oldest member.
+   */
+  Optional<UUID> identity() {
+    return members.stream()
+        .filter(member -> member.admitted() && hasJoined())
+        .findFirst()
+        .map(oldest -> oldest.memberId().id().getBytes(StandardCharsets.UTF_8))
+        .map(UUID::nameUUIDFromBytes);
   }
 
   private Set<String> memberIds(boolean full) {

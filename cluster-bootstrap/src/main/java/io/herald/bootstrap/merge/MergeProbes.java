@@ -77,6 +77,7 @@ public final class MergeProbes {
    */
   public void update(Membership own) {
     view.own(own.summary());
+    view.updateIdentity(own.identity());
     Set<String> present = own.hosts();
     // Probe the hosts that are no longer members. Their speakers may be alive in another cluster,
     // behind a partition that will heal.

@@ -4,7 +4,10 @@ import static io.herald.bootstrap.merge.MergeRuleTest.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.plan.MemberId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -95,5 +98,17 @@ class MergeProbesTest {
     assertThat(probes.nextRound(own)).containsExactly("b", "c", "d");
     assertThat(probes.nextRound(own)).containsExactly("b", "e", "f");
     assertThat(probes.nextRound(own)).containsExactly("c", "d", "e");
+  }
+
+  @Test
+  void update_joiningSpeaker_hasItsClustersIdentityForItsHeartbeats_butNoSummary() {
+    List<Optional<UUID>> identities = new ArrayList<>();
+    view.onIdentity(identities::add);
+
+    probes.update(membership("b1", "a1 b1+"));
+
+    assertThat(identities)
+        .containsExactly(Optional.empty(), membership("a1", "a1 b1+").summary().identity());
+    assertThat(view.own()).isEqualTo(ClusterSummary.NONE);
   }
 }

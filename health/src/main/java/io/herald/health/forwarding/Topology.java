@@ -154,8 +154,16 @@ public record Topology(
     if (entry.heartbeat().isMissed()) {
       return entry.kernelAnswered() && nodes.watched().contains(node);
     }
+    // Test this node's own path first. For a link that no node shares, such as a private bridge,
+    // the
+    // search for its probers would visit every node.
+    SpeakerReport report = reports.get(self);
     return entry.status().hasHeartbeat()
-        && link(node, link).filter(own -> probers(node, own, family).contains(self)).isPresent();
+        && report != null
+        && link(node, link)
+            .filter(own -> ProbePath.between(report, node, own, family).isPresent())
+            .filter(own -> probers(node, own, family).contains(self))
+            .isPresent();
   }
 
   /**

@@ -17,6 +17,9 @@ public final class MemberHosts {
   private static final Set<MemberStatus> PRESENT =
       Set.of(MemberStatus.up(), MemberStatus.leaving(), MemberStatus.exiting());
 
+  private static final Set<MemberStatus> JOINING =
+      Set.of(MemberStatus.joining(), MemberStatus.weaklyUp());
+
   private final Cluster cluster;
 
   public MemberHosts(Cluster cluster) {
@@ -27,6 +30,14 @@ public final class MemberHosts {
   public List<String> byAge() {
     return Members.byAge(cluster.state()).stream()
         .filter(member -> PRESENT.contains(member.status()))
+        .map(Members::host)
+        .toList();
+  }
+
+  /** Returns the IP addresses of the speakers that have asked to join, and are not admitted yet. */
+  public List<String> joining() {
+    return Members.byAge(cluster.state()).stream()
+        .filter(member -> JOINING.contains(member.status()))
         .map(Members::host)
         .toList();
   }
