@@ -108,7 +108,7 @@ class MeshCutIT {
     }
   }
 
-  private static String localService(Node podsNode) {
+  static String localService(Node podsNode) {
     return """
         apiVersion: v1
         kind: Service
