@@ -312,6 +312,25 @@ class InstallIT {
 
   @Test
   @Order(2)
+  void check_withMoreNodesThanSpeakersAreSupported_saysHowToSelectAFew() {
+    var manyNodes =
+        """
+        mkdir -p many
+        cat >many/kubectl <<END
+        #!/bin/sh
+        [ "\\$*" != "get nodes -l kubernetes.io/os=linux -o name" ] || exec seq 200
+        exec $(command -v kubectl) "\\$@"
+        END
+        chmod +x many/kubectl
+        PATH=$PWD/many:$PATH copy/bin/install --check
+        """;
+
+    assertThat(terminal.run(manyNodes).orThrow("bin/install"))
+        .contains("200 nodes would run a speaker", "nodeSelector", "no problems found");
+  }
+
+  @Test
+  @Order(2)
   void check_withAPolicyAgainstThePods_quotesIt_althoughTheNamespaceIsMissing() {
     kubectl("create -f-", NO_HOST_NETWORK);
     try {

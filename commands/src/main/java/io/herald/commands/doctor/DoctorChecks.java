@@ -37,7 +37,7 @@ public final class DoctorChecks {
   private static final int MIN_FRAMES = 20;
 
   /** The number of speakers that Herald supports, as stated in docs/limits.md. */
-  public static final int MAX_SPEAKERS = 24;
+  public static final int MAX_SPEAKERS = 32;
 
   public static final int MAX_NODES = 100;
 

@@ -140,7 +140,7 @@ class CheckLimitsTest {
         limit(0, "spec.selector", CheckLimitsTest::withPods),
         limit(64, "at most 64 addresses", n -> services(n, MAC)),
         limit(300, "more than 300 addresses", n -> services(n, SPREAD)),
-        limit(24, "supports 24 speakers", CheckLimitsTest::nodes),
+        limit(32, "supports 32 speakers", CheckLimitsTest::nodes),
         limit(100, "supports 100 nodes", CheckLimitsTest::nodes));
   }
 

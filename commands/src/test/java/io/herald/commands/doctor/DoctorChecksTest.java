@@ -139,8 +139,8 @@ public class DoctorChecksTest {
 
   @ParameterizedTest
   @CsvSource({
-    "24, 100, ''",
-    "25, 25, 'it has 25 speakers, and Herald supports 24'",
+    "32, 100, ''",
+    "33, 33, 'it has 33 speakers, and Herald supports 32'",
     "3, 101, 'it has 101 nodes, and Herald supports 100'"
   })
   void beyondTheSupportedSize_warns(int speakers, int nodes, String warning) {

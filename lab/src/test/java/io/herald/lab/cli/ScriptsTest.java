@@ -95,6 +95,18 @@ class ScriptsTest {
   }
 
   @Test
+  void installerAndManual_stateTheNumberOfSpeakersThatDoctorAccepts() throws IOException {
+    var supported =
+        all(
+            "MAX_SPEAKERS = (\\d+)",
+            "commands/src/main/java/io/herald/commands/doctor/DoctorChecks.java");
+
+    assertThat(all("local supported=(\\d+)", "bin/install")).isEqualTo(supported);
+    assertThat(all("supports (\\d+) speakers", "README.md")).isEqualTo(supported);
+    assertThat(all("supports (\\d+) speakers", "docs/limits.md")).isEqualTo(supported);
+  }
+
+  @Test
   void dockerfile_startsTheSpeakerAsTheMavenBuildDoes() throws IOException {
     var dockerfile = read("Dockerfile");
     var command = all("<arg>([^<]*)</arg>", "commands/pom.xml");
