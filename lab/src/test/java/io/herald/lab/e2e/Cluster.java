@@ -120,7 +120,9 @@ final class Cluster implements AutoCloseable {
       }
     }
     configure(CONFIGURATION);
-    expect.awaitMembers(lab.nodes().size());
+    // More speakers need longer to start, because they share the machine's cores.
+    int nodes = lab.nodes().size();
+    new Expectations(lab, WAIT_TIMEOUT.multipliedBy(Math.max(1, nodes / 2))).awaitMembers(nodes);
     expect.awaitReady();
     expect.awaitPools(POOLS);
   }
