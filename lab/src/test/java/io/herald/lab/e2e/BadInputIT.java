@@ -100,12 +100,12 @@ class BadInputIT {
   @Test
   @Tag("gate")
   void pools_overlapping_areBothReported_andTheLastValidConfigurationStaysInEffect() {
-    cluster.configure(pool("first", "10.9.0.0/24") + "---\n" + pool("second", "10.9.0.128/25"));
-    assertThat(problemWith("second"))
-        .contains("overlaps", "spec.addresses[0] of", "first", "leave the shared addresses");
-    await().atMost(Cluster.WAIT_TIMEOUT).until(() -> condition("second").contains("first"));
-    assertThat(condition("second")).startsWith("False IPAddressPool herald-system/second: spec");
-    assertThat(condition("first")).as("nothing is wrong with it").isBlank();
+    cluster.configure(pool("outer", "10.9.0.0/24") + "---\n" + pool("nested", "10.9.0.128/25"));
+    assertThat(problemWith("nested"))
+        .contains("overlaps", "spec.addresses[0] of", "outer", "leave the shared addresses");
+    await().atMost(Cluster.WAIT_TIMEOUT).until(() -> condition("nested").contains("outer"));
+    assertThat(condition("nested")).startsWith("False IPAddressPool herald-system/nested: spec");
+    assertThat(condition("outer")).as("nothing is wrong with it").isBlank();
     assertThat(cluster.serveNew("after-overlap")).startsWith("192.168.1.2");
   }
 
