@@ -10,12 +10,14 @@ function list(value) {
 function nodes(cluster) {
   const members = list(cluster.members);
   const failed = members.flatMap(member => list(member.state?.failedNodes));
+  const cordoned = members.flatMap(member => list(member.state?.allocator?.cordoned));
   return Object.entries(cluster.statuses).map(([name, status]) => ({
     ...describeState(members.find(member => member.node === name)?.state || {}),
     name,
     status,
     silent: !['ready', 'not ready'].includes(status),
     down: status === 'down',
+    cordoned: cordoned.includes(name),
     failure: failed.find(one => one.node === name && status !== 'down'),
     problems: cluster.problems.filter(one => one.subject === name),
   })).sort((a, b) => a.name.localeCompare(b.name, 'en', {numeric: true}));

@@ -76,7 +76,8 @@ function nodeCard(node, rows, dense, recent) {
   const limit = dense ? 0 : MAX_LABELS;
   const card = element('li', `node ${node.down || node.failure ? 'failed' : troubled ? 'troubled' : ''}`,
     element('div', 'head', element('h3', '', node.name), element('span', 'status', node.status)),
-    element('p', 'quiet', [node.allocator && 'allocator', node.version].filter(text => text).join(' · ')),
+    element('p', 'quiet', [node.allocator && 'allocator', node.cordoned && 'cordoned', node.version]
+      .filter(text => text).join(' · ')),
     node.failure && element('p', 'bad', `The node fails the ${node.failure.check} check.`),
     left > 0 && element('p', 'change', `${countAddresses(left)} moved away`),
     mainGroup(node.silent ? 'Planned owner of' : 'Announces', owned, dense,

@@ -1,8 +1,10 @@
 package io.herald.datapath;
 
 import io.herald.datapath.Reconciler.Inputs;
+import io.herald.datapath.netlink.NfTables;
 import io.herald.datapath.rules.PathProbe;
 import io.herald.datapath.rules.Ruleset;
+import io.herald.datapath.rules.Schema;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.nodes.NodeView;
@@ -14,6 +16,7 @@ import io.herald.model.threads.Loop;
 import io.herald.model.threads.Progress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -146,7 +149,8 @@ public final class ConnectionRules implements AutoCloseable {
   public Map<IpAddress, Traffic> traffic() {
     Map<IpAddress, Traffic> traffic = new TreeMap<>();
     try {
-      for (Ruleset ruleset : activeRuleset.stream().toList()) {
+      for (Ruleset ruleset :
+          activeRuleset.filter(active -> active.schema().spreads()).stream().toList()) {
         for (IpFamily family : ruleset.schema().families()) {
           traffic.putAll(nft.traffic(ruleset.table(), family));
         }
@@ -159,10 +163,33 @@ public final class ConnectionRules implements AutoCloseable {
     return traffic;
   }
 
+  /**
+   * Returns the addresses for which this node's firewall has dropped a packet on its way to another
+   * node in the last ten minutes.
+   */
+  public List<String> droppedCopies() {
+    List<String> addresses = new ArrayList<>();
+    try {
+      for (Ruleset ruleset : activeRuleset.stream().toList()) {
+        for (IpFamily family : ruleset.schema().families()) {
+          NfTables.expiring(
+                  Schema.tableFamily(family) + " " + ruleset.table(),
+                  "dropped",
+                  key -> NfTables.address(key, family))
+              .keySet()
+              .forEach(address -> addresses.add(address.toString()));
+        }
+      }
+    } catch (IOException e) {
+      log.debug("cannot read which packets the firewall has dropped", e);
+    }
+    return addresses;
+  }
+
   private void round(Progress progress) throws InterruptedException {
     Inputs current = inputs.get();
     boolean unfinished = reconciler.reconcile(current);
-    activeRuleset = reconciler.activeRuleset().filter(active -> active.schema().spreads());
+    activeRuleset = reconciler.activeRuleset();
     ringStatus = reconciler.ringStatus();
     NodeRulesStatus next = reconciler.status();
     if (!next.equals(status)) {

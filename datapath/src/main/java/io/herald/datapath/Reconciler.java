@@ -14,6 +14,7 @@ import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.report.DataPlane;
 import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.spread.SpreadAddress;
@@ -305,7 +306,7 @@ final class Reconciler {
 
   private void checkSupport(Map<String, SpeakerReport> reports, long now)
       throws InterruptedException {
-    if (KubeProxy.isReplaced(node, reports)) {
+    if (!DataPlane.of(node, reports).allows(DataPlane.Feature.TCP_SURVIVAL)) {
       suspend(new WithoutKubeProxy());
     } else if (state instanceof Unchecked
         || state instanceof WithoutKubeProxy
@@ -313,6 +314,7 @@ final class Reconciler {
       String problem = Kernel.problem(nft);
       if (problem.isEmpty()) {
         state = new Ready(Set.of());
+        consecutiveFailures = 0;
       } else {
         suspend(new Unsupported(problem, now));
       }

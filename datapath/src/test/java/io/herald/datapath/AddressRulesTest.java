@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.herald.datapath.features.AddressRules;
 import io.herald.datapath.features.FakeNetwork;
+import io.herald.datapath.features.SilentPodDetector;
+import io.herald.datapath.rules.DetourRules;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
@@ -13,6 +15,8 @@ import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.VirtualMacIo;
 import io.herald.model.noderules.VirtualMacUse;
 import io.herald.model.plan.LinkSelection;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.DataPlane;
 import io.herald.model.report.SpeakerReport;
 import java.io.IOException;
 import java.util.List;
@@ -94,7 +98,8 @@ class AddressRulesTest {
             new AddressRules.Options(skip, ping, macs, ThreeNodes.TIMEOUT),
             refusing,
             new IdleWire(),
-            new FakeNetwork())) {
+            new FakeNetwork(),
+            idleDetector())) {
       var initial = rules.status();
       rules.updateReports(reports);
       rules.updateDeadNodes(Set.of("b"));
@@ -121,7 +126,12 @@ class AddressRulesTest {
     var options = new AddressRules.Options(false, false, false, ThreeNodes.TIMEOUT);
     try (var rules =
         AddressRules.start(
-            "a", options, new Nft((script, arguments) -> ""), new IdleWire(), new FakeNetwork())) {
+            "a",
+            options,
+            new Nft((script, arguments) -> ""),
+            new IdleWire(),
+            new FakeNetwork(),
+            idleDetector())) {
       rules.updateReports(reports);
       rules.updateTable(
           List.of(
@@ -130,5 +140,42 @@ class AddressRulesTest {
 
       await().untilAsserted(() -> assertThat(rules.status().gateways()).hasSize(1));
     }
+  }
+
+  @Test
+  void withCalicosEbpf_noPodIsSkipped() {
+    var reports = ThreeNodes.reports();
+    var calico =
+        new CheckReport(
+            CheckReport.Result.UNKNOWN,
+            CheckReport.KubeProxy.HEALTHY,
+            Map.of(),
+            List.of(),
+            List.of(),
+            DataPlane.CALICO_EBPF,
+            List.of());
+    reports.put("a", reports.get("a").withChecks(Optional.empty(), calico));
+    var scripts = new StringBuffer();
+    var nft =
+        new Nft(
+            (script, arguments) -> {
+              scripts.append(script);
+              return "";
+            });
+    var options = new AddressRules.Options(true, true, false, ThreeNodes.TIMEOUT);
+    try (var rules =
+        AddressRules.start("a", options, nft, new IdleWire(), new FakeNetwork(), idleDetector())) {
+      rules.updateReports(reports);
+      rules.updateDeadNodes(Set.of("b"));
+      rules.updateTable(List.of(WEB));
+
+      await().untilAsserted(() -> assertThat(rules.status().pingableAddresses()).isOne());
+      assertThat(scripts).doesNotContain("add rule " + DetourRules.TABLE);
+    }
+  }
+
+  private static SilentPodDetector idleDetector() {
+    return new SilentPodDetector(
+        "a", true, new Nft((script, arguments) -> ""), (pod, port) -> Optional.empty(), pods -> {});
   }
 }

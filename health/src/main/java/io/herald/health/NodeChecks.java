@@ -10,6 +10,7 @@ import io.herald.health.forwarding.ProbeWire;
 import io.herald.health.forwarding.ProxyAnswer;
 import io.herald.health.forwarding.Topology;
 import io.herald.health.liveness.ForwardingResult;
+import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.CheckReport;
@@ -91,6 +92,7 @@ public final class NodeChecks {
       String node,
       ProbeWire wire,
       Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth,
+      Supplier<List<ClientAnswer>> clientAnswers,
       Consumer<NodeEvidence> health,
       Consumer<Outcome> report,
       Consumer<List<PodProbe>> podProbes) {
@@ -106,6 +108,7 @@ public final class NodeChecks {
             topology,
             wire::send,
             wire::cancel,
+            clientAnswers,
             ThreadLocalRandom.current().nextInt(),
             System.nanoTime());
     wire.onReply(replies::add);
@@ -119,6 +122,8 @@ public final class NodeChecks {
    * Creates the actor that runs the forwarding check for the speaker on {@code node}.
    *
    * @param kubeProxyHealth asks this node's kube-proxy whether it is healthy, without blocking
+   * @param clientAnswers supplies the handshakes that clients have recently completed through this
+   *     node
    * @param health receives the results for the probed nodes whose speakers are down
    * @param report receives the results for this speaker's report whenever they change, on the
    *     actor's thread
@@ -129,6 +134,7 @@ public final class NodeChecks {
       String node,
       ProbeWire wire,
       Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth,
+      Supplier<List<ClientAnswer>> clientAnswers,
       Consumer<NodeEvidence> health,
       Consumer<Outcome> report,
       Consumer<List<PodProbe>> podProbes) {
@@ -137,7 +143,15 @@ public final class NodeChecks {
             Behaviors.withTimers(
                 timers ->
                     new NodeChecks(
-                            context, timers, node, wire, kubeProxyHealth, health, report, podProbes)
+                            context,
+                            timers,
+                            node,
+                            wire,
+                            kubeProxyHealth,
+                            clientAnswers,
+                            health,
+                            report,
+                            podProbes)
                         .receive()));
   }
 

@@ -23,6 +23,8 @@ import org.junit.platform.suite.api.Suite;
   GatewayIT.class,
   SpreadIT.class,
   NetworkPoolsIT.class,
+  MovesIT.class,
+  SilentPodsIT.class,
   InterruptionsIT.class,
   RoutedServicesIT.class,
   MigrationIT.class

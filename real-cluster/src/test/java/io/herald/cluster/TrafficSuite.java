@@ -15,6 +15,8 @@ import org.junit.platform.suite.api.Suite;
   FailuresIT.class,
   TroubleIT.class,
   RecoveryIT.class,
+  MovesIT.class,
+  SilentPodsIT.class,
   InterruptionsIT.class,
   MistakesIT.class,
   BadUpdateIT.class,

@@ -13,6 +13,7 @@ import io.herald.datapath.ConnectionRules;
 import io.herald.datapath.Nft;
 import io.herald.datapath.features.AddressRules;
 import io.herald.datapath.features.NodeRules;
+import io.herald.datapath.features.SilentPodDetector;
 import io.herald.health.deadnodes.WithdrawnPods;
 import io.herald.health.heartbeat.ClusterIdentity;
 import io.herald.health.heartbeat.HeartbeatSettings;
@@ -20,10 +21,13 @@ import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.peers.HeartbeatPort;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.state.ClusterState;
+import io.herald.packets.link.RawSyns;
 import io.herald.speaker.adapters.GatewayNetwork;
 import io.herald.speaker.adapters.InMemoryAddressWire;
 import io.herald.speaker.adapters.PathProbeSender;
 import io.herald.speaker.adapters.WireEvents;
+import io.herald.speaker.events.NodeEvents;
+import io.herald.speaker.events.SilentPodEvents;
 import io.herald.speaker.metrics.ApiTraffic;
 import io.herald.speaker.metrics.DhcpMetrics;
 import io.herald.speaker.metrics.SpeakerState;
@@ -172,16 +176,33 @@ public final class LongLivedComponents implements AutoCloseable {
             spread.answerPing(),
             spread.enabled() && spread.virtualMacs(),
             silentNodeTimeout);
+    var silentPods =
+        closeOnExit(
+            new SilentPodDetector(
+                node,
+                spread.skipDeadPods(),
+                Nft.INSTALLED,
+                new RawSyns()::send,
+                new SilentPodEvents(
+                    node,
+                    (reason, message) -> NodeEvents.warn(settings, reason, message),
+                    System::nanoTime)));
+    silentPods.start();
     var addressRules =
         closeOnExit(
             AddressRules.start(
-                node, options, Nft.INSTALLED, packets.virtualMacs(), new GatewayNetwork(packets)));
+                node,
+                options,
+                Nft.INSTALLED,
+                packets.virtualMacs(),
+                new GatewayNetwork(packets),
+                silentPods));
     packets.onReclaim(addressRules::reclaimVirtualMacs);
     var connectionRules =
         closeOnExit(
             ConnectionRules.start(
                 node, Nft.INSTALLED, () -> new PathProbeSender(packets), silentNodeTimeout));
-    nodeRules = new NodeRules(connectionRules, addressRules);
+    nodeRules = new NodeRules(connectionRules, addressRules, silentPods);
   }
 
   /**

@@ -54,6 +54,7 @@ import io.herald.speaker.startup.EssentialChildren;
 import io.herald.speaker.startup.ReplicaStartup;
 import io.herald.speaker.startup.StandbyReadiness;
 import io.herald.speaker.startup.TakeoverGate;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -228,7 +229,12 @@ public final class SpeakerGuardian {
         NodeChecks.create(
             node,
             components.wire().orElseThrow().probeWire(),
-            KubeProxyHealth.onNode(components.heartbeat().local().getAddress())::check,
+            KubeProxyHealth.onNode(
+                    components.heartbeat().local().getAddress(),
+                    settings.nodeRules().assumeKubeProxy())
+                ::check,
+            () ->
+                components.nodeRules().map(rules -> rules.silentPods().answers()).orElse(List.of()),
             evidenceTo(health),
             outcome -> ownReport.tell(new OwnReport.Checked(outcome)),
             StateSections.registerPodProbes(speaker.state())),

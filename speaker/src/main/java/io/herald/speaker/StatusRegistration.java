@@ -130,7 +130,7 @@ final class StatusRegistration {
   }
 
   private void stateSections() {
-    StateSections.register(state, speakerState, wire, peers);
+    StateSections.register(state, node, speakerState, wire, peers);
     StateSections.registerProblems(state, node, speakerState, wire, peers);
     StateSections.registerDeadNodes(state, components.withdrawnPods);
     StateSections.registerReplacedSpeakers(state, components.replacedSpeakers);
@@ -145,6 +145,7 @@ final class StatusRegistration {
     speakerState.forwardedAddresses(() -> forwardedAddresses(rules.connectionRules()));
     SpreadMetrics.register(registrar, shares, spreadProblem);
     SpreadMetrics.registerAddressRules(registrar, rules.addressRules()::status);
+    SpreadMetrics.registerSilentPods(registrar, rules.silentPods()::report);
     StateSections.registerSpread(state, shares, spreadProblem);
     StateSections.registerNodeRules(state, node, rules, spreadProblem);
   }

@@ -9,6 +9,7 @@ import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.DataPlane;
 import io.herald.model.report.SilentPath;
 import io.herald.model.snapshot.NodeFailure;
 import java.util.HashMap;
@@ -38,6 +39,13 @@ final class CheckMapping {
 
   private static final List<KubeProxy> KUBE_PROXY_STATES =
       List.of(KubeProxy.UNKNOWN, KubeProxy.HEALTHY, KubeProxy.DOWN, KubeProxy.ABSENT);
+
+  private static final List<DataPlane> DATA_PLANES =
+      List.of(
+          DataPlane.KUBE_PROXY,
+          DataPlane.CALICO_EBPF,
+          DataPlane.CILIUM,
+          DataPlane.CILIUM_AND_KUBE_PROXY);
 
   private CheckMapping() {}
 
@@ -82,6 +90,8 @@ final class CheckMapping {
         io.herald.actors.serialization.proto.CheckReport.newBuilder()
             .setResultValue(RESULTS.indexOf(report.result()))
             .setKubeProxyValue(KUBE_PROXY_STATES.indexOf(report.kubeProxy()))
+            .setDataPlaneValue(DATA_PLANES.indexOf(report.dataPlane()))
+            .addAllFilteredLinks(report.filteredLinks())
             .addAllRefused(report.refused().stream().map(CheckMapping::toProto).toList())
             .addAllSilentPaths(report.silentPaths().stream().map(CheckMapping::toProto).toList());
     new TreeMap<>(report.servedElsewhere())
@@ -104,7 +114,9 @@ final class CheckMapping {
         numbered(KUBE_PROXY_STATES, report.getKubeProxyValue(), KubeProxy.UNKNOWN),
         servedElsewhere,
         report.getSilentPathsList().stream().map(CheckMapping::fromProto).toList(),
-        report.getRefusedList().stream().map(CheckMapping::fromProto).toList());
+        report.getRefusedList().stream().map(CheckMapping::fromProto).toList(),
+        numbered(DATA_PLANES, report.getDataPlaneValue(), DataPlane.KUBE_PROXY),
+        report.getFilteredLinksList());
   }
 
   private static <T> T numbered(List<T> values, int number, T unknown) {

@@ -49,6 +49,16 @@ public final class LastDecision {
     return pass;
   }
 
+  /** Returns the names of the nodes that were cordoned at the latest decision, in sorted order. */
+  public List<String> cordonedNodes() {
+    return pass.stream()
+        .flatMap(last -> last.snapshot().nodes().values().stream())
+        .filter(Node::unschedulable)
+        .map(Node::name)
+        .sorted()
+        .toList();
+  }
+
   public List<Problem> problems() {
     List<Problem> all = new ArrayList<>(nodes);
     configuration.forEach(problem -> all.add(AllocatorProblems.of(problem)));

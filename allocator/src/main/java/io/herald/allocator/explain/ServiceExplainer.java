@@ -10,11 +10,13 @@ import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
+import io.herald.model.report.MoveEffects;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -232,11 +234,24 @@ public final class ServiceExplainer {
       return Optional.of("trafficDistribution is PreferSameNode, and no pod is ready there");
     } else if (node.cordon().isPresent()) {
       return Optional.of(
-          service.keepsFlowsInAMove()
-              ? "it is cordoned"
-              : "it is cordoned, but keeps an address that it has, because a move could take UDP or SCTP flows to another pod");
+          MoveEffects.of(servicesAtItsAddresses(), MoveEffects.Route.ideal(service.isSpread()))
+              .stream()
+              .findFirst()
+              .map(
+                  effect ->
+                      "it is cordoned, but keeps an address that it has, because in a move "
+                          + effect.text())
+              .orElse("it is cordoned"));
     }
     return Optional.empty();
+  }
+
+  private List<Service> servicesAtItsAddresses() {
+    return Stream.concat(
+            Stream.of(service),
+            pass.snapshot().services().values().stream()
+                .filter(other -> !Collections.disjoint(other.ingress(), service.ingress())))
+        .toList();
   }
 
   private static String name(Unassigned.Cause cause) {

@@ -1,17 +1,23 @@
 package io.herald.allocator.placement;
 
+import io.herald.allocator.allocation.Annotations;
 import io.herald.model.api.Event;
+import io.herald.model.report.MoveEffects.Effect;
 import io.herald.model.snapshot.Node;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Decides to which nodes a cordoned node may hand over an address that it has owned since it was
  * cordoned. A cordon is not always followed by a reboot, so the address moves only if no connection
  * breaks. That requires a new owner that can forward the packets of existing connections to the
- * cordoned node. An instance is valid for one run of {@link Placement}.
+ * cordoned node. A node that {@code drain --wait} has labelled as retiring hands over the same
+ * addresses at once, and keeps the others for their clients. An instance is valid for one run of
+ * {@link Placement}.
  */
 final class CordonHandOver {
 
@@ -24,11 +30,14 @@ final class CordonHandOver {
   }
 
   /**
-   * Returns the nodes to which {@code owner} may hand over the address because it is cordoned. The
-   * move to them is harmless, and they were not cordoned at the same time. The list is empty if the
-   * address must stay, for example because the owner is not cordoned.
+   * Returns the nodes to which {@code owner} may hand over the address because it is cordoned or
+   * retiring. The move to them is harmless, and they were not cordoned at the same time. The list
+   * is empty if the address must stay, for example because the owner is not cordoned.
    */
   List<EligibleNode> targets(EvaluatedAddress evaluated, String owner) {
+    if (evaluated.retiring(owner).isPresent()) {
+      return RankedNodes.avoidingCordons(moves.targets(evaluated, owner));
+    }
     return Optional.ofNullable(nodes.get(owner)).flatMap(Node::cordon).stream()
         .filter(cordon -> cordon.addresses().contains(evaluated.address()))
         .flatMap(
@@ -42,15 +51,64 @@ final class CordonHandOver {
    * Returns a {@code NodeCordoned} event for each Service at an address that has moved away from a
    * cordoned node.
    */
-  static Stream<Event> events(PlacedAddress placed, String allocatorNode) {
+  static Stream<Event> movedEvents(PlacedAddress placed, String allocatorNode) {
     String message = "IP \"%s\" has moved: %s".formatted(placed.address(), placed.reason());
+    return events(placed, "NodeCordoned", message, allocatorNode);
+  }
+
+  /**
+   * Returns a {@code StaysOnCordonedNode} event with the reason for each Service at an address
+   * whose owner is cordoned. There are none for any other address.
+   */
+  Stream<Event> stayEvents(PlacedAddress placed, String allocatorNode) {
+    return placed.owner().map(owner -> nodes.get(owner.node())).filter(Node::unschedulable).stream()
+        .flatMap(
+            owner ->
+                events(
+                    placed,
+                    "StaysOnCordonedNode",
+                    "IP \"%s\" stays on %s, which is cordoned, and its connections break if that node goes down: %s"
+                        .formatted(
+                            placed.address(), owner.name(), whyStays(placed.evaluated(), owner)),
+                    allocatorNode));
+  }
+
+  private String whyStays(EvaluatedAddress evaluated, Node owner) {
+    if (owner.cordon().isEmpty()) {
+      return "Herald ignores the cordon, because the node rules cannot pass packets there or herald.node-rules.move-on-cordon is false";
+    }
+    if (evaluated.users().stream()
+        .anyMatch(
+            user ->
+                Annotations.preferredNode(user.service())
+                    .filter(owner.name()::equals)
+                    .isPresent())) {
+      return "the annotation " + Annotations.PREFERRED_NODE + " names the node";
+    }
+    return evaluated.eligibleNodes().best().stream()
+        .filter(
+            target ->
+                !target.node().equals(owner.name()) && !target.cordoned() && !target.failsCheck())
+        .map(target -> moves.effects(evaluated, owner.name(), target))
+        .min(Comparator.comparingInt(List::size))
+        .map(
+            effects ->
+                effects.isEmpty()
+                    ? "the address came to the node after the cordon, or the other nodes were cordoned with it"
+                    : "clients would notice a move; "
+                        + effects.stream().map(Effect::text).collect(Collectors.joining("; ")))
+        .orElse("no other node is as well suited");
+  }
+
+  private static Stream<Event> events(
+      PlacedAddress placed, String reason, String message, String allocatorNode) {
     return placed.evaluated().users().stream()
         .map(
             user ->
                 new Event(
                     user.service().ref(),
                     Event.Type.NORMAL,
-                    "NodeCordoned",
+                    reason,
                     message,
                     Event.SPEAKER,
                     allocatorNode));

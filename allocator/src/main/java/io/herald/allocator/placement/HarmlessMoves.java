@@ -1,11 +1,15 @@
 package io.herald.allocator.placement;
 
-import io.herald.model.net.IpAddress;
+import io.herald.model.report.DataPlane;
+import io.herald.model.report.MoveEffects;
+import io.herald.model.report.MoveEffects.Effect;
+import io.herald.model.report.MoveEffects.Route;
 import io.herald.model.report.RingReport;
 import io.herald.model.report.SpeakerReport;
-import io.herald.model.snapshot.Service;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -14,7 +18,9 @@ import java.util.stream.Collectors;
  * Placement}.
  */
 final class HarmlessMoves {
+
   private final Map<String, SpeakerReport> reachable;
+  private final Map<String, DataPlane> dataPlanes = new HashMap<>();
 
   HarmlessMoves(List<SpeakerReport> speakers) {
     reachable =
@@ -25,27 +31,37 @@ final class HarmlessMoves {
   }
 
   /**
-   * Returns the nodes of the highest rank that pass their health checks, and have verified that
-   * they can pass packets to {@code owner}. The list is empty if a Service at the address has
-   * clients that a move could take to another pod.
+   * Returns the nodes of the highest rank that pass their health checks, and to which a move has no
+   * {@link #effects}.
    */
   List<EligibleNode> targets(EvaluatedAddress evaluated, String owner) {
-    boolean movable =
-        reachable.containsKey(owner)
-            && evaluated.users().stream()
-                .map(AddressUser::service)
-                .allMatch(Service::keepsFlowsInAMove);
-    return movable
-        ? evaluated.eligibleNodes().best().stream()
-            .filter(
-                target -> !target.failsCheck() && passesPackets(target, evaluated.address(), owner))
-            .toList()
-        : List.of();
+    return evaluated.eligibleNodes().best().stream()
+        .filter(target -> !target.failsCheck() && passesPackets(evaluated, owner, target))
+        .filter(target -> effects(evaluated, owner, target).isEmpty())
+        .toList();
   }
 
-  private boolean passesPackets(EligibleNode target, IpAddress address, String owner) {
+  /**
+   * Returns what the clients of an address notice if it moves from {@code owner} to {@code target}.
+   */
+  List<Effect> effects(EvaluatedAddress evaluated, String owner, EligibleNode target) {
+    Optional<String> obstacle =
+        passesPackets(evaluated, owner, target)
+            ? Optional.empty()
+            : Optional.of("no other node has verified that it can forward packets to " + owner);
+    return MoveEffects.of(
+        evaluated.users().stream().map(AddressUser::service).toList(),
+        new Route(dataPlane(owner), dataPlane(target.node()), obstacle, evaluated.isSpread()));
+  }
+
+  private boolean passesPackets(EvaluatedAddress evaluated, String owner, EligibleNode target) {
     SpeakerReport report = reachable.get(target.node());
     return report != null
-        && RingReport.allReach(report.rings(), target.links(), address.family(), owner);
+        && reachable.containsKey(owner)
+        && RingReport.allReach(report.rings(), target.links(), evaluated.address().family(), owner);
+  }
+
+  private DataPlane dataPlane(String node) {
+    return dataPlanes.computeIfAbsent(node, unused -> DataPlane.of(node, reachable));
   }
 }

@@ -1,6 +1,7 @@
 package io.herald.allocator.placement;
 
 import io.herald.allocator.allocation.Annotations;
+import io.herald.model.api.Event;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Chooses the owner and the epoch of every address. This is the second step of {@link Placement}.
@@ -35,8 +37,9 @@ import java.util.stream.Collectors;
  *   <li>Of the nodes with the highest rank, the one that owns the fewest addresses.
  * </ol>
  *
- * <p>If the chosen node is cordoned, {@link CordonHandOver} may move the address on. So may {@link
- * StartupBalance}, once after a cold start. An instance is used for one plan. Not thread-safe.
+ * <p>If the chosen node is cordoned or retiring, {@link CordonHandOver} may move the address on. So
+ * may {@link StartupBalance}, once after a cold start. An instance is used for one plan. Not
+ * thread-safe.
  */
 final class Ownership {
 
@@ -102,7 +105,9 @@ final class Ownership {
       if (targets != null) {
         Choice choice = afterCordon(evaluated, targets);
         choose(choices, evaluated, choice);
-        handedOver.add(placed(evaluated, Optional.of(choice)));
+        if (!wasRetiring(evaluated)) {
+          handedOver.add(placed(evaluated, Optional.of(choice)));
+        }
       } else if (!choices.containsKey(evaluated.address())
           && !evaluated.eligibleNodes().isEmpty()) {
         choose(choices, evaluated, leastLoaded(evaluated));
@@ -139,9 +144,14 @@ final class Ownership {
     }
   }
 
-  /** Returns the addresses that {@link #place} has moved because their owner is cordoned. */
-  List<PlacedAddress> handedOver() {
-    return handedOver;
+  /**
+   * Returns the events about cordons: for the addresses that {@link #place} has moved away from a
+   * cordoned node, and for those of {@code all} that stay on one.
+   */
+  Stream<Event> cordonEvents(List<PlacedAddress> all, String allocatorNode) {
+    return Stream.concat(
+        handedOver.stream().flatMap(placed -> CordonHandOver.movedEvents(placed, allocatorNode)),
+        all.stream().flatMap(placed -> handOver.stayEvents(placed, allocatorNode)));
   }
 
   AddressCounts addressCounts() {
@@ -341,10 +351,18 @@ final class Ownership {
 
   private Choice afterCordon(EvaluatedAddress evaluated, List<EligibleNode> targets) {
     EligibleNode owner = leastLoaded(targets, evaluated.address());
-    Candidate former =
-        previous.assignment(evaluated.address()).flatMap(Assignment::owner).orElseThrow();
+    String state = wasRetiring(evaluated) ? "retiring" : "cordoned";
     return new Choice(
-        owner, "%s took over from %s, which is cordoned".formatted(owner.node(), former.node()));
+        owner,
+        "%s took over from %s, which is %s".formatted(owner.node(), formerOwner(evaluated), state));
+  }
+
+  private boolean wasRetiring(EvaluatedAddress evaluated) {
+    return evaluated.retiring(formerOwner(evaluated)).isPresent();
+  }
+
+  private String formerOwner(EvaluatedAddress evaluated) {
+    return previous.assignment(evaluated.address()).flatMap(Assignment::owner).orElseThrow().node();
   }
 
   private EligibleNode leastLoaded(List<EligibleNode> nodes, IpAddress address) {

@@ -151,8 +151,7 @@ public final class Placement {
     List<Event> events =
         Stream.concat(
                 evaluatedAddresses.stream().flatMap(evaluated -> evaluated.warnings().stream()),
-                ownership.handedOver().stream()
-                    .flatMap(placed -> CordonHandOver.events(placed, settings.node())))
+                ownership.cordonEvents(all, settings.node()))
             .toList();
     Plan plan = Plan.of(version, assignments, ranges(configuration)).sharing(input.previous());
     SortedMap<IpAddress, Unannounced> addresses = unannounced(all);

@@ -60,7 +60,7 @@ public final class SpreadEligibility {
             .orElse(List.of());
     List<EligibleNode> fit = all.stream().filter(node -> node.isAsFitAs(all.get(0))).toList();
     List<EligibleNode> preferred =
-        routing.isEmpty() && reachPodsOfAllNodes(services) ? RankedNodes.avoidingCordons(fit) : fit;
+        routing.isEmpty() && mayAvoidCordons(services) ? RankedNodes.avoidingCordons(fit) : fit;
     Map<String, Target> nodes = new HashMap<>();
     for (EligibleNode eligible : all) {
       LinkSelection links =
@@ -71,14 +71,18 @@ public final class SpreadEligibility {
   }
 
   /**
-   * Returns whether every node forwards the Services' traffic to pods on any node, which is not so
-   * with {@code externalTrafficPolicy: Local} or {@code trafficDistribution: PreferSameNode}. Only
-   * then may a cordoned node be denied new connections. Otherwise its pods would be idle until they
-   * are evicted.
+   * Returns whether a cordoned node may be denied new connections. With {@code
+   * externalTrafficPolicy: Local} or {@code trafficDistribution: PreferSameNode}, its pods would be
+   * idle until they are evicted. With session affinity, its clients would get another pod, because
+   * each node remembers the pods of its own clients only.
    */
-  private boolean reachPodsOfAllNodes(Set<ServiceKey> services) {
+  private boolean mayAvoidCordons(Set<ServiceKey> services) {
     return services.stream()
         .flatMap(key -> Stream.ofNullable(snapshot.services().get(key)))
-        .noneMatch(service -> service.localTrafficOnly() || service.prefersSameNode());
+        .noneMatch(
+            service ->
+                service.localTrafficOnly()
+                    || service.prefersSameNode()
+                    || service.clientAffinity());
   }
 }

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.allocator.ServiceBuilder;
 import io.herald.allocator.allocation.Annotations;
+import io.herald.model.report.CheckReport;
+import io.herald.model.report.DataPlane;
 import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.ServicePort;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -146,5 +150,42 @@ class CordonTest {
     announce(service("web").clientAffinity());
 
     assertThat(ownerAfterCordoning("a")).isEqualTo("a");
+    assertThat(site.warnings())
+        .singleElement()
+        .asString()
+        .startsWith("StaysOnCordonedNode")
+        .endsWith("clients with session affinity may get another pod");
+  }
+
+  @Test
+  void ciliumBesideKubeProxy_keepsTheAddress() {
+    announce(
+        service("web")
+            .exposure(new Exposure(Map.of(1L, new ServicePort("TCP", 80)), false, List.of())));
+    var checks =
+        new CheckReport(
+            CheckReport.Result.WORKS,
+            CheckReport.KubeProxy.HEALTHY,
+            Map.of(),
+            List.of(),
+            List.of(),
+            DataPlane.CILIUM_AND_KUBE_PROXY,
+            List.of());
+    site.speakers.replaceAll((node, report) -> report.withChecks(Optional.empty(), checks));
+
+    assertThat(ownerAfterCordoning("a")).isEqualTo("a");
+    assertThat(site.warnings()).singleElement().asString().contains("Cilium beside kube-proxy");
+  }
+
+  @Test
+  void retiringNode_handsOverOnlyTheAddressesWhoseClientsNoticeNothing() {
+    String sticky = "192.168.1.11";
+    site.service(service("sticky").clientAffinity(), sticky).claim(sticky, "a", 1);
+    announce(service("web"));
+
+    site.label("a", Node.RETIRING_LABEL).place();
+
+    assertThat(site.explanation(ADDRESS)).endsWith("took over from a, which is retiring");
+    assertThat(site.place().owner(sticky)).isEqualTo("a");
   }
 }

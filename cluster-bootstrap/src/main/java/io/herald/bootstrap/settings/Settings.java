@@ -168,8 +168,10 @@ public record Settings(
    * @param silentNodeTimeout how long connections through a node that has stopped responding are
    *     kept before they are reset
    * @param moveOnCordon whether a cordoned node hands its addresses over
+   * @param assumeKubeProxy whether kube-proxy forwards the Services although the nodes run Cilium
    */
-  public record NodeRules(boolean enabled, Duration silentNodeTimeout, boolean moveOnCordon) {}
+  public record NodeRules(
+      boolean enabled, Duration silentNodeTimeout, boolean moveOnCordon, boolean assumeKubeProxy) {}
 
   /**
    * The settings for spreading and for the other optional features of the node rules.
@@ -235,7 +237,8 @@ public record Settings(
                 herald
                     .child("node-rules")
                     .duration("silent-node-timeout", Duration.ZERO, Duration.ofMinutes(1)),
-                herald.child("node-rules").flag("move-on-cordon")),
+                herald.child("node-rules").flag("move-on-cordon"),
+                herald.child("node-rules").flag("assume-kube-proxy")),
             new Spread(
                 spreads,
                 herald.child("spread").texts("pools"),

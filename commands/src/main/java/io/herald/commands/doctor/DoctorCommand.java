@@ -93,12 +93,14 @@ public final class DoctorCommand extends ClusterSubcommand {
                   .flatMap(service -> AllocatorProblems.ofObject(service).stream())
                   .toList()));
     }
-    List<String> notes = new ArrayList<>(returnPathNotes(client, progress, speakers));
+    List<String> replies = returnPathNotes(client, progress, speakers);
+    ReportedChecks checks = new ReportedChecks(speakers);
+    List<String> notes = new ArrayList<>(checks.dataPlaneNotes());
     NodeRulesNotes.note(speakers).ifPresent(notes::add);
+    update.ifPresent(notes::add);
     ApiServerAddressCheck.finding(kubeProxyConfig(client), speakers.plan())
         .ifPresent(findings::add);
     findings.sort(Comparator.comparing(Problem::severity));
-    ReportedChecks checks = new ReportedChecks(speakers);
     ApiRecordsOutput apiRecords = ApiRecordsOutput.read(client, progress, statuses);
     if (findings.isEmpty() && output.isTable()) {
       printLine("No problems found with " + count(speakers.all().size(), "speaker") + ".");
@@ -107,17 +109,21 @@ public final class DoctorCommand extends ClusterSubcommand {
       ProblemOutput.print(out(), findings);
       apiRecords.print(out());
       checks.note().ifPresent(this::printLine);
+      replies.forEach(this::printLine);
       notes.forEach(this::printLine);
-      update.ifPresent(this::printLine);
     } else {
       output.print(
           out(),
           apiRecords.addTo(
               Output.row(
-                  "problems", findings.stream().map(ProblemOutput::row).toList(),
-                  "replies", notes,
-                  "forwardingUnknown", checks.unknown(),
-                  "notes", update.stream().toList())));
+                  "problems",
+                  findings.stream().map(ProblemOutput::row).toList(),
+                  "replies",
+                  replies,
+                  "forwardingUnknown",
+                  checks.unknown(),
+                  "notes",
+                  notes)));
     }
     return strictOption.exitStatus(findings, Problem.Severity.ERROR);
   }

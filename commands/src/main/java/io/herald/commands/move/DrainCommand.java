@@ -12,6 +12,8 @@ import io.herald.commands.move.Rebalancer.Move;
 import io.herald.commands.report.SpreadShares;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.net.IpAddress;
+import io.herald.model.plan.Plan;
+import io.herald.model.report.MoveEffects.Effect;
 import io.herald.model.snapshot.Node;
 import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.SpeakerView;
@@ -19,6 +21,7 @@ import io.herald.speaker.status.Speakers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -53,7 +56,7 @@ import picocli.CommandLine.Parameters;
       "With the node rules (Herald's nftables rules), open TCP connections survive the move, but"
           + " still pass through the node. --wait then waits for them to end.",
       "",
-      "Without the node rules, a move cuts the connections of an address. With --wait they can finish first: the node keeps its current clients, and another node gets the new ones. After Ctrl-C the node stays in that state until this"
+      "A move disturbs UDP flows and session affinity, and without the node rules it cuts TCP connections. With --wait they can finish first: the node keeps its current clients, and another node gets the new ones. After Ctrl-C the node stays in that state until this"
           + " command runs again without --wait or with --undo."
     },
     exitCodeList = {
@@ -123,8 +126,11 @@ public final class DrainCommand extends ClusterSubcommand {
     Map<String, String> unmovable = unmovableAddresses(without);
     List<Move> moves = Rebalancer.movesOffNode(node, before.plan(), targets(without, nodes));
     moves.forEach(move -> move.addresses().forEach(at -> unmovable.remove(at.toString())));
-    boolean survive = forecast(before, without, moves, progress);
-    boolean retires = connectionTimeout != null && !survive;
+    boolean harmless =
+        forecast(MoveForecast.read(client, before), before.plan(), without, moves, progress);
+    boolean keepsConnections = keepsConnections(before);
+    boolean retires = connectionTimeout != null && !(harmless && keepsConnections);
+    long began = System.nanoTime();
     if (retires) {
       patch(client, labels.retire());
       awaitConnectionsBeforeMove(client, before, unmovable.keySet(), connectionTimeout, progress);
@@ -146,8 +152,12 @@ public final class DrainCommand extends ClusterSubcommand {
               remaining.ifPresent(all -> progress.update(node + " still announces " + all.size()));
               return remaining.filter(unmovable.keySet()::containsAll).isPresent();
             });
-    if (connectionTimeout != null && survive && done) {
-      awaitConnectionsAfterMove(client, speakers, unmovable.keySet(), connectionTimeout, progress);
+    if (connectionTimeout != null && keepsConnections && done && speakers.on(node).isPresent()) {
+      Duration left =
+          Collections.max(
+              List.of(Duration.ZERO, connectionTimeout.minusNanos(System.nanoTime() - began)));
+      awaitConnectionsAfterMove(
+          client, speakers, unmovable.keySet(), retires ? left : connectionTimeout, progress);
     }
     Optional<List<String>> last = remaining(client, speakers);
     if (last.isEmpty()) {
@@ -182,19 +192,17 @@ public final class DrainCommand extends ClusterSubcommand {
   }
 
   /**
-   * Prints whether the open connections survive the move of the node's addresses, and returns
-   * whether the addresses can move before the wait for connections. That requires that the
-   * connections survive, that the node rules work on this node, and that it has no BGP routes.
+   * Prints what clients notice when the node's addresses move, and returns true if they notice
+   * nothing.
    */
   private boolean forecast(
-      Speakers speakers,
+      MoveForecast forecast,
+      Plan plan,
       Map<IpAddress, Situation> without,
       List<Move> moves,
       ProgressLine progress) {
     Map<IpAddress, String> targets = new TreeMap<>();
-    speakers
-        .plan()
-        .assignments()
+    plan.assignments()
         .forEach(
             (address, planned) ->
                 Optional.ofNullable(without.get(address))
@@ -202,24 +210,23 @@ public final class DrainCommand extends ClusterSubcommand {
                     .filter(to -> planned.isOwnedBy(node) && !to.equals(node))
                     .ifPresent(to -> targets.put(address, to)));
     moves.forEach(move -> move.addresses().forEach(address -> targets.put(address, move.to())));
-    MoveForecast forecast = new MoveForecast(speakers);
-    Optional<String> whyBroken =
-        targets.entrySet().stream()
-            .flatMap(
-                entry ->
-                    forecast
-                        .whyConnectionsBreak(List.of(entry.getKey()), entry.getValue())
-                        .stream())
-            .findFirst();
+    List<Effect> effects = new ArrayList<>();
+    targets.forEach((address, to) -> effects.addAll(forecast.effects(List.of(address), to)));
     if (!targets.isEmpty()) {
-      progress.note(MoveForecast.describe(whyBroken));
+      progress.note(MoveForecast.describe(effects));
     }
-    return whyBroken.isEmpty()
-        && speakers
-            .on(node)
-            .filter(
-                view -> view.routes().isEmpty() && !view.document().rings().segments().isEmpty())
-            .isPresent();
+    return effects.isEmpty();
+  }
+
+  /**
+   * Returns whether connections keep passing through the node after its addresses have left. That
+   * requires that the node rules work on the node, and that it has no BGP routes.
+   */
+  private boolean keepsConnections(Speakers speakers) {
+    return speakers
+        .on(node)
+        .filter(view -> view.routes().isEmpty() && !view.document().rings().segments().isEmpty())
+        .isPresent();
   }
 
   /**
@@ -256,7 +263,7 @@ public final class DrainCommand extends ClusterSubcommand {
     if (connections.isEmpty()) {
       progress.note(
           ("The connections through %s cannot be counted, so the wait can take the whole %s. Its speaker must run, and"
-                  + " needs the node rules or the file /proc/net/nf_conntrack.")
+                  + " needs the node rules or the file /proc/net/nf_conntrack. An eBPF data plane hides connections from it.")
               .formatted(node, DurationConverter.text(limit)));
     }
   }
@@ -264,7 +271,8 @@ public final class DrainCommand extends ClusterSubcommand {
   /**
    * Waits, before the addresses move, for the node's connections to close. The node has the label
    * {@code herald.io/retiring} by then, so it keeps its current clients while new ones go to
-   * another node. The wait ends early if no address is left that could move.
+   * another node. The allocator moves those addresses at once whose clients notice nothing. The
+   * wait ends early if no address is left that could move.
    */
   private void awaitConnectionsBeforeMove(
       HeraldClient client,

@@ -89,8 +89,7 @@ public final class MoveCommand extends ClusterSubcommand {
                   planned -> !Collections.disjoint(planned.services(), assignment.get().services()))
               .map(Assignment::address)
               .toList();
-      printLine(
-          MoveForecast.describe(new MoveForecast(speakers).whyConnectionsBreak(together, node)));
+      printLine(MoveForecast.describe(MoveForecast.read(client, speakers).effects(together, node)));
     }
     boolean moved =
         new AddressMover(client, progress, seconds)

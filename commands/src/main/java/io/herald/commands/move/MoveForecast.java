@@ -1,71 +1,115 @@
 package io.herald.commands.move;
 
+import io.herald.commands.client.HeraldClient;
 import io.herald.commands.report.SpreadShares;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
+import io.herald.model.report.MoveEffects;
+import io.herald.model.report.MoveEffects.Effect;
+import io.herald.model.report.MoveEffects.Kind;
 import io.herald.model.report.RingReport;
+import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceKey;
+import io.herald.speaker.status.ReportedChecks;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Predicts whether open TCP connections survive when an address moves. They do if the new owner has
- * verified that it can forward their packets to the old one, or if the address is spread over both
- * nodes.
+ * Predicts what clients notice when addresses move. It collects the inputs of {@link MoveEffects}
+ * from the speakers and the API server.
  */
-public final class MoveForecast {
+final class MoveForecast {
 
   private final Speakers speakers;
   private final Plan plan;
+  private final ReportedChecks checks;
+  private final Map<ServiceKey, Service> services;
 
-  public MoveForecast(Speakers speakers) {
+  MoveForecast(Speakers speakers, Map<ServiceKey, Service> services) {
     this.speakers = speakers;
+    this.services = services;
     plan = speakers.plan();
+    checks = new ReportedChecks(speakers);
   }
 
   /**
-   * Returns the sentence that tells the user whether connections survive a move, given the result
-   * of {@link #whyConnectionsBreak}.
+   * Reads the Services. If the user may not list them, the forecast says that their ports are
+   * unknown.
    */
-  public static String describe(Optional<String> reason) {
-    return reason
-        .map(why -> "Moving cuts the open connections: " + why + ".")
-        .orElse("Open TCP connections survive the move.");
+  static MoveForecast read(HeraldClient client, Speakers speakers) throws AccessException {
+    Map<ServiceKey, Service> services = new HashMap<>();
+    try {
+      client.cluster().list("/api/v1/services").stream()
+          .map(object -> StoredCluster.service(object.json()))
+          .forEach(service -> services.put(service.key(), service));
+    } catch (AccessException e) {
+      if (!e.isUnauthorizedOrForbidden()) {
+        throw e;
+      }
+    }
+    return new MoveForecast(speakers, services);
   }
 
   /**
-   * Returns why moving these addresses to the node {@code to} would break their open connections,
-   * or empty if the connections survive.
+   * Returns the sentences that tell the user about these effects, with one for each kind of client.
    */
-  public Optional<String> whyConnectionsBreak(List<IpAddress> addresses, String to) {
+  static String describe(Collection<Effect> effects) {
+    Map<Kind, String> sentences = new EnumMap<>(Kind.class);
+    effects.forEach(
+        effect ->
+            sentences.putIfAbsent(
+                effect.kind(),
+                Character.toUpperCase(effect.text().charAt(0)) + effect.text().substring(1) + "."));
+    sentences.putIfAbsent(Kind.TCP, "Open TCP connections survive the move.");
+    return String.join(" ", sentences.values());
+  }
+
+  /**
+   * Returns what the clients of these addresses notice if the addresses move to the node {@code
+   * to}.
+   */
+  List<Effect> effects(List<IpAddress> addresses, String to) {
     return addresses.stream()
         .flatMap(address -> plan.assignment(address).stream())
+        .filter(planned -> !planned.isOwnedBy(to))
         .flatMap(
             planned ->
-                planned
-                    .owner()
-                    .flatMap(owner -> whyConnectionsBreak(planned, owner.node(), to))
-                    .stream())
-        .findFirst();
+                planned.owner().stream()
+                    .flatMap(owner -> effects(planned, owner.node(), to).stream()))
+        .toList();
   }
 
-  private Optional<String> whyConnectionsBreak(Assignment planned, String from, String to) {
-    if (from.equals(to)
-        || canForward(planned, from, to)
-        || (isSpread(planned, from) && isSpread(planned, to))) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        problem(to)
-            .or(() -> problem(from))
-            .orElse(
-                "%s has not verified that it can forward packets to %s (docs/failover.md)"
-                    .formatted(to, from)));
+  private List<Effect> effects(Assignment planned, String from, String to) {
+    Optional<String> obstacle =
+        canForward(planned, from, to)
+            ? Optional.empty()
+            : problem(to)
+                .or(() -> problem(from))
+                .or(
+                    () ->
+                        Optional.of(
+                            "%s has not verified that it can forward packets to %s (docs/failover.md)"
+                                .formatted(to, from)));
+    return MoveEffects.of(
+        planned.services().stream().flatMap(key -> Stream.ofNullable(services.get(key))).toList(),
+        new MoveEffects.Route(
+            checks.dataPlane(from),
+            checks.dataPlane(to),
+            obstacle,
+            isSpread(planned, from) && isSpread(planned, to)));
   }
 
   private boolean canForward(Assignment planned, String from, String to) {

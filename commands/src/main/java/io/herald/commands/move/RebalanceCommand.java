@@ -8,12 +8,14 @@ import io.herald.commands.client.HeraldClient;
 import io.herald.commands.move.Rebalancer.Move;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
+import io.herald.model.report.MoveEffects.Effect;
+import io.herald.model.report.MoveEffects.Kind;
 import io.herald.speaker.status.Speakers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import picocli.CommandLine.Command;
@@ -26,7 +28,7 @@ import picocli.CommandLine.Option;
     description = {
       "Moves addresses, one at a time, until they are distributed evenly over the eligible nodes.",
       "",
-      "Herald never moves addresses just to distribute them, since a move can cut connections."
+      "Except after a cold start, Herald never moves addresses just to distribute them, since a move can cut connections."
           + " So a node that was down has no addresses when it returns."
     },
     exitCodeList = {
@@ -58,33 +60,45 @@ public final class RebalanceCommand extends ClusterSubcommand {
     List<Map<String, Object>> rows = new ArrayList<>();
     boolean complete = !dryRun;
     AddressMover mover = new AddressMover(client, progress, seconds);
-    MoveForecast forecast = new MoveForecast(speakers);
-    List<String> reasons = new ArrayList<>();
+    MoveForecast forecast = MoveForecast.read(client, speakers);
+    List<Effect> allEffects = new ArrayList<>();
     for (Move move : moves) {
-      Optional<String> reason = forecast.whyConnectionsBreak(move.addresses(), move.to());
-      reason.ifPresent(reasons::add);
+      List<Effect> effects = forecast.effects(move.addresses(), move.to());
+      allEffects.addAll(effects);
       boolean moved = !dryRun && mover.move(move, speakers);
       complete &= moved;
       String result = dryRun ? "would move" : moved ? "moved" : "did not move in time";
-      rows.add(row(move, result, reason.isEmpty()));
+      rows.add(row(move, result, effects));
     }
     if (moves.isEmpty() && output.isTable()) {
       printLine("Nothing has to move.");
     }
     output.print(out(), "moves", rows);
-    if (!reasons.isEmpty() && output.isTable()) {
-      printLine(MoveForecast.describe(reasons.stream().findFirst()));
+    if (!allEffects.isEmpty() && output.isTable()) {
+      printLine(MoveForecast.describe(allEffects));
     }
     return moves.isEmpty() || complete ? SUCCESS : PROBLEMS;
   }
 
-  private static Map<String, Object> row(Move move, String result, boolean survive) {
+  private static Map<String, Object> row(Move move, String result, List<Effect> effects) {
+    boolean survive = effects.stream().noneMatch(effect -> effect.kind() == Kind.TCP);
     return Output.row(
-        "address", Records.texts(move.addresses()),
-        "service", Records.texts(move.services()),
-        "from", move.from(),
-        "to", move.to(),
-        "result", result,
-        "connections", survive ? "survive" : "cut");
+        "address",
+        Records.texts(move.addresses()),
+        "service",
+        Records.texts(move.services()),
+        "from",
+        move.from(),
+        "to",
+        move.to(),
+        "result",
+        result,
+        "connections",
+        survive ? "survive" : "cut",
+        "disturbs",
+        effects.stream()
+            .map(effect -> effect.kind().name().toLowerCase(Locale.ROOT))
+            .distinct()
+            .toList());
   }
 }

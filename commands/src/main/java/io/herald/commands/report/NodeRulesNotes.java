@@ -1,9 +1,11 @@
 package io.herald.commands.report;
 
 import io.herald.model.json.Records;
+import io.herald.model.noderules.SilentPod;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
+import io.herald.model.state.NodeProblems;
 import io.herald.model.state.StateDocument;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
@@ -25,7 +27,8 @@ public final class NodeRulesNotes {
 
   /**
    * Returns sentences that say whether a Service has a virtual MAC address, how many of its pods
-   * are skipped because their nodes are dead, and whether its addresses answer ping.
+   * are skipped because their nodes are dead, which pods do not answer, and whether its addresses
+   * answer ping.
    */
   public static List<String> explain(Service service, Speakers speakers) {
     List<String> lines = new ArrayList<>(withoutKubeProxy(speakers));
@@ -48,6 +51,12 @@ public final class NodeRulesNotes {
                   lines.add(
                       "%s skips %d of its pods, which are on dead nodes."
                           .formatted(view.node(), pods)));
+      List<SilentPod> silent =
+          view.document().rules().silent().stream()
+              .filter(pod -> addresses.contains(pod.address()))
+              .toList();
+      NodeProblems.ofSilentPods(view.node(), silent)
+          .forEach(problem -> lines.add("On %s, %s.".formatted(view.node(), problem.message())));
     }
     if (!addresses.isEmpty()
         && speakers.answering().stream().anyMatch(view -> view.document().rules().pinged() > 0)) {

@@ -60,8 +60,8 @@ public final class StatusCommand extends ClusterSubcommand {
     Optional<String> update =
         new SpeakerUpdate(speakers).note().filter(unused -> problems.isEmpty());
     problems.addAll(ClusterProblems.of(speakers));
-    List<String> notes =
-        update.or(() -> rebalanceHint(client, progress, speakers)).stream().toList();
+    List<String> notes = new ArrayList<>(cordonNotes(speakers));
+    update.or(() -> rebalanceHint(client, progress, speakers)).ifPresent(notes::add);
     List<Map<String, Object>> nodes =
         speakers.all().stream()
             .map(view -> node(view, speakers, statuses.status(view), problems))
@@ -87,25 +87,50 @@ public final class StatusCommand extends ClusterSubcommand {
     } else {
       Map<String, Object> document =
           Output.row(
-              "namespace", client.namespace(),
-              "allocator", speakers.allocator().map(SpeakerView::node).orElse(""),
-              "addresses", speakers.plan().assignments().size(),
-              "nodes", nodes,
-              "pools", pools,
-              "leases", network.leases(),
-              "prefixes", network.prefixes(),
-              "retiring", retiring,
+              "namespace",
+              client.namespace(),
+              "allocator",
+              speakers.allocator().map(SpeakerView::node).orElse(""),
+              "addresses",
+              speakers.plan().assignments().size(),
+              "nodes",
+              nodes,
+              "pools",
+              pools,
+              "leases",
+              network.leases(),
+              "prefixes",
+              network.prefixes(),
+              "retiring",
+              retiring,
+              "cordoned",
+              speakers.allocation().cordoned(),
               "failedNodes",
-                  speakers.failedNodes().values().stream().map(StatusCommand::failedNode).toList(),
-              "forwardingUnknown", checks.unknown(),
-              "problems", problems.stream().map(ProblemOutput::row).toList(),
-              "notes", notes);
+              speakers.failedNodes().values().stream().map(StatusCommand::failedNode).toList(),
+              "forwardingUnknown",
+              checks.unknown(),
+              "problems",
+              problems.stream().map(ProblemOutput::row).toList(),
+              "notes",
+              notes);
       if (statuses.isAllUnknown()) {
         document.remove("addresses");
       }
       output.print(out(), apiRecords.addTo(document));
     }
     return strictOption.exitStatus(problems, Problem.Severity.DEGRADED);
+  }
+
+  private static List<String> cordonNotes(Speakers speakers) {
+    return speakers.answering().stream()
+        .filter(view -> speakers.allocation().cordoned().contains(view.node()))
+        .map(
+            view ->
+                view.announced().isEmpty()
+                    ? "Note: %s is cordoned.".formatted(view.node())
+                    : "Note: %s is cordoned, and still announces %s. The Services' events say why."
+                        .formatted(view.node(), count(view.announced().size(), "address")))
+        .toList();
   }
 
   /**

@@ -4,7 +4,7 @@ import io.herald.datapath.Kernel;
 import io.herald.datapath.Nft;
 import io.herald.datapath.netlink.Conntrack;
 import io.herald.datapath.rules.DeadPodResets;
-import io.herald.datapath.rules.DeadPodResets.Destination;
+import io.herald.datapath.rules.Destination;
 import io.herald.datapath.rules.DetourRules;
 import io.herald.datapath.rules.Detours;
 import io.herald.datapath.rules.Detours.Detour;
@@ -19,6 +19,8 @@ import io.herald.model.noderules.VirtualMacIo;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.report.DataPlane;
+import io.herald.model.report.DataPlane.Feature;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.report.VirtualMacStatus;
 import io.herald.model.threads.Loop;
@@ -44,7 +46,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>virtual MAC addresses ({@link VirtualMacs});
- *   <li>skipping the pods of dead nodes ({@link DetourRules} and {@link DeadPodResets});
+ *   <li>skipping the pods of dead nodes ({@link DetourRules} and {@link DeadPodResets}), and those
+ *       that the {@link SilentPodDetector} finds;
  *   <li>answering ping ({@link PingRules});
  *   <li>sending replies through a pool's gateway ({@link GatewayTable}).
  * </ul>
@@ -78,8 +81,8 @@ public final class AddressRules implements AutoCloseable {
    * The current effect of the rules for dead pods, ping, virtual MAC addresses and gateways on this
    * node.
    *
-   * @param skippedPods for each Service address, the IP addresses of the dead pods that get no new
-   *     connections
+   * @param skippedPods for each Service address, the IP addresses of the pods on dead nodes that
+   *     get no new connections
    * @param pingableAddresses the number of addresses that answer ping
    * @param problems the error message of each feature that does not work, keyed by a phrase such as
    *     "answer ping"
@@ -103,6 +106,7 @@ public final class AddressRules implements AutoCloseable {
 
   private final String node;
   private final Options options;
+  private final SilentPodDetector silentPods;
   private final Loop loop = new Loop("herald-served", this::round);
   private final AtomicBoolean changed = new AtomicBoolean();
   private final AtomicBoolean beaconsRequested = new AtomicBoolean();
@@ -126,9 +130,15 @@ public final class AddressRules implements AutoCloseable {
   private HostState host = HostState.PLAIN;
 
   private AddressRules(
-      String node, Options options, Nft nft, VirtualMacIo wire, Gateways.Network gateways) {
+      String node,
+      Options options,
+      Nft nft,
+      VirtualMacIo wire,
+      Gateways.Network gateways,
+      SilentPodDetector silentPods) {
     this.node = node;
     this.options = options;
+    this.silentPods = silentPods;
     resets = new DeadPodResets(options.silentNodeTimeout());
     macs = new VirtualMacs(nft, wire, System.nanoTime());
     detourTable = new LeasedTable(nft, DetourRules.TABLE, DETOUR_LEASE);
@@ -141,8 +151,14 @@ public final class AddressRules implements AutoCloseable {
    * unchanged until {@link #updateTable} supplies the announced addresses.
    */
   public static AddressRules start(
-      String node, Options options, Nft nft, VirtualMacIo wire, Gateways.Network gateways) {
-    AddressRules rules = new AddressRules(node, options, nft, wire, gateways);
+      String node,
+      Options options,
+      Nft nft,
+      VirtualMacIo wire,
+      Gateways.Network gateways,
+      SilentPodDetector silentPods) {
+    AddressRules rules = new AddressRules(node, options, nft, wire, gateways, silentPods);
+    silentPods.listen(rules::wake);
     rules.loop.start();
     return rules;
   }
@@ -205,13 +221,14 @@ public final class AddressRules implements AutoCloseable {
     SpeakerReport own = reports.get(node);
     long pause = INTERVAL.toNanos();
     if (table.isPresent() && own != null) {
-      boolean replaced = KubeProxy.isReplaced(node, reports);
+      DataPlane dataPlane = DataPlane.of(node, reports);
+      boolean replaced = !dataPlane.allows(Feature.ADDRESS_RULES);
       List<NodeRulesAddress> current = isTableMaintained() && !replaced ? table.get() : List.of();
       VirtualMacStatus before = status.virtualMacs();
       VirtualMacStatus virtual = syncMacs(current, own);
       Status next =
           new Status(
-              syncDetours(current),
+              syncDetours(dataPlane.allows(Feature.SKIPPING_PODS) ? current : List.of(), own),
               syncPing(current, own),
               virtual,
               // Give the gateway rules all announced addresses even if another speaker lacks the
@@ -325,22 +342,35 @@ public final class AddressRules implements AutoCloseable {
                 Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toSet())));
   }
 
-  private Map<IpAddress, Set<IpAddress>> syncDetours(List<NodeRulesAddress> current)
-      throws InterruptedException {
+  private Map<IpAddress, Set<IpAddress>> syncDetours(
+      List<NodeRulesAddress> current, SpeakerReport own) throws InterruptedException {
     Map<String, Long> declaredDeadAt = options.skipDeadPods() ? deadSince.get() : Map.of();
     Set<String> dead = declaredDeadAt.keySet();
+    silentPods.update(current, own.links(), dead);
+    Set<Destination> silent = silentPods.skipped();
     long now = System.nanoTime();
-    List<Detour> needed = detours.update(dead.isEmpty() ? List.of() : current, dead, now);
+    List<Detour> needed =
+        detours.update(dead.isEmpty() && silent.isEmpty() ? List.of() : current, dead, silent, now);
     Map<IpAddress, Set<IpAddress>> skipped = new HashMap<>();
     for (Detour detour : needed) {
-      Set<IpAddress> pods = skipped.computeIfAbsent(detour.address(), unused -> new HashSet<>());
-      detour.dead().forEach(pod -> pods.add(pod.address()));
+      detour.skipped().stream()
+          .filter(pod -> dead.contains(pod.node()))
+          .forEach(
+              pod ->
+                  skipped
+                      .computeIfAbsent(detour.address(), unused -> new HashSet<>())
+                      .add(pod.address()));
     }
     boolean loaded =
         attempt(
             "skip dead pods",
             () -> {
-              if (detourTable.sync(DetourRules.script(needed), now) && !skipped.isEmpty()) {
+              boolean replaced = detourTable.sync(DetourRules.script(needed), now);
+              silentPods.confirmDetours(silent);
+              // Compare with the last status too, because the table stays unchanged if the pods
+              // were
+              // already skipped as silent when their node was declared dead.
+              if (!skipped.isEmpty() && (replaced || !skipped.equals(status.skippedPods()))) {
                 log.atInfo()
                     .addKeyValue("nodes", dead)
                     .addKeyValue("ports", needed.size())
@@ -429,6 +459,7 @@ public final class AddressRules implements AutoCloseable {
               pingTable.sync("", 0);
               gatewayTable.remove();
               macs.remove();
+              silentPods.stopAndDelete();
             });
       }
     } catch (InterruptedException e) {

@@ -19,7 +19,8 @@ import java.util.Map;
  *       addresses among the nodes, and it keeps TCP connections alive after a layer 2 address has
  *       moved, by passing their packets to the node that accepted them.
  *   <li>{@link AddressRules} skips the pods of dead nodes, answers ping, accepts frames for virtual
- *       MAC addresses, and sends replies through a pool's gateway.
+ *       MAC addresses, and sends replies through a pool's gateway. It also skips the pods that its
+ *       {@link SilentPodDetector} finds.
  * </ul>
  *
  * <p>Both halves work alike. The speaker gives them the allocator's decisions, the status reports
@@ -30,7 +31,8 @@ import java.util.Map;
  * <p>The rules outlive the process, so a restart of the speaker disturbs no connection. They stop
  * working within ten minutes if no speaker renews them. Thread-safe.
  */
-public record NodeRules(ConnectionRules connectionRules, AddressRules addressRules) {
+public record NodeRules(
+    ConnectionRules connectionRules, AddressRules addressRules, SilentPodDetector silentPods) {
   /** Replaces the status reports of all speakers, which are keyed by node name. */
   public void updateReports(Map<String, SpeakerReport> reports) {
     connectionRules.updateReports(reports);

@@ -4,10 +4,15 @@ import static io.herald.datapath.netlink.Netlink.attribute;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
+import io.herald.model.net.TcpConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -26,6 +31,7 @@ public final class Conntrack {
   private static final int TUPLE_IP = 1;
   private static final int TUPLE_PROTOCOL = 2;
   private static final int PROTOCOL_NUMBER = 1;
+  private static final int SOURCE_PORT = 2;
   private static final int DESTINATION_PORT = 3;
   private static final int IPV4_SOURCE = 1;
   private static final int IPV6_SOURCE = 3;
@@ -35,6 +41,8 @@ public final class Conntrack {
   private static final int SEEN_REPLY = 0x2;
   private static final int ASSURED = 0x4;
   private static final int AF_INET = 2;
+  private static final int AF_INET6 = 10;
+  private static final int MAX_REQUEST = 128;
   private static final int TCP = 6;
   private static final int UDP = 17;
   private static final int FAMILY_HEADER = 4;
@@ -46,6 +54,8 @@ public final class Conntrack {
    * @param port the port to which the client sends, or 0 if the protocol has none
    * @param pod the destination after address translation
    * @param answered whether a reply has been seen
+   * @param assured whether the flow has had repeated traffic in both directions, which for TCP
+   *     means that the handshake was completed
    * @param open whether the entry is an established TCP connection, or another flow with repeated
    *     traffic in both directions
    */
@@ -56,6 +66,7 @@ public final class Conntrack {
       int port,
       IpAddress pod,
       boolean answered,
+      boolean assured,
       boolean open) {
 
     public boolean isTcp() {
@@ -68,6 +79,64 @@ public final class Conntrack {
   }
 
   private Conntrack() {}
+
+  /**
+   * Returns the conntrack entries of those connections that have one, without reading the whole
+   * table.
+   */
+  public static Map<TcpConnection, Flow> find(Collection<TcpConnection> connections)
+      throws IOException {
+    Map<TcpConnection, Flow> flows = new HashMap<>();
+    requestEach(
+        GET,
+        connections,
+        (connection, entry) -> flows.put(connection, flow(entry.position(FAMILY_HEADER))));
+    return flows;
+  }
+
+  private static void requestEach(
+      int type,
+      Collection<TcpConnection> connections,
+      BiConsumer<TcpConnection, ByteBuffer> replies)
+      throws IOException {
+    if (connections.isEmpty()) {
+      return;
+    }
+    try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
+      for (TcpConnection connection : connections) {
+        kernel.request(
+            type,
+            Netlink.ACKNOWLEDGE,
+            selection(connection),
+            reply -> replies.accept(connection, reply));
+      }
+    }
+  }
+
+  /** Returns the body of a request that selects the entry of one connection. */
+  private static ByteBuffer selection(TcpConnection connection) {
+    boolean ipv4 = connection.source().isIpv4();
+    int source = ipv4 ? IPV4_SOURCE : IPV6_SOURCE;
+    ByteBuffer addresses = Netlink.buffer(MAX_REQUEST);
+    Netlink.putAttribute(addresses, source, ByteBuffer.wrap(connection.source().toBytes()));
+    Netlink.putAttribute(
+        addresses, source + 1, ByteBuffer.wrap(connection.destination().toBytes()));
+    ByteBuffer ports = Netlink.buffer(MAX_REQUEST);
+    Netlink.putAttribute(ports, PROTOCOL_NUMBER, ByteBuffer.wrap(new byte[] {TCP}));
+    Netlink.putAttribute(ports, SOURCE_PORT, port(connection.sourcePort()));
+    Netlink.putAttribute(ports, DESTINATION_PORT, port(connection.destinationPort()));
+    ByteBuffer tuple = Netlink.buffer(MAX_REQUEST);
+    Netlink.putAttribute(tuple, TUPLE_IP | Netlink.NESTED, addresses.flip());
+    Netlink.putAttribute(tuple, TUPLE_PROTOCOL | Netlink.NESTED, ports.flip());
+    ByteBuffer body =
+        Netlink.buffer(MAX_REQUEST).put((byte) (ipv4 ? AF_INET : AF_INET6)).position(FAMILY_HEADER);
+    Netlink.putAttribute(body, ORIGINAL | Netlink.NESTED, tuple.flip());
+    return body;
+  }
+
+  private static ByteBuffer port(int number) {
+    return ByteBuffer.allocate(Short.BYTES).putChar(0, (char) number);
+  }
 
   /** Passes each of the kernel's conntrack entries to the consumer. */
   public static void forEach(Consumer<Flow> consumer) throws IOException {
@@ -96,6 +165,11 @@ public final class Conntrack {
       throw e.getCause();
     }
     return count.get();
+  }
+
+  /** Deletes the conntrack entries of these connections, without reading the whole table. */
+  public static void delete(Collection<TcpConnection> connections) throws IOException {
+    requestEach(DELETE, connections, (connection, reply) -> {});
   }
 
   private static void delete(Netlink kernel, ByteBuffer entry) {
@@ -133,13 +207,13 @@ public final class Conntrack {
         port.hasRemaining() ? port.getChar() : 0,
         address(attribute(entry, REPLY, TUPLE_IP, source)),
         (status & SEEN_REPLY) != 0,
+        (status & ASSURED) != 0,
         (status & ASSURED) != 0 && (!tcpState.hasRemaining() || tcpState.get() == ESTABLISHED));
   }
 
   private static IpAddress address(ByteBuffer value) {
-    return value.remaining() == Integer.BYTES
-        ? new IpAddress(IpFamily.IPV4, 0, Integer.toUnsignedLong(value.getInt()))
-        : new IpAddress(IpFamily.IPV6, value.getLong(), value.getLong());
+    return NfTables.address(
+        value, value.remaining() == Integer.BYTES ? IpFamily.IPV4 : IpFamily.IPV6);
   }
 
   private static ByteBuffer deletion(byte family, ByteBuffer entry) {

@@ -2,15 +2,19 @@ package io.herald.datapath.netlink;
 
 import static io.herald.datapath.netlink.Netlink.attribute;
 
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
 import io.herald.model.net.MacAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Reads nftables state directly through netlink. It serves the queries that even an idle speaker
@@ -57,7 +61,23 @@ public final class NfTables {
    */
   public static Map<MacAddress, Duration> expiringMacs(String table, String set)
       throws IOException {
-    Map<MacAddress, Duration> found = new HashMap<>();
+    return expiring(
+        table,
+        set,
+        key ->
+            new MacAddress(
+                ((long) key.getChar() << Integer.SIZE) | Integer.toUnsignedLong(key.getInt())));
+  }
+
+  /**
+   * Returns the elements of an nftables set with timeouts, each with the time until it expires. The
+   * result is empty if the set does not exist.
+   *
+   * @param decoder converts an element's bytes, and must not keep the buffer
+   */
+  public static <T> Map<T, Duration> expiring(
+      String table, String set, Function<ByteBuffer, T> decoder) throws IOException {
+    Map<T, Duration> found = new HashMap<>();
     ByteBuffer body = request(table);
     putText(body, SET, set);
     try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
@@ -68,15 +88,34 @@ public final class NfTables {
           reply -> {
             for (ByteBuffer element :
                 Netlink.items(attribute(reply.position(FAMILY_HEADER), ELEMENTS))) {
-              ByteBuffer key = attribute(element, KEY, VALUE);
-              long mac =
-                  ((long) key.getChar() << Integer.SIZE) | Integer.toUnsignedLong(key.getInt());
               found.put(
-                  new MacAddress(mac), Duration.ofMillis(attribute(element, EXPIRATION).getLong()));
+                  decoder.apply(attribute(element, KEY, VALUE)),
+                  Duration.ofMillis(attribute(element, EXPIRATION).getLong()));
             }
           });
     }
     return found;
+  }
+
+  /** Reads the next field of a set element as an IP address. */
+  public static IpAddress address(ByteBuffer key, IpFamily family) {
+    return family == IpFamily.IPV4
+        ? new IpAddress(family, 0, Integer.toUnsignedLong(key.getInt()))
+        : new IpAddress(family, key.getLong(), key.getLong());
+  }
+
+  /** Reads the next field of a set element as a port, which the kernel pads to four bytes. */
+  public static int port(ByteBuffer key) {
+    return key.getInt() >>> Short.SIZE;
+  }
+
+  /**
+   * Reads the next field of a set element as an interface index, which is in the machine's byte
+   * order.
+   */
+  public static int interfaceIndex(ByteBuffer key) {
+    int index = key.getInt();
+    return ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? index : Integer.reverseBytes(index);
   }
 
   private static ByteBuffer request(String table) {

@@ -52,9 +52,6 @@ public final class DeadPodResets {
    */
   static final int MAX_REMEMBERED_PER_ADDRESS = 2000;
 
-  /** The connections to one TCP port of a Service's address that lead to one pod. */
-  public record Destination(IpAddress address, int port, IpAddress pod) {}
-
   private record Removed(String node, long at) {}
 
   private final Duration wait;

@@ -16,11 +16,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Generates the nftables rules that skip the pods of dead nodes. The rules translate a new
- * connection to a live pod before kube-proxy can choose a dead one, which the code calls a detour.
- * Merely dropping kube-proxy's bad choices would be simpler. But with three nodes it would delay a
- * third of all connections, and with two nodes, one connection in 16 would fail four times in a
- * row.
+ * Generates the nftables rules that skip dead pods, which are those on dead nodes and those that do
+ * not answer. The rules translate a new connection to a live pod before kube-proxy can choose a
+ * dead one, which the code calls a detour. Merely dropping kube-proxy's bad choices would be
+ * simpler. But with three nodes it would delay a third of all connections, and with two nodes, one
+ * connection in 16 would fail four times in a row.
  *
  * <p>On a port with source ranges, session affinity or topology hints, kube-proxy still chooses
  * first, because only it knows which clients to admit. If it chooses a dead pod, the rules drop
@@ -140,7 +140,7 @@ public final class DetourRules {
   }
 
   private static Stream<String> deadPods(Detour detour) {
-    return detour.dead().stream()
+    return detour.skipped().stream()
         .map(
             pod ->
                 key(

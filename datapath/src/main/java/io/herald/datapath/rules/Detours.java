@@ -4,6 +4,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
 import io.herald.model.snapshot.ServicePort;
+import io.herald.model.spread.Ports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,8 +15,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Decides which Service ports need a detour around dead pods. For such a port, this node's nftables
- * rules choose among the live pods in place of kube-proxy ({@link DetourRules}). Not thread-safe.
+ * Decides which Service ports need a detour around pods that are on dead nodes or do not answer.
+ * For such a port, this node's nftables rules choose among the live pods in place of kube-proxy
+ * ({@link DetourRules}). Not thread-safe.
  */
 public final class Detours {
   /**
@@ -26,8 +28,8 @@ public final class Detours {
   static final Duration PROXY_DELAY = Duration.ofMinutes(1);
 
   /**
-   * A Service port that has pods on both live and dead nodes, so that new connections must be
-   * steered to the live ones.
+   * A Service port that has both live pods and pods that must be skipped, so that new connections
+   * must be steered to the live ones.
    *
    * @param selective whether kube-proxy treats clients or pods differently, as with source ranges,
    *     session affinity or topology hints
@@ -39,17 +41,20 @@ public final class Detours {
       boolean selective,
       boolean affinity,
       List<Pod> live,
-      List<Pod> dead) {}
+      List<Pod> skipped) {}
 
   private record Key(IpAddress address, ServicePort port) {}
 
   private Map<Key, Map<Pod, Long>> lastListed = Map.of();
 
   /**
-   * Returns the Service ports whose dead pods must be skipped now. A port without any live pod is
-   * left out, because its connections have nowhere else to go.
+   * Returns the Service ports of which some pods must be skipped now. A port without any live pod
+   * is left out, because its connections have nowhere else to go.
+   *
+   * @param silent the pods that {@link SilentPods} has found not to answer through this node
    */
-  public List<Detour> update(List<NodeRulesAddress> table, Set<String> deadNodes, long now) {
+  public List<Detour> update(
+      List<NodeRulesAddress> table, Set<String> deadNodes, Set<Destination> silent, long now) {
     List<Detour> detours = new ArrayList<>();
     Map<Key, Map<Pod, Long>> next = new HashMap<>();
     for (NodeRulesAddress entry : table) {
@@ -68,6 +73,22 @@ public final class Detours {
             .removeIf(pod -> !deadNodes.contains(pod.node()) || inUse.contains(pod.address()));
         if (!listed.isEmpty() && !live.isEmpty()) {
           next.put(key, listed);
+        }
+        List<Pod> skipped = new ArrayList<>(listed.keySet());
+        Map<Boolean, List<Pod>> bySilence =
+            live.stream()
+                .collect(
+                    Collectors.partitioningBy(
+                        pod ->
+                            Ports.TCP.equals(port.port().protocol())
+                                && silent.contains(
+                                    new Destination(
+                                        entry.address(), port.port().port(), pod.address()))));
+        if (!bySilence.get(false).isEmpty()) {
+          live = bySilence.get(false);
+          skipped.addAll(bySilence.get(true));
+        }
+        if (!skipped.isEmpty() && !live.isEmpty()) {
           detours.add(
               new Detour(
                   entry.address(),
@@ -75,7 +96,7 @@ public final class Detours {
                   port.selective(),
                   port.affinity(),
                   live,
-                  List.copyOf(listed.keySet())));
+                  List.copyOf(skipped)));
         }
       }
     }

@@ -25,6 +25,7 @@ final class PassRules {
       """
       add set $ip $table passed { type $type . $type . inet_proto . inet_service; flags dynamic, timeout; timeout 1s; size 65535; }
       add set $ip $table overflowed { type inet_proto; flags dynamic, timeout; timeout 1s; size 256; }
+      add set $ip $table dropped { type $type; flags dynamic, timeout; timeout 10m; size 64; }
       add chain $ip $table confirm_passed
       """;
 
@@ -40,10 +41,15 @@ final class PassRules {
       """
           .formatted(FLOW);
 
+  /**
+   * The rules that drop the original of a packet whose copy has left this node. The last rule
+   * records the destination of any other packet, so that the speaker can report the firewall.
+   */
   private static final String CONFIRM =
       """
       %s @passed drop
       meta l4proto @overflowed drop
+      update @dropped { $ip daddr }
       """
           .formatted(FLOW);
 

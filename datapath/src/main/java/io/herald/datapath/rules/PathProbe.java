@@ -7,7 +7,7 @@ import io.herald.model.snapshot.ServicePort;
 
 /**
  * A test packet that shows whether traffic for an announced address can be passed between nodes. It
- * is a TCP SYN or an empty UDP datagram from a reserved source address. This node sends it to
+ * is a TCP segment or an empty UDP datagram from a reserved source address. This node sends it to
  * another node, whose nftables rules send it back, so that it arrives like a client's packet.
  * {@link ProbeRules} describes the steps.
  *
@@ -30,6 +30,15 @@ public record PathProbe(String link, MacAddress via, IpAddress address, ServiceP
    */
   public boolean reachesPod() {
     return ttl == ProbeRules.REPLY_TTL;
+  }
+
+  /**
+   * Returns whether this probe is a bare ACK rather than a SYN. The probes of a {@link Ring} are,
+   * because its packets come from the middle of a connection. A stateful filter would drop those
+   * and admit a SYN.
+   */
+  public boolean isAck() {
+    return ttl == ProbeRules.RING_TTL;
   }
 
   /** Returns the source IP address of all probes of an IP family. */

@@ -46,7 +46,7 @@ public final class PingRules {
    */
   private static final String CLOSED =
       """
-      $ip daddr @addresses$v%1$s%2$s $ttl != %3$d-%4$d reject with tcp reset
+      $ip daddr @addresses$v%1$s%2$s $ttl != %3$d-%4$d $ip saddr != $prober reject with tcp reset
       $ip daddr @addresses$v%1$sdrop
       """
           .formatted(OURS, PassRules.UNKNOWN_TCP, SearchRules.WIDE_END, SearchRules.MAX_RING_START);

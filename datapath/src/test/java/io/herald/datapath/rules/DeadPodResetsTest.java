@@ -24,8 +24,7 @@ class DeadPodResetsTest {
   private static final IpAddress ADDRESS = IpAddress.parse("10.9.0.1");
   private static final Pod ON_A = new Pod(IpAddress.parse("10.244.1.2"), 8080, "a");
   private static final Pod ON_B = new Pod(IpAddress.parse("10.244.2.2"), 8080, "b");
-  private static final DeadPodResets.Destination TO_B =
-      new DeadPodResets.Destination(ADDRESS, 80, ON_B.address());
+  private static final Destination TO_B = new Destination(ADDRESS, 80, ON_B.address());
 
   private DeadPodResets resets = new DeadPodResets(ThreeNodes.TIMEOUT);
   private Map<String, Long> deadSince = Map.of("b", 0L);
@@ -35,7 +34,7 @@ class DeadPodResetsTest {
     return Duration.ofSeconds(count).toNanos();
   }
 
-  private Set<DeadPodResets.Destination> due(int second, Pod... pods) {
+  private Set<Destination> due(int second, Pod... pods) {
     var ports =
         Stream.of(ThreeNodes.WEB, new ServicePort("UDP", 53))
             .map(port -> new NodeRulesAddress.Port(port, false, false, List.of(pods)))

@@ -17,6 +17,7 @@ class DetoursTest {
   private static final Pod ON_B = new Pod(IpAddress.parse("10.244.2.2"), 8080, "b");
 
   private final Detours detours = new Detours();
+  private Set<Destination> silent = Set.of();
 
   private List<Detours.Detour> update(int second, Set<String> dead, Pod... pods) {
     var port = new NodeRulesAddress.Port(ThreeNodes.WEB, false, false, List.of(pods));
@@ -25,6 +26,7 @@ class DetoursTest {
             new NodeRulesAddress(
                 IpAddress.parse("10.9.0.1"), false, List.of(), List.of(port), Optional.empty())),
         dead,
+        silent,
         Duration.ofSeconds(second).toNanos());
   }
 
@@ -32,7 +34,7 @@ class DetoursTest {
   void deadPod_isSkippedUntilItsNodeReturns() {
     assertThat(update(0, Set.of("b"), ON_A, ON_B))
         .singleElement()
-        .extracting("live", "dead")
+        .extracting("live", "skipped")
         .containsExactly(List.of(ON_A), List.of(ON_B));
     assertThat(update(3600, Set.of("b"), ON_A, ON_B)).hasSize(1);
     assertThat(update(3601, Set.of(), ON_A, ON_B)).isEmpty();
@@ -54,5 +56,30 @@ class DetoursTest {
   void reusedAddress_isNotSkipped() {
     update(0, Set.of("b"), ON_A, ON_B);
     assertThat(update(1, Set.of("b"), ON_A, new Pod(ON_B.address(), 8080, "c"))).isEmpty();
+  }
+
+  @Test
+  void silentPod_isSkipped_unlessItIsTheLastOneOnALiveNode() {
+    silent =
+        Set.of(new Destination(IpAddress.parse("10.9.0.1"), ThreeNodes.WEB.port(), ON_B.address()));
+
+    assertThat(update(0, Set.of(), ON_A, ON_B))
+        .singleElement()
+        .extracting("live", "skipped")
+        .containsExactly(List.of(ON_A), List.of(ON_B));
+    assertThat(update(1, Set.of("a"), ON_A, ON_B))
+        .singleElement()
+        .extracting("live", "skipped")
+        .containsExactly(List.of(ON_B), List.of(ON_A));
+  }
+
+  @Test
+  void podThatIsSilentForAnotherServiceOrPort_isNotSkipped() {
+    silent =
+        Set.of(
+            new Destination(IpAddress.parse("10.9.0.2"), ThreeNodes.WEB.port(), ON_B.address()),
+            new Destination(IpAddress.parse("10.9.0.1"), 9, ON_B.address()));
+
+    assertThat(update(0, Set.of(), ON_A, ON_B)).isEmpty();
   }
 }

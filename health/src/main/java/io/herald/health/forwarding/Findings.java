@@ -104,6 +104,9 @@ final class Findings {
         .filter(route -> route.apiServer() && next.hasLostSpeaker(route.node()))
         .filter(route -> next.result(route.node()) == Result.WORKS)
         .forEach(route -> answeredLinks.add(NodeLink.of(route)));
+    // Forget earlier answers through an interface that now filters the probes. Their silence would
+    // otherwise count against the node when its speaker restarts and has not seen any client yet.
+    answeredLinks.removeIf(link -> next.filtersProbes(link.node(), link.link()));
   }
 
   private boolean isApiServer(IpAddress address) {

@@ -3,8 +3,10 @@ package io.herald.health.forwarding;
 import io.herald.health.forwarding.ProbeWire.Reply;
 import io.herald.health.forwarding.ProbeWire.Syn;
 import io.herald.health.liveness.ForwardingResult;
+import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
+import io.herald.model.report.DataPlane;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.state.StateDocument.PodProbe;
 import java.time.Duration;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * One speaker's share of the forwarding check. It sends TCP SYNs for Services through other nodes
@@ -42,7 +45,7 @@ public final class ForwardingCheck {
 
   private KubeProxy kubeProxy = KubeProxy.UNKNOWN;
   private boolean kubeProxyMissed;
-  private boolean calicoEbpf;
+  private DataPlane dataPlane = DataPlane.KUBE_PROXY;
   private Optional<Long> kubeProxyRanAt = Optional.empty();
 
   /**
@@ -50,15 +53,22 @@ public final class ForwardingCheck {
    *
    * @param send sends a probe
    * @param cancel sends a TCP reset for a probe that got no reply
+   * @param clientAnswers supplies the handshakes that clients have recently completed through this
+   *     node
    * @param firstId a random number, which becomes the TCP sequence number of the first probe
    */
   public ForwardingCheck(
-      Topology topology, Consumer<Syn> send, Consumer<Syn> cancel, int firstId, long now) {
+      Topology topology,
+      Consumer<Syn> send,
+      Consumer<Syn> cancel,
+      Supplier<List<ClientAnswer>> clientAnswers,
+      int firstId,
+      long now) {
     this.topology = topology;
     probed = topology;
     findings = new Findings(topology);
     prober = new Prober(findings, send, cancel, firstId, now);
-    verdict = new OwnVerdict(topology, findings);
+    verdict = new OwnVerdict(topology, findings, clientAnswers);
   }
 
   /**
@@ -67,7 +77,7 @@ public final class ForwardingCheck {
    * more than one.
    */
   public void update(Topology next, long now) {
-    topology = next.withCalicoEbpf(calicoEbpf);
+    topology = next.withDataPlane(dataPlane);
     verdict.update(topology, now);
     verdict.conclude(now);
   }
@@ -83,11 +93,11 @@ public final class ForwardingCheck {
    * is down while others are healthy ranks last for addresses that it does not own yet.
    */
   public void kubeProxyChecked(ProxyAnswer answer, long now) {
-    calicoEbpf = answer == ProxyAnswer.CALICO_HEALTHY || answer == ProxyAnswer.CALICO_NOT_HEALTHY;
-    if (calicoEbpf != topology.calicoEbpf()) {
+    dataPlane = answer.dataPlane();
+    if (dataPlane != topology.dataPlane()) {
       update(topology, now);
     }
-    boolean healthy = answer == ProxyAnswer.HEALTHY || answer == ProxyAnswer.CALICO_HEALTHY;
+    boolean healthy = answer.isHealthy();
     if (healthy || answer == ProxyAnswer.RUNS) {
       kubeProxyRanAt = Optional.of(now);
     }
@@ -130,7 +140,9 @@ public final class ForwardingCheck {
         kubeProxy,
         verdict.servedElsewhere(),
         findings.silentPaths(now),
-        findings.refused());
+        findings.refused(),
+        dataPlane,
+        verdict.filteredLinks());
   }
 
   /**

@@ -2,6 +2,7 @@ package io.herald.health.forwarding;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
+import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.CheckReport.Result;
 import io.herald.model.report.SilentPath;
@@ -9,10 +10,12 @@ import io.herald.model.snapshot.NodeFailure;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,6 +30,9 @@ import java.util.stream.Stream;
  * <p>Only the API server's Service, {@code default/kubernetes}, can fail the whole node, because no
  * user of the cluster controls it. For any other Service, at most its own address moves, and the
  * allocator moves it only once. A verdict ends with the first answers, or 6 s after its evidence.
+ *
+ * <p>A client that gets an answer is better evidence than a probe that gets none, so it overrules
+ * the probes that it contradicts.
  */
 final class OwnVerdict {
 
@@ -43,6 +49,13 @@ final class OwnVerdict {
   private static final Duration FIRST_RESULT = Duration.ofSeconds(8);
 
   /**
+   * How long before the probers agree on a silence a client's SYN may have arrived, and still
+   * contradict them. It is less than the two seconds that they need to report a silence, so an
+   * answer from before the silence never counts.
+   */
+  private static final Duration CLIENT_MARGIN = Duration.ofMillis(1500);
+
+  /**
    * A Service address, together with the interface of this node through which other speakers probe
    * it.
    */
@@ -55,6 +68,15 @@ final class OwnVerdict {
   private record Verdict(long confirmedAt, String reference, Set<IpFamily> servedFamilies) {}
 
   private final Findings ownProbes;
+  private final Supplier<List<ClientAnswer>> clientAnswers;
+
+  /**
+   * For each silence, the Service addresses at which clients have got answers on the same interface
+   * since it began. One answer counts for the rest of the silence, because clients may connect
+   * rarely.
+   */
+  private final Map<Subject, Set<IpAddress>> answeredClients = new HashMap<>();
+
   private final Map<Subject, Long> unanimousSince = new HashMap<>();
   private final Map<Subject, Verdict> verdicts = new HashMap<>();
 
@@ -73,7 +95,8 @@ final class OwnVerdict {
   private Map<Subject, List<SilentPath>> regressions = Map.of();
   private Topology topology;
 
-  OwnVerdict(Topology topology, Findings ownProbes) {
+  OwnVerdict(Topology topology, Findings ownProbes, Supplier<List<ClientAnswer>> clientAnswers) {
+    this.clientAnswers = clientAnswers;
     this.topology = topology;
     this.ownProbes = ownProbes;
   }
@@ -102,6 +125,9 @@ final class OwnVerdict {
     probedSince.keySet().retainAll(probed);
     probed.forEach(subject -> probedSince.putIfAbsent(subject, now));
     silent = probed.stream().filter(subject -> allProbersReport(subject, false)).toList();
+    answeredClients
+        .keySet()
+        .removeIf(subject -> !regressions.containsKey(subject) && !silent.contains(subject));
   }
 
   /**
@@ -110,11 +136,61 @@ final class OwnVerdict {
    */
   void conclude(long now) {
     silent.forEach(subject -> probedSince.put(subject, now));
+    unanimousSince.forEach(this::recordClients);
     unanimousSince.forEach(
         (subject, since) ->
             reference(subject, since, now)
                 .ifPresent(node -> verdicts.put(subject, new Verdict(now, node, served(subject)))));
     verdicts.values().removeIf(verdict -> now - verdict.confirmedAt() > GRACE.toNanos());
+    verdicts.keySet().removeIf(this::isOverruled);
+  }
+
+  private void recordClients(Subject subject, long since) {
+    clientAnswers.get().stream()
+        .filter(answer -> answer.link().equals(subject.link()))
+        .filter(answer -> since - answer.at() < CLIENT_MARGIN.toNanos())
+        .forEach(
+            answer ->
+                answeredClients
+                    .computeIfAbsent(subject, unused -> new HashSet<>())
+                    .add(answer.address()));
+  }
+
+  /**
+   * Returns whether clients contradict the probes of a Service. The API server's Service stands for
+   * the whole node, so any client of its IP family does. For another Service, only its own clients
+   * do, because a different Service may answer from a local pod. The exception is an interface that
+   * evidently filters all probes: those of the API server's Service, and those of a Service whose
+   * clients get answers.
+   */
+  private boolean isOverruled(Subject subject) {
+    if (probedSince.containsKey(subject)) {
+      return clientFamilies(subject).anyMatch(subject.address().family()::equals);
+    }
+    return hasOwnClients(subject)
+        || (filteredLinks().contains(subject.link())
+            && answeredClients.keySet().stream()
+                .anyMatch(other -> other.link().equals(subject.link()) && hasOwnClients(other)));
+  }
+
+  private boolean hasOwnClients(Subject subject) {
+    return answeredClients.getOrDefault(subject, Set.of()).contains(subject.address());
+  }
+
+  private Stream<IpFamily> clientFamilies(Subject subject) {
+    return answeredClients.getOrDefault(subject, Set.of()).stream().map(IpAddress::family);
+  }
+
+  /**
+   * Returns the interfaces on which clients get answers, although the API server's Service answers
+   * no probe.
+   */
+  List<String> filteredLinks() {
+    return probedSince.keySet().stream()
+        .filter(this::isOverruled)
+        .map(Subject::link)
+        .sorted()
+        .toList();
   }
 
   private Optional<String> reference(Subject subject, long since, long now) {
@@ -139,8 +215,9 @@ final class OwnVerdict {
   }
 
   private Set<IpFamily> served(Subject subject) {
-    return regressions.get(subject).stream()
-        .flatMap(path -> path.servedFamilies().stream())
+    return Stream.concat(
+            regressions.get(subject).stream().flatMap(path -> path.servedFamilies().stream()),
+            clientFamilies(subject))
         .collect(Collectors.toSet());
   }
 

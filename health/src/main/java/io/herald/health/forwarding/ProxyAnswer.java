@@ -1,5 +1,7 @@
 package io.herald.health.forwarding;
 
+import io.herald.model.report.DataPlane;
+
 /** The result of one health check of this node's kube-proxy. */
 public enum ProxyAnswer {
   HEALTHY,
@@ -32,5 +34,22 @@ public enum ProxyAnswer {
    * The node has Calico's eBPF data plane, and kube-proxy's health port is closed or reports a
    * failure.
    */
-  CALICO_NOT_HEALTHY
+  CALICO_NOT_HEALTHY,
+
+  /**
+   * The node has Cilium, and its kube-proxy, or Cilium in its place, reports that it is healthy.
+   */
+  CILIUM_HEALTHY;
+
+  boolean isHealthy() {
+    return this == HEALTHY || this == CALICO_HEALTHY || this == CILIUM_HEALTHY;
+  }
+
+  DataPlane dataPlane() {
+    return switch (this) {
+      case HEALTHY, NONE -> DataPlane.KUBE_PROXY;
+      case CALICO_HEALTHY, CALICO_NOT_HEALTHY -> DataPlane.CALICO_EBPF;
+      case CILIUM_HEALTHY, RUNS, ONLY_EBPF -> DataPlane.CILIUM_AND_KUBE_PROXY;
+    };
+  }
 }

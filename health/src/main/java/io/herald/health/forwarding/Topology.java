@@ -9,6 +9,7 @@ import io.herald.model.nodes.NodeView;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.report.CheckReport;
+import io.herald.model.report.DataPlane;
 import io.herald.model.report.SilentPath;
 import io.herald.model.report.SpeakerReport;
 import java.util.Comparator;
@@ -24,14 +25,14 @@ import java.util.stream.Stream;
  * compute the same assignment from the speakers' reports and the plan, so they need not coordinate.
  *
  * @param self this node's name
- * @param calicoEbpf whether this node has Calico's eBPF data plane
+ * @param dataPlane the data plane that this node's interfaces reveal
  */
 public record Topology(
     String self,
     SortedMap<String, SpeakerReport> reports,
     NodeView nodes,
     Plan plan,
-    boolean calicoEbpf) {
+    DataPlane dataPlane) {
 
   /**
    * The number of other speakers that probe each node. It is fixed, so that the cost for each node
@@ -41,10 +42,10 @@ public record Topology(
 
   public Topology(
       String self, SortedMap<String, SpeakerReport> reports, NodeView nodes, Plan plan) {
-    this(self, reports, nodes, plan, false);
+    this(self, reports, nodes, plan, DataPlane.KUBE_PROXY);
   }
 
-  Topology withCalicoEbpf(boolean present) {
+  Topology withDataPlane(DataPlane present) {
     return new Topology(self, reports, nodes, plan, present);
   }
 
@@ -66,7 +67,8 @@ public record Topology(
    * drops and reports each of them, and Calico routes them in a loop until their TTL expires.
    */
   private List<ProbeTarget> targets() {
-    return calicoEbpf || CheckReport.KubeProxy.isReplaced(self, reports)
+    DataPlane own = CheckReport.KubeProxy.isReplaced(self, reports) ? DataPlane.CILIUM : dataPlane;
+    return !own.allows(DataPlane.Feature.NODE_FORWARDING_CHECK)
         ? plan.probeTargets().stream().filter(target -> !target.apiServer()).toList()
         : plan.probeTargets();
   }
@@ -87,6 +89,15 @@ public record Topology(
   CheckReport.Result result(String node) {
     SpeakerReport report = reports.get(node);
     return report == null ? CheckReport.Result.NOT_RUN : report.checks().result();
+  }
+
+  /**
+   * Returns whether a node reports that its clients get answers on an interface, although probes
+   * get none.
+   */
+  boolean filtersProbes(String node, String link) {
+    SpeakerReport report = reports.get(node);
+    return report != null && report.checks().filteredLinks().contains(link);
   }
 
   /**

@@ -48,12 +48,17 @@ public final class KubeProxyHealth {
    * Creates the health check for kube-proxy on the node with this address. It tries kube-proxy's
    * ports on both loopback addresses and on the node's address, because Kubernetes distributions
    * bind them differently.
+   *
+   * @param assumeKubeProxy whether to ignore Cilium, because the operator has said that kube-proxy
+   *     forwards the Services
    */
-  public static KubeProxyHealth onNode(InetAddress node) {
+  public static KubeProxyHealth onNode(InetAddress node, boolean assumeKubeProxy) {
     return new KubeProxyHealth(
         endpoints(node, PORT),
         endpoints(node, METRICS_PORT),
-        name -> Files.exists(Path.of("/sys/class/net", name)),
+        name ->
+            !(assumeKubeProxy && name.equals(CILIUM_INTERFACE))
+                && Files.exists(Path.of("/sys/class/net", name)),
         TIMEOUT);
   }
 
@@ -76,11 +81,13 @@ public final class KubeProxyHealth {
   private ProxyAnswer ask() {
     boolean calico = hasInterface.test(CALICO_INTERFACE);
     if (endpoints.stream().anyMatch(endpoint -> KubeProxyClient.answersOk(endpoint, timeout))) {
-      return calico ? ProxyAnswer.CALICO_HEALTHY : ProxyAnswer.HEALTHY;
+      ProxyAnswer withoutCalico =
+          hasInterface.test(CILIUM_INTERFACE) ? ProxyAnswer.CILIUM_HEALTHY : ProxyAnswer.HEALTHY;
+      return calico ? ProxyAnswer.CALICO_HEALTHY : withoutCalico;
     }
     if (!hasInterface.test(CILIUM_INTERFACE)) {
       // Report that kube-proxy is not healthy, rather than replaced. Calico's eBPF data plane never
-      // counts as a replacement, because the node rules work with it.
+      // counts as a replacement, because most of the node rules work with it.
       return calico ? ProxyAnswer.CALICO_NOT_HEALTHY : ProxyAnswer.NONE;
     }
     // Find out whether kube-proxy runs beside Cilium by trying both its health port and its metrics

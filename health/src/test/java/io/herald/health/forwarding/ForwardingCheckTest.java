@@ -519,7 +519,7 @@ class ForwardingCheckTest {
   })
   void kubeProxy_isDownAfterTwoFailedHealthChecks(String checks, KubeProxy expected) {
     Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
-    ForwardingCheck check = new ForwardingCheck(empty, syn -> {}, syn -> {}, 0, 0);
+    ForwardingCheck check = new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, 0, 0);
 
     checks
         .chars()
@@ -545,7 +545,7 @@ class ForwardingCheckTest {
   void kubeProxy_isAbsentOnlyBesideAnEbpfDataPlane_unlessItHasJustRun(
       String answers, KubeProxy expected) {
     Topology empty = new Topology("n1", new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
-    ForwardingCheck check = new ForwardingCheck(empty, syn -> {}, syn -> {}, 0, 0);
+    ForwardingCheck check = new ForwardingCheck(empty, syn -> {}, syn -> {}, List::of, 0, 0);
     long now = 0;
     for (String answer : answers.split(" ", -1)) {
       now += Duration.ofMinutes(4).toNanos();
@@ -589,5 +589,72 @@ class ForwardingCheckTest {
     lan.kubeProxyAnswers("n1", answer).kubeProxyAnswers("n2", answer).run(2);
 
     assertThat(KubeProxy.isReplaced("n1", lan.reports())).isEqualTo(off);
+  }
+
+  @Nested
+  class ClientsThatGetAnswers {
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 5})
+    void firewallBeginsToDropTheProbes_nothingMoves_evenWhenTheClientsPauseAndTheSpeakerRestarts(
+        int nodes) {
+      SimulatedLan lan = SimulatedLan.settled(nodes);
+      lan.startClients(IPV4);
+      lan.startClients(IPV6);
+      lan.network = dropsThrough("n1");
+      assertThat(lan.run(40).reports().get("n1").checks().filteredLinks()).containsExactly("eth0");
+
+      lan.stopClients();
+      lan.run(120).stopSpeaker("n1");
+      lan.run(10).startSpeaker("n1");
+      assertThat(lan.run(10).everFailed).isEmpty();
+    }
+
+    @Test
+    void firewallBeginsToDropTheProbes_anAddressWithoutClientsStaysToo() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.startClients(IPV4);
+      lan.network = dropsThrough("n1");
+
+      assertThat(lan.run(60).reports().get("n1").checks().servedElsewhere()).isEmpty();
+      assertThat(lan.everMoved).isEmpty();
+    }
+
+    @Test
+    void answersFromBeforeAFailure_doNotHideIt() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.startClients(IPV4);
+      lan.run(5).stopClients();
+      lan.network = dropsThrough("n1");
+
+      assertThat(lan.run(5).failures()).containsOnlyKeys("n1");
+    }
+
+    @Test
+    void afterTheFirewallIsRemoved_theCheckWorksAgain() {
+      SimulatedLan lan = SimulatedLan.settled(3);
+      lan.startClients(IPV4);
+      lan.network = dropsThrough("n1");
+      lan.run(10).network = HEALTHY;
+      assertThat(lan.run(10).reports().get("n1").checks().filteredLinks()).isEmpty();
+
+      lan.stopClients();
+      lan.network = dropsThrough("n1");
+      assertThat(lan.run(5).failures()).containsOnlyKeys("n1");
+    }
+
+    @Test
+    void clientsOfOneService_doNotKeepAnotherServiceOnANodeThatCannotServeIt() {
+      IpAddress other = IPV4.next();
+      SimulatedLan lan =
+          new SimulatedLan(3, 1)
+              .services(new ProbeTarget(IPV4, 80, Set.of()), new ProbeTarget(other, 80, Set.of()))
+              .run(20);
+      lan.startClients(IPV4);
+      lan.network = drops((via, address) -> via.equals("n1") && !address.equals(IPV4));
+
+      assertThat(lan.run(40).everMoved).containsExactly(other);
+      assertThat(lan.everFailed).isEmpty();
+    }
   }
 }

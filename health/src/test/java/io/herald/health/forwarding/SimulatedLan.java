@@ -10,6 +10,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpRange;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
+import io.herald.model.noderules.ClientAnswer;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
@@ -81,9 +82,21 @@ final class SimulatedLan {
       states = new NodeStates(name, true, () -> now);
       states.watch(names.stream().filter(other -> !other.equals(name)).collect(Collectors.toSet()));
       topology = new Topology(name, reports, states.view(), plan);
-      check = new ForwardingCheck(topology, this::send, syn -> {}, random.nextInt(), now);
+      check =
+          new ForwardingCheck(
+              topology, this::send, syn -> {}, this::clientAnswers, random.nextInt(), now);
       reported = bareReport(name);
       publish(reported);
+    }
+
+    private List<ClientAnswer> clientAnswers() {
+      return name.equals("n1")
+          ? lastClients.entrySet().stream()
+              .map(
+                  client ->
+                      new ClientAnswer("eth0", client.getKey(), Math.min(now, client.getValue())))
+              .toList()
+          : List.of();
     }
 
     private void send(Syn syn) {
@@ -157,6 +170,7 @@ final class SimulatedLan {
       new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingInt(Event::order));
   private SortedMap<String, SpeakerReport> reports = new TreeMap<>();
   private Plan plan = Plan.EMPTY;
+  private final Map<IpAddress, Long> lastClients = new HashMap<>();
   private int nextEvent;
   private long now;
 
@@ -190,6 +204,15 @@ final class SimulatedLan {
     }
     plan = Plan.of(new PlanVersion(1, 1), assignments, POOLS).withProbeTargets(targets);
     return this;
+  }
+
+  /** Lets clients of an address complete handshakes through "n1" from now on. */
+  void startClients(IpAddress address) {
+    lastClients.put(address, Long.MAX_VALUE);
+  }
+
+  void stopClients() {
+    lastClients.replaceAll((address, until) -> now);
   }
 
   static String owner(ProbeTarget service) {

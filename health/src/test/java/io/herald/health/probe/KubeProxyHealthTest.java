@@ -23,7 +23,8 @@ class KubeProxyHealthTest {
 
   @ParameterizedTest
   @CsvSource({
-    "200, cilium_host, HEALTHY",
+    "200, eth0, HEALTHY",
+    "200, cilium_host, CILIUM_HEALTHY",
     "503, eth0, NONE",
     "503, cilium_host, RUNS",
     "200, bpfin.cali, CALICO_HEALTHY",

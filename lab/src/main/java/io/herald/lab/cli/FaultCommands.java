@@ -52,6 +52,7 @@ public final class FaultCommands {
         "  firewall           drops the other nodes' probes of Service addresses",
         "  strict-firewall    the same, and their probes of kubelet and kube-proxy",
         "  deaf-pods          the pods stay ready but answer no new connection",
+        "  broken-tunnel      the LAN port passes no packet from or to a pod",
         "  output-filter      a firewall drops TCP output to ports 7, 80 and 8080",
         "  saturated          the LAN link has 20 Mbit/s, and TCP streams fill it",
         "",

@@ -23,6 +23,8 @@ public enum Fault {
   FIREWALL("a firewall drops the other nodes' probes of Service addresses"),
   STRICT_FIREWALL("a firewall drops the probes of Service addresses, kubelet and kube-proxy"),
   DEAF_PODS("the pods stay ready, but new connections through a Service get no answer"),
+  BROKEN_TUNNEL(
+      "the switch drops the traffic between this node and the pods of other nodes, and between other nodes and its pods"),
   OUTPUT_FILTER("a firewall drops the TCP packets that the node sends to a Service's port"),
   SATURATED("bulk traffic saturates the LAN link"),
   SPEAKER_PAUSES("the speaker is paused for 200 ms in every 350");
@@ -72,6 +74,7 @@ public enum Fault {
       case FIREWALL -> Firewall.dropServiceProbes(node, rig.nodes());
       case STRICT_FIREWALL -> Firewall.dropAllProbes(node, rig.nodes());
       case DEAF_PODS -> Firewall.dropConnectionsToPods(node);
+      case BROKEN_TUNNEL -> Firewall.dropPodTraffic(rig.lan(), node);
       case OUTPUT_FILTER -> Firewall.dropOutputToServices(node);
       case SATURATED -> Saturation.start(rig.lan(), node);
       case SPEAKER_PAUSES -> SpeakerPauses.start(rig, node);

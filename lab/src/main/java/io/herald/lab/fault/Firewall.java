@@ -2,6 +2,7 @@ package io.herald.lab.fault;
 
 import io.herald.lab.network.AddressPlan;
 import io.herald.lab.network.HostAddresses;
+import io.herald.lab.network.Lan;
 import io.herald.lab.node.Node;
 import java.util.List;
 import java.util.function.Function;
@@ -9,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Packet filters on a node, each in its own table. Every method returns an action that removes the
- * filter.
+ * Packet filters on a node or on its switch port, each in its own table. Every method returns an
+ * action that removes the filter.
  */
 final class Firewall {
   /** A hook before destination NAT, so that a rule sees the Service's address. */
@@ -70,6 +71,30 @@ final class Firewall {
     var own = AddressPlan.podNetwork(node.number());
     var rules = NEW_CONNECTIONS.replace("$pods4", own.ipv4()).replace("$pods6", own.ipv6());
     return load(node, List.of(node), "deaf-pods", AFTER_NAT, rules);
+  }
+
+  /** Drops all packets from or to a pod on the node's switch port, as when its tunnel is down. */
+  static Runnable dropPodTraffic(Lan lan, Node node) {
+    var table = "tunnel" + node.number();
+    var text =
+        """
+        table bridge %1$s {
+          chain pods {
+            ip saddr 10.244.0.0/16 drop
+            ip daddr 10.244.0.0/16 drop
+            ip6 saddr fd00:10:244::/48 drop
+            ip6 daddr fd00:10:244::/48 drop
+          }
+          chain port {
+            type filter hook forward priority 0;
+            iifname "%2$s" jump pods
+            oifname "%2$s" jump pods
+          }
+        }
+        """
+            .formatted(table, node.name());
+    lan.namespace().runWithInput(text, "nft", "-f", "-").orThrow("a filter on the port of " + node);
+    return () -> lan.namespace().run("nft", "delete", "table", "bridge", table);
   }
 
   private static Runnable load(Node node, List<Node> all, String table, String hook, String rules) {

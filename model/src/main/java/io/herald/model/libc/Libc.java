@@ -41,5 +41,9 @@ public final class Libc {
 
   public static native int write(int fd, byte[] buffer, long length) throws LastErrorException;
 
+  public static native int sendto(
+      int fd, byte[] buffer, long length, int flags, byte[] address, int addressLength)
+      throws LastErrorException;
+
   public static native int close(int fd);
 }

@@ -2,6 +2,7 @@ package io.herald.model.report;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.ProbeTarget;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,13 +16,19 @@ import java.util.Map;
  *     through it, each with a node through which they do answer
  * @param silentPaths the probes that this speaker sends through other nodes and that get no answer
  * @param refused the Service ports whose pods keep answering this speaker's probes with a TCP reset
+ * @param dataPlane what the node's interfaces reveal about its data plane. Use {@link
+ *     DataPlane#of}, which also detects that kube-proxy is replaced
+ * @param filteredLinks the node's interfaces on which its clients get answers, although the other
+ *     speakers' probes get none
  */
 public record CheckReport(
     Result result,
     KubeProxy kubeProxy,
     Map<IpAddress, String> servedElsewhere,
     List<SilentPath> silentPaths,
-    List<ProbeTarget> refused) {
+    List<ProbeTarget> refused,
+    DataPlane dataPlane,
+    List<String> filteredLinks) {
 
   public static final CheckReport NONE =
       new CheckReport(Result.NOT_RUN, KubeProxy.UNKNOWN, Map.of(), List.of());
@@ -85,13 +92,16 @@ public record CheckReport(
     public static boolean isReplaced(String node, Map<String, SpeakerReport> reports) {
       SpeakerReport own = reports.get(node);
       return own != null
-          && own.checks().kubeProxy() != DOWN
-          && !HEALTHY.isReportedIn(reports)
-          && ABSENT.isReportedIn(reports);
+          && isReplaced(
+              own.checks(), reports.values().stream().map(SpeakerReport::checks).toList());
     }
 
-    private boolean isReportedIn(Map<String, SpeakerReport> reports) {
-      return reports.values().stream().anyMatch(report -> report.checks().kubeProxy() == this);
+    static boolean isReplaced(CheckReport own, Collection<CheckReport> all) {
+      return own.kubeProxy() != DOWN && !HEALTHY.isReportedIn(all) && ABSENT.isReportedIn(all);
+    }
+
+    private boolean isReportedIn(Collection<CheckReport> all) {
+      return all.stream().anyMatch(report -> report.kubeProxy() == this);
     }
 
     /** Returns whether the node is known to have no working kube-proxy. */
@@ -109,6 +119,17 @@ public record CheckReport(
     servedElsewhere = Map.copyOf(servedElsewhere);
     silentPaths = List.copyOf(silentPaths);
     refused = List.copyOf(refused);
+    filteredLinks = List.copyOf(filteredLinks);
+  }
+
+  /** Creates the report of a node that uses kube-proxy, and whose firewall admits the probes. */
+  public CheckReport(
+      Result result,
+      KubeProxy kubeProxy,
+      Map<IpAddress, String> servedElsewhere,
+      List<SilentPath> silentPaths,
+      List<ProbeTarget> refused) {
+    this(result, kubeProxy, servedElsewhere, silentPaths, refused, DataPlane.KUBE_PROXY, List.of());
   }
 
   /** Creates a report in which no Service port refuses the probes of the forwarding check. */

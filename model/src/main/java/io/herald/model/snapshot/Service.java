@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The fields of a Kubernetes Service that the allocator uses. For a type other than {@code
@@ -175,19 +174,5 @@ public record Service(
     return annotations.getOrDefault(
         "metallb.io/allow-shared-ip",
         annotations.getOrDefault("metallb.universe.tf/allow-shared-ip", ""));
-  }
-
-  /**
-   * Returns whether the node rules can keep all clients of this Service on their pods when its
-   * address moves to another node. The node rules keep TCP connections. They keep UDP flows and
-   * session affinity only if the Service is spread. The result is false for a Service whose ports
-   * are not all known.
-   */
-  public boolean keepsFlowsInAMove() {
-    Set<String> kept = isSpread() ? Set.of("TCP", "UDP") : Set.of("TCP");
-    return !isReduced()
-        && (isSpread() || !clientAffinity)
-        && exposure.ports().size() < Exposure.MAX_PORTS
-        && exposure.ports().values().stream().map(ServicePort::protocol).allMatch(kept::contains);
   }
 }

@@ -15,6 +15,7 @@ import java.util.List;
  * @param problems the errors and warnings about the latest configuration
  * @param quarantined the addresses that the allocator withholds because another host uses them
  * @param moves the last move of each address that has moved
+ * @param cordoned the nodes that are cordoned
  */
 public record AllocatorSection(
     boolean holding,
@@ -26,7 +27,8 @@ public record AllocatorSection(
     List<UnassignedService> unassigned,
     List<UnannouncedAddress> unannounced,
     List<String> quarantined,
-    List<LastMove> moves) {
+    List<LastMove> moves,
+    List<String> cordoned) {
 
   /** An error or a warning about a field of a configuration object, such as an IPAddressPool. */
   public record ObjectProblem(

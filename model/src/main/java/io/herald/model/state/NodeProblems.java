@@ -1,6 +1,7 @@
 package io.herald.model.state;
 
 import io.herald.model.noderules.GatewayStatus;
+import io.herald.model.noderules.SilentPod;
 import io.herald.model.problem.Problem;
 import io.herald.model.report.RingReport;
 import io.herald.model.state.StateDocument.Rings;
@@ -8,6 +9,7 @@ import io.herald.model.state.StateDocument.Rules;
 import io.herald.model.state.StateDocument.WireFault;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Creates the {@link Problem}s about a node's interfaces and node rules. Most are derived from
@@ -15,6 +17,9 @@ import java.util.List;
  * commands can also derive them for speakers that do not list their own problems.
  */
 public final class NodeProblems {
+
+  /** The most pods or addresses that one message names. */
+  private static final int MAX_NAMED = 5;
 
   private NodeProblems() {}
 
@@ -89,5 +94,92 @@ public final class NodeProblems {
       }
     }
     return problems;
+  }
+
+  /**
+   * Returns the problem that a node skips pods which do not answer through it, if there are any.
+   */
+  public static List<Problem> ofSilentPods(String node, List<SilentPod> pods) {
+    if (pods.isEmpty()) {
+      return List.of();
+    }
+    return List.of(
+        Problem.degraded(
+            "PodsSilent",
+            node,
+            "new connections to %s skip the ready pods that do not answer through this node: %s; %s"
+                .formatted(
+                    names(pods.stream().map(SilentPod::address)),
+                    names(
+                        pods.stream()
+                            .map(
+                                pod ->
+                                    pod.node().isEmpty()
+                                        ? pod.pod()
+                                        : pod.pod() + " on " + pod.node())),
+                    likelyCause(node, pods)),
+            "check the network plugin, its tunnels or BGP sessions, the firewalls and the NetworkPolicies; this finds a pod: kubectl get pods -A --field-selector status.podIP="
+                + pods.get(0).pod()));
+  }
+
+  private static String likelyCause(String node, List<SilentPod> pods) {
+    List<String> others =
+        pods.stream()
+            .map(SilentPod::node)
+            .filter(other -> !other.isEmpty() && !other.equals(node))
+            .distinct()
+            .toList();
+    return switch (others.size()) {
+      case 0 -> "the pods are probably overloaded or hang";
+      case 1 ->
+          "the pod network between %s and %s is probably broken, or the pods hang"
+              .formatted(node, others.get(0));
+      default -> "the pod network of %s is probably broken".formatted(node);
+    };
+  }
+
+  /**
+   * Returns a warning if this node's firewall has dropped packets that the node passed to another
+   * one.
+   *
+   * @param destinations the Service addresses of those packets
+   */
+  public static List<Problem> ofDroppedCopies(String node, List<String> destinations) {
+    return destinations.isEmpty()
+        ? List.of()
+        : List.of(
+            Problem.warning(
+                "NodeRulesBlocked",
+                node,
+                "its firewall has dropped packets for %s that it passed to another node, so their connections were reset"
+                    .formatted(names(destinations.stream())),
+                "let the nodes' firewalls and host network policies pass outgoing packets to the pools' addresses from any source, including untracked packets"));
+  }
+
+  /**
+   * Returns a warning for each interface on which clients get answers, but the forwarding check's
+   * probes do not.
+   */
+  public static List<Problem> ofFilteredProbes(String node, List<String> links) {
+    return links.stream()
+        .map(
+            link ->
+                Problem.warning(
+                    "ProbesFiltered",
+                    node,
+                    "its clients on %s get answers, but the forwarding check's probes do not, so the check cannot detect a failure of this node; a firewall probably drops the probes"
+                        .formatted(link),
+                    "let the node forward TCP packets from the other nodes to the pools' addresses and to the Service default/kubernetes"))
+        .toList();
+  }
+
+  private static String names(Stream<String> all) {
+    List<String> names = all.distinct().sorted().toList();
+    return names.size() <= MAX_NAMED
+        ? String.join(", ", names)
+        : String.join(", ", names.subList(0, MAX_NAMED))
+            + " and "
+            + (names.size() - MAX_NAMED)
+            + " more";
   }
 }

@@ -9,6 +9,7 @@ import io.herald.model.plan.MemberId;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.DataPlane;
 import io.herald.model.report.SpeakerReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ public record ReportEntry(
     boolean leaving,
     String forwarding,
     String kubeProxy,
+    String dataPlane,
     List<Interface> interfaces) {
 
   public record Interface(
@@ -47,6 +49,7 @@ public record ReportEntry(
         report.leaving(),
         report.checks().result().label(),
         report.checks().kubeProxy().label(),
+        report.checks().dataPlane().label(),
         report.links().stream().map(ReportEntry::entry).toList());
   }
 
@@ -102,6 +105,12 @@ public record ReportEntry(
             .findAny()
             .orElse(KubeProxy.UNKNOWN),
         Map.of(),
+        List.of(),
+        List.of(),
+        Stream.of(DataPlane.values())
+            .filter(plane -> plane.label().equals(dataPlane))
+            .findAny()
+            .orElse(DataPlane.KUBE_PROXY),
         List.of());
   }
 

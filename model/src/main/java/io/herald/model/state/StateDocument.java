@@ -2,6 +2,7 @@ package io.herald.model.state;
 
 import io.herald.model.json.Records;
 import io.herald.model.noderules.GatewayStatus;
+import io.herald.model.noderules.SilentPod;
 import io.herald.model.problem.Problem;
 import java.util.List;
 import java.util.Map;
@@ -150,11 +151,17 @@ public record StateDocument(
    *
    * @param pinged the number of addresses for which this node would answer ping
    * @param skipped for each address, the number of pods on dead nodes that get no new connections
+   * @param silent the ready pods that get no new connections, because they do not answer through
+   *     this node
    * @param gateways the state of the gateways through which this node routes replies to clients
    * @param failures the nftables rules that could not be loaded
    */
   public record Rules(
-      long pinged, List<Skipped> skipped, List<GatewayStatus> gateways, List<Failure> failures) {}
+      long pinged,
+      List<Skipped> skipped,
+      List<SilentPod> silent,
+      List<GatewayStatus> gateways,
+      List<Failure> failures) {}
 
   public record Skipped(String address, long pods) {}
 

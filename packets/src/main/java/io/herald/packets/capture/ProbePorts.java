@@ -4,6 +4,7 @@ import static io.herald.model.libc.Libc.SOCK_CLOEXEC;
 
 import com.sun.jna.LastErrorException;
 import io.herald.model.libc.Libc;
+import io.herald.model.plan.ProbeTarget;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -24,13 +25,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ProbePorts implements AutoCloseable {
 
-  /**
-   * The first of the 64 ports that may be reserved. They lie above Linux's default ephemeral ports
-   * and Kubernetes' default node ports.
-   */
-  static final int FIRST = 64000;
+  static final int FIRST = ProbeTarget.FIRST_SOURCE_PORT;
 
-  static final int LAST = 64063;
+  static final int LAST = ProbeTarget.LAST_SOURCE_PORT;
 
   private static final Logger log = LoggerFactory.getLogger(ProbePorts.class);
   private static final int COUNT = 8;

@@ -34,7 +34,7 @@ public record EthernetFrame(MacAddress destination, MacAddress source, Payload p
   static final int TYPE_ARP = 0x0806;
   static final int TYPE_IPV6 = 0x86dd;
   private static final int TYPE_VLAN = 0x8100;
-  static final int HEADER_LENGTH = 14;
+  public static final int HEADER_LENGTH = 14;
   private static final int TAG_LENGTH = 4;
 
   /**

@@ -18,6 +18,7 @@ enum Trouble {
   LOSS("%s loses a third of its frames", Kind.LASTING),
   CONGESTION("%s's link carries little, and late", Kind.LASTING),
   SPLIT("the switch keeps %s from the other nodes", Kind.LASTING),
+  TUNNEL("%s's pod network is cut off from the other nodes", Kind.LASTING),
   SPEAKERS_SPLIT("%s's speaker and the others do not hear each other", Kind.LASTING),
   STANDSTILL("%s's processes are stopped", Kind.LASTING),
   SPEAKER_STANDSTILL("%s's speaker is stopped", Kind.LASTING),
@@ -138,6 +139,7 @@ enum Trouble {
                 LOSS,
                 CONGESTION,
                 SPLIT,
+                TUNNEL,
                 STANDSTILL,
                 NODE_DELETED)
             .contains(this);

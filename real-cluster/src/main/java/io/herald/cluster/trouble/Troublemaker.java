@@ -157,6 +157,9 @@ final class Troublemaker {
         lan.partition(List.of(host), others);
         return lan::heal;
       }
+      case TUNNEL -> {
+        return Fault.BROKEN_TUNNEL.inject(cluster.rig(), node);
+      }
       case SPEAKERS_SPLIT -> {
         Orders.cutSpeakers(lan, cluster.nodes(), node);
         return lan::heal;

@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /**
- * Sends the {@link PathProbe}s with which this node tests its node rules, each as a raw TCP SYN or
- * an empty UDP datagram. Another node returns the probe, so that it arrives here like a client's
+ * Sends the {@link PathProbe}s with which this node tests its node rules, each as a raw TCP segment
+ * or an empty UDP datagram. Another node returns the probe, so that it arrives here like a client's
  * packet. Not thread-safe.
  */
 public final class PathProbeSender implements Consumer<List<PathProbe>> {
@@ -38,7 +38,7 @@ public final class PathProbeSender implements Consumer<List<PathProbe>> {
     halfOpen.forEach(probe -> send(probe, TcpSegment.RST, sequence + 1));
     sourcePort = ThreadLocalRandom.current().nextInt(FIRST_DYNAMIC_PORT, PORT_COUNT);
     sequence = ThreadLocalRandom.current().nextInt();
-    round.forEach(probe -> send(probe, TcpSegment.SYN, sequence));
+    round.forEach(probe -> send(probe, probe.isAck() ? TcpSegment.ACK : TcpSegment.SYN, sequence));
     halfOpen = round.stream().filter(PathProbe::reachesPod).toList();
   }
 

@@ -55,6 +55,7 @@ final class AllocatorFormat {
       state.add(
           "quarantined", array(new TreeSet<>(status.quarantined().keySet()), address -> address));
       state.add("moves", entries(status.moves(), AllocatorFormat::move));
+      state.add("cordoned", array(status.decision().cordonedNodes(), node -> node));
     }
     return state;
   }

@@ -1,7 +1,7 @@
 package io.herald.speaker.http;
 
 import io.herald.datapath.netlink.Conntrack;
-import io.herald.datapath.netlink.RouteLookup;
+import io.herald.datapath.netlink.DirectRoutes;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import java.io.IOException;
@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,9 +35,6 @@ final class OpenConnections {
    */
   private static final Pattern ADDRESSES = Pattern.compile(" src=(\\S+) dst=(\\S+) ");
 
-  /** The number of clients whose route is cached during one count. */
-  private static final int MAX_CACHED_CLIENTS = 20_000;
-
   private final Set<IpAddress> addresses;
   private final Predicate<IpAddress> isOnThisNode;
   private final Map<IpAddress, Long> counts = new TreeMap<>();
@@ -58,21 +54,16 @@ final class OpenConnections {
    */
   static Optional<Map<IpAddress, Long>> count(Set<IpAddress> addresses, List<Link> links) {
     Set<Integer> external = links.stream().map(Link::index).collect(Collectors.toSet());
-    Map<IpAddress, Boolean> known = new HashMap<>();
+    DirectRoutes routes;
+    try {
+      routes = DirectRoutes.read();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
     // Ignore connections from this node and its pods. They reach a Service without ARP or NDP, so
     // moving the address does not affect them.
     Predicate<IpAddress> isOnThisNode =
-        client -> {
-          if (known.size() >= MAX_CACHED_CLIENTS) {
-            known.clear();
-          }
-          return known.computeIfAbsent(
-              client,
-              unused ->
-                  RouteLookup.attachedTo(client)
-                      .filter(index -> !external.contains(index))
-                      .isPresent());
-        };
+        client -> routes.attachedTo(client).filter(index -> !external.contains(index)).isPresent();
     OpenConnections connections = new OpenConnections(addresses, isOnThisNode);
     try {
       Conntrack.forEach(

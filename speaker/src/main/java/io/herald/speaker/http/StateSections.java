@@ -25,6 +25,7 @@ import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.problem.Problem;
+import io.herald.model.report.DataPlane;
 import io.herald.model.state.ClusterState;
 import io.herald.model.state.FailedNode;
 import io.herald.model.state.NodeProblems;
@@ -79,6 +80,7 @@ public final class StateSections {
    */
   public static void register(
       StateRegistry state,
+      String node,
       SpeakerState speaker,
       Optional<Wire> wire,
       Supplier<List<PeerView>> peers) {
@@ -87,10 +89,13 @@ public final class StateSections {
     state.section("announced", () -> each(speaker.announced(), StateSections::announced));
     state.expensiveSection(
         "connections",
-        () -> connections(speaker, wire).map(StateSections::total).orElse(JsonNull.INSTANCE));
+        () -> connections(node, speaker, wire).map(StateSections::total).orElse(JsonNull.INSTANCE));
     state.expensiveSection(
         "connectionsByAddress",
-        () -> connections(speaker, wire).map(StateSections::byAddress).orElse(JsonNull.INSTANCE));
+        () ->
+            connections(node, speaker, wire)
+                .map(StateSections::byAddress)
+                .orElse(JsonNull.INSTANCE));
     state.section("speakers", () -> each(cluster.speakers().values(), ReportEntry::of));
     state.section("peers", () -> write(peers(peers.get(), cluster)));
     state.section(
@@ -132,6 +137,14 @@ public final class StateSections {
     state.problems("allocator", () -> speaker.allocator().decision().problems());
     state.problems("conflicts", () -> speaker.conflicts(node));
     state.problems(
+        "probes",
+        () ->
+            NodeProblems.ofFilteredProbes(
+                node,
+                Optional.ofNullable(speaker.cluster().speakers().get(node))
+                    .map(report -> report.checks().filteredLinks())
+                    .orElse(List.of())));
+    state.problems(
         "heartbeats",
         () ->
             peers.problems(node, host -> nodesByHost(speaker.cluster()).getOrDefault(host, host)));
@@ -153,18 +166,23 @@ public final class StateSections {
   public static void registerNodeRules(
       StateRegistry state, String node, NodeRules rules, Supplier<String> spreadProblem) {
     state.section("rings", () -> write(rings(rules.connectionRules().ringStatus())));
-    state.section("rules", () -> write(rules(rules.addressRules().status())));
+    state.section("rules", () -> write(rules(rules)));
     state.problems(
         "rules",
         () ->
             NodeProblems.ofRules(
                 node,
-                rules(rules.addressRules().status()),
+                rules(rules),
                 rings(rules.connectionRules().ringStatus()),
                 spreadProblem.get()));
     state.problems(
         "rings",
         () -> NodeProblems.ofBlockedRings(node, rules.connectionRules().ringStatus().blocked()));
+    state.problems(
+        "copies",
+        () -> NodeProblems.ofDroppedCopies(node, rules.connectionRules().droppedCopies()));
+    state.problems(
+        "silent pods", () -> NodeProblems.ofSilentPods(node, rules.silentPods().report()));
   }
 
   public static void registerReplacedSpeakers(StateRegistry state, ReplacedSpeakers replaced) {
@@ -268,14 +286,20 @@ public final class StateSections {
         WithdrawnText.of(news));
   }
 
-  private static Rules rules(AddressRules.Status status) {
+  private static Rules rules(NodeRules rules) {
+    AddressRules.Status status = rules.addressRules().status();
+    Map<String, String> failures = new TreeMap<>(status.problems());
+    if (!rules.silentPods().problem().isEmpty()) {
+      failures.put("detect silent pods", rules.silentPods().problem());
+    }
     return new Rules(
         status.pingableAddresses(),
         status.skippedPods().entrySet().stream()
             .map(entry -> new Skipped(entry.getKey().toString(), entry.getValue().size()))
             .toList(),
+        rules.silentPods().report(),
         status.gateways(),
-        status.problems().entrySet().stream()
+        failures.entrySet().stream()
             .map(entry -> new Failure(entry.getKey(), entry.getValue()))
             .toList());
   }
@@ -289,7 +313,10 @@ public final class StateSections {
   }
 
   private static Optional<Map<IpAddress, Long>> connections(
-      SpeakerState speakerState, Optional<Wire> wire) {
+      String node, SpeakerState speakerState, Optional<Wire> wire) {
+    if (!DataPlane.of(node, speakerState.cluster().speakers()).allows(DataPlane.Feature.COUNTING)) {
+      return Optional.empty();
+    }
     Set<IpAddress> addresses =
         Stream.concat(
                 speakerState.announced().stream().map(AnnouncedAddress::address),

@@ -124,6 +124,14 @@ public final class Catalogue {
       SPREAD.gauge("herald_spread_problem", "1 while this node cannot load the nftables rules");
   public static final Metric SKIPPED_PODS =
       SPREAD.gauge("herald_skipped_pods", "Pods on dead nodes to which this node sends no clients");
+  public static final Metric SILENT_POD =
+      SPREAD.gauge(
+          "herald_silent_pod",
+          "1 for each pod that this node skips because it does not answer; at most 100",
+          "ip",
+          "port",
+          "pod_ip",
+          "pod_node");
   public static final Metric VIRTUAL_MACS =
       SPREAD.gauge(
           "herald_virtual_mac_addresses",

@@ -2,6 +2,7 @@ package io.herald.speaker.metrics;
 
 import io.herald.datapath.Shares.Share;
 import io.herald.datapath.features.AddressRules;
+import io.herald.model.noderules.SilentPod;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -38,5 +39,16 @@ public final class SpreadMetrics {
         () -> status.get().skippedPods().values().stream().flatMap(Set::stream).distinct().count());
     registrar.value(Catalogue.VIRTUAL_MACS, () -> status.get().virtualMacs().inUse().size());
     registrar.value(Catalogue.PING_ADDRESSES, () -> status.get().pingableAddresses());
+  }
+
+  public static void registerSilentPods(Registrar registrar, Supplier<List<SilentPod>> pods) {
+    registrar.perItem(
+        Catalogue.SILENT_POD,
+        pods,
+        pod -> 1,
+        SilentPod::address,
+        SilentPod::port,
+        SilentPod::pod,
+        SilentPod::node);
   }
 }

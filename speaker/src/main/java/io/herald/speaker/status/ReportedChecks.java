@@ -4,12 +4,16 @@ import io.herald.model.problem.Problem;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
+import io.herald.model.report.DataPlane;
+import io.herald.model.report.DataPlane.Feature;
+import io.herald.model.report.DataPlane.Support;
 import io.herald.model.report.SpeakerReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The results that the speakers report for their own nodes: whether the node passes the forwarding
@@ -66,14 +70,54 @@ public final class ReportedChecks {
     return nodes(report -> report.kubeProxy() == KubeProxy.HEALTHY).isEmpty()
         ? List.of()
         : nodes(report -> report.kubeProxy().isMissing()).stream()
-            .map(
-                node ->
-                    Problem.degraded(
-                        "KubeProxyDown",
-                        node,
-                        "its kube-proxy is not healthy, so it gets no new addresses",
-                        "read the logs of kube-proxy on that node, and check that it serves /healthz on TCP port 10256"))
+            .map(this::kubeProxyDown)
             .toList();
+  }
+
+  private Problem kubeProxyDown(String node) {
+    String proxy =
+        reports.get(node).dataPlane() == DataPlane.CALICO_EBPF ? "calico-node" : "kube-proxy";
+    return Problem.degraded(
+        "KubeProxyDown",
+        node,
+        "its %s is not healthy, so it gets no new addresses".formatted(proxy),
+        "read the logs of %s on that node, and check that it serves /healthz on TCP port 10256"
+            .formatted(proxy));
+  }
+
+  public DataPlane dataPlane(String node) {
+    return DataPlane.of(reports.getOrDefault(node, CheckReport.NONE), reports.values());
+  }
+
+  /**
+   * Returns a note for each eBPF data plane in the cluster, with the features that it prevents or
+   * may prevent.
+   */
+  public List<String> dataPlaneNotes() {
+    return reports.keySet().stream()
+        .map(this::dataPlane)
+        .distinct()
+        .filter(plane -> plane != DataPlane.KUBE_PROXY)
+        .map(
+            plane ->
+                "Note: the data plane is %s (docs/limits.md#data-planes).%s%s"
+                    .formatted(
+                        plane.title(),
+                        features(plane, Support.NO, "These features are off"),
+                        features(
+                            plane,
+                            Support.MAYBE,
+                            "These features may not work, so Herald does not rely on them")))
+        .toList();
+  }
+
+  private static String features(DataPlane plane, Support support, String heading) {
+    List<String> titles =
+        Stream.of(Feature.values())
+            .filter(feature -> plane.support(feature) == support)
+            .map(Feature::title)
+            .toList();
+    return titles.isEmpty() ? "" : " " + heading + ": " + String.join("; ", titles) + ".";
   }
 
   public boolean has(String node, Result result) {

@@ -55,7 +55,7 @@ class StateSectionsTest {
 
   @BeforeEach
   void register() {
-    StateSections.register(state, speakerState, Optional.empty(), () -> peers);
+    StateSections.register(state, "a", speakerState, Optional.empty(), () -> peers);
   }
 
   private String section(String name) {
@@ -105,7 +105,7 @@ class StateSectionsTest {
             "unannounced":[{"address":"192.0.2.10","reason":"no node is eligible"}],\
             "quarantined":["192.0.2.10"],\
             "moves":[{"address":"192.0.2.10","from":"n1","to":"n2","at":"1970-01-01T00:00:00Z",\
-            "reason":"n2 stood by for n1"}]}\
+            "reason":"n2 stood by for n1"}],"cordoned":[]}\
             """);
   }
 

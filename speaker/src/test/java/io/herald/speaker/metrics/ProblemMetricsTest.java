@@ -42,7 +42,7 @@ class ProblemMetricsTest {
   @BeforeEach
   void register() {
     StateRegistry state = new StateRegistry();
-    StateSections.register(state, new SpeakerState(cluster), Optional.empty(), List::of);
+    StateSections.register(state, "a", new SpeakerState(cluster), Optional.empty(), List::of);
     StateSections.registerReplacedSpeakers(state, replaced);
     new ProblemMetrics("n1", state::problems, state::state, cluster, () -> pods)
         .register(new Registrar(registry));

@@ -1,0 +1,361 @@
+package io.herald.datapath.features;
+
+import io.herald.datapath.Nft;
+import io.herald.datapath.netlink.Conntrack;
+import io.herald.datapath.netlink.Conntrack.Flow;
+import io.herald.datapath.netlink.NfTables;
+import io.herald.datapath.rules.Destination;
+import io.herald.datapath.rules.SampleRules;
+import io.herald.datapath.rules.SampleRules.Sample;
+import io.herald.datapath.rules.SilentPods;
+import io.herald.datapath.rules.SilentPods.Reply;
+import io.herald.model.net.IpAddress;
+import io.herald.model.net.IpFamily;
+import io.herald.model.net.Link;
+import io.herald.model.net.TcpConnection;
+import io.herald.model.noderules.ClientAnswer;
+import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.noderules.SilentPod;
+import io.herald.model.threads.Loop;
+import io.herald.model.threads.Progress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether this node's clients get answers. In each round it reads the SYNs that {@link
+ * SampleRules} has recorded, looks them up in conntrack, and sends the probes that {@link
+ * SilentPods} asks for. {@link AddressRules} then skips the silent pods. The detector has its own
+ * thread, so that a failover never waits for it. Thread-safe.
+ */
+public final class SilentPodDetector implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(SilentPodDetector.class);
+
+  /** The pause between rounds while clients connect, or while a pod is a suspect. */
+  private static final Duration BUSY_INTERVAL = Duration.ofMillis(200);
+
+  /** The pause between rounds without clients. It is shorter than {@link SampleRules#LIFETIME}. */
+  private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
+
+  /** How long after the last client the rounds slow down. */
+  private static final Duration IDLE_AFTER = Duration.ofSeconds(30);
+
+  /** The age from which a client's unanswered SYN makes its pod a suspect. */
+  private static final Duration OVERDUE = Duration.ofMillis(100);
+
+  /** The age from which a SYN counts as unanswered. */
+  private static final Duration TIMEOUT = Duration.ofMillis(400);
+
+  private static final Duration LEASE = Duration.ofMinutes(10);
+
+  /** The most silent pods that are listed for operators. */
+  private static final int MAX_REPORTED = 100;
+
+  /** Sends the probes of pods. Only the detector's thread calls it. */
+  public interface SynSender {
+    /**
+     * Sends one TCP SYN from this node, without ever completing the connection. The result is empty
+     * if the kernel has not sent it.
+     */
+    Optional<TcpConnection> send(IpAddress pod, int port);
+  }
+
+  /**
+   * What {@link AddressRules} has last passed to {@link #update}.
+   *
+   * @param links the interfaces on which external clients reach this node
+   */
+  private record Inputs(List<NodeRulesAddress> table, List<Link> links, Set<String> deadNodes) {}
+
+  private record PendingSample(Sample sample, long sentAt) {}
+
+  private record PendingProbe(Destination destination, TcpConnection connection, long sentAt) {}
+
+  private final boolean skips;
+  private final SynSender sender;
+  private final Consumer<List<SilentPod>> onReport;
+  private final Loop loop = new Loop("herald-samples", this::round);
+
+  private volatile Optional<Inputs> inputs = Optional.empty();
+  private volatile Set<Destination> detoured = Set.of();
+  private volatile Set<Destination> skipped = Set.of();
+  private volatile List<SilentPod> report = List.of();
+  private volatile List<ClientAnswer> answers = List.of();
+  private volatile String problem = "";
+  private volatile Runnable onChange = () -> {};
+
+  // Only the thread of the loop uses the fields below, until that thread has ended.
+  private final LeasedTable sampleTable;
+  private final SilentPods pods;
+  private final List<PendingSample> pendingSamples = new ArrayList<>();
+  private final List<PendingProbe> pendingProbes = new ArrayList<>();
+  private Inputs applied = new Inputs(List.of(), List.of(), Set.of());
+  private String script = "";
+  private Set<Sample> seen = Set.of();
+  private Set<Destination> redirected = Set.of();
+  private long syncedAt = System.nanoTime() - IDLE_INTERVAL.toNanos();
+  private long sampledAt = System.nanoTime() - IDLE_AFTER.toNanos();
+
+  /**
+   * Creates a detector, which does nothing until {@link #start}.
+   *
+   * @param skips whether to look for silent pods. If not, the detector only reports {@link
+   *     #answers}
+   * @param onReport receives each new value of {@link #report}, and must not block
+   */
+  public SilentPodDetector(
+      String node, boolean skips, Nft nft, SynSender sender, Consumer<List<SilentPod>> onReport) {
+    this.skips = skips;
+    this.sender = sender;
+    this.onReport = onReport;
+    sampleTable = new LeasedTable(nft, SampleRules.TABLE, LEASE);
+    pods = new SilentPods(node);
+  }
+
+  public void start() {
+    loop.start();
+  }
+
+  /** Sets the callback for changes of {@link #skipped}. It must not block. */
+  void listen(Runnable listener) {
+    onChange = listener;
+  }
+
+  /**
+   * Replaces the announced addresses, this node's interfaces, and the nodes that are declared dead.
+   */
+  void update(List<NodeRulesAddress> table, List<Link> links, Set<String> deadNodes) {
+    inputs = Optional.of(new Inputs(table, links, deadNodes));
+  }
+
+  /** Returns the pods that should get no new connections. */
+  Set<Destination> skipped() {
+    return skipped;
+  }
+
+  /**
+   * Records that the nftables rules now skip these pods, so that waiting clients can be redirected.
+   */
+  void confirmDetours(Set<Destination> loaded) {
+    detoured = loaded;
+  }
+
+  /** Returns the silent pods, except for those on dead nodes. */
+  public List<SilentPod> report() {
+    return report;
+  }
+
+  /** Returns the handshakes that sampled clients have completed in the last few seconds. */
+  public List<ClientAnswer> answers() {
+    return answers;
+  }
+
+  /** Returns why the detector does not work, or an empty string. */
+  public String problem() {
+    return problem;
+  }
+
+  private void round(Progress progress) throws InterruptedException {
+    long now = System.nanoTime();
+    try {
+      if (inputs.isPresent()) {
+        syncRules(inputs.get(), now);
+        readSamples();
+        judgeSamples();
+        judgeProbes();
+        sendProbes();
+        redirectWaitingClients();
+      }
+      problem = "";
+    } catch (IOException e) {
+      if (problem.isEmpty()) {
+        log.atWarn()
+            .addKeyValue("reason", e.getMessage())
+            .log("this node cannot detect silent pods");
+      }
+      problem = String.valueOf(e.getMessage());
+    }
+    publish(System.nanoTime());
+    boolean busy = problem.isEmpty() && (pods.isBusy() || now - sampledAt < IDLE_AFTER.toNanos());
+    progress.markIdle();
+    LockSupport.parkNanos(this, (busy ? BUSY_INTERVAL : IDLE_INTERVAL).toNanos());
+  }
+
+  private void syncRules(Inputs next, long now) throws IOException, InterruptedException {
+    if (!next.table().equals(applied.table()) || !next.links().equals(applied.links())) {
+      pods.updateTable(skips ? next.table() : List.of());
+      script = SampleRules.script(next.table(), next.links());
+    }
+    applied = next;
+    if (now - syncedAt >= IDLE_INTERVAL.toNanos()) {
+      syncedAt = now;
+      sampleTable.sync(script, now);
+    }
+  }
+
+  private void readSamples() throws IOException {
+    Map<Sample, Duration> remaining = new HashMap<>();
+    for (IpFamily family : script.isEmpty() ? List.<IpFamily>of() : List.of(IpFamily.values())) {
+      remaining.putAll(
+          NfTables.expiring(
+              SampleRules.TABLE, SampleRules.set(family), key -> sample(key, family)));
+    }
+    long now = System.nanoTime();
+    remaining.forEach(
+        (sample, time) -> {
+          if (!seen.contains(sample)) {
+            pendingSamples.add(
+                new PendingSample(sample, now - SampleRules.LIFETIME.minus(time).toNanos()));
+            sampledAt = now;
+          }
+        });
+    pendingSamples.sort(Comparator.comparingLong(pending -> pending.sentAt() - now));
+    seen = remaining.keySet();
+  }
+
+  private static Sample sample(ByteBuffer key, IpFamily family) {
+    return new Sample(
+        NfTables.interfaceIndex(key),
+        new TcpConnection(
+            NfTables.address(key, family),
+            NfTables.port(key),
+            NfTables.address(key, family),
+            NfTables.port(key)));
+  }
+
+  /**
+   * Looks up the clients' SYNs, and keeps those that have no final result yet. A SYN without a
+   * conntrack entry says nothing about a pod: the kernel deletes the entry if the pod refuses it.
+   */
+  private void judgeSamples() throws IOException {
+    long now = System.nanoTime();
+    Map<TcpConnection, Flow> flows =
+        Conntrack.find(
+            pendingSamples.stream().map(pending -> pending.sample().connection()).toList());
+    List<ClientAnswer> recent = new ArrayList<>(answers);
+    recent.removeIf(answer -> now - answer.at() > SampleRules.LIFETIME.toNanos());
+    List<PendingSample> open = new ArrayList<>();
+    for (PendingSample pending : pendingSamples) {
+      Flow flow = flows.get(pending.sample().connection());
+      if (flow == null) {
+        continue;
+      }
+      Destination destination = new Destination(flow.destination(), flow.port(), flow.pod());
+      long age = now - pending.sentAt();
+      if (flow.assured()) {
+        applied.links().stream()
+            .filter(link -> link.index() == pending.sample().link())
+            .forEach(
+                link ->
+                    recent.add(
+                        new ClientAnswer(link.name(), flow.destination(), pending.sentAt())));
+      }
+      if (flow.assured() || age >= TIMEOUT.toNanos()) {
+        pods.recordClient(destination, flow.answered(), now);
+      } else {
+        open.add(pending);
+        if (!flow.answered() && age >= OVERDUE.toNanos()) {
+          pods.suspect(destination, now);
+        }
+      }
+    }
+    pendingSamples.retainAll(new HashSet<>(open));
+    answers = List.copyOf(recent);
+  }
+
+  /** Looks up the probes, and deletes the conntrack entries of those that have a result. */
+  private void judgeProbes() throws IOException {
+    long now = System.nanoTime();
+    Map<TcpConnection, Flow> flows =
+        Conntrack.find(pendingProbes.stream().map(PendingProbe::connection).toList());
+    Set<TcpConnection> finished = new HashSet<>();
+    for (PendingProbe probe : pendingProbes) {
+      Flow flow = flows.get(probe.connection());
+      Reply reply = flow == null ? Reply.REFUSED : flow.answered() ? Reply.ACCEPTED : Reply.NONE;
+      if (reply != Reply.NONE || now - probe.sentAt() >= TIMEOUT.toNanos()) {
+        pods.recordProbe(probe.destination(), reply);
+        finished.add(probe.connection());
+      }
+    }
+    pendingProbes.removeIf(probe -> finished.contains(probe.connection()));
+    Conntrack.delete(finished);
+  }
+
+  private void sendProbes() {
+    long now = System.nanoTime();
+    for (SilentPods.Probe probe : pods.probes(now)) {
+      Destination destination = probe.destination();
+      sender
+          .send(destination.pod(), probe.podPort())
+          .ifPresentOrElse(
+              connection ->
+                  pendingProbes.add(new PendingProbe(destination, connection, System.nanoTime())),
+              () -> pods.recordProbe(destination, Reply.NONE));
+    }
+  }
+
+  /**
+   * Deletes the conntrack entries of the unanswered SYNs to newly skipped pods, so that a
+   * retransmitted SYN reaches another pod. Connections that a pod has answered keep their entries.
+   */
+  private void redirectWaitingClients() throws IOException {
+    Set<Destination> current = detoured;
+    if (!redirected.containsAll(current)) {
+      Conntrack.delete(
+          flow ->
+              flow.isTcp()
+                  && !flow.answered()
+                  && current.contains(
+                      new Destination(flow.destination(), flow.port(), flow.pod())));
+    }
+    redirected = current;
+  }
+
+  private void publish(long now) {
+    Set<Destination> next = pods.evaluate(now);
+    if (!next.equals(skipped)) {
+      skipped = next;
+      log.atInfo()
+          .addKeyValue(
+              "pods", next.stream().map(Destination::pod).distinct().limit(MAX_REPORTED).toList())
+          .log("the pods that do not answer through this node have changed");
+      onChange.run();
+    }
+    List<SilentPod> listed =
+        pods.report(now)
+            .filter(pod -> !applied.deadNodes().contains(pod.node()))
+            .limit(MAX_REPORTED)
+            .toList();
+    if (!listed.equals(report)) {
+      report = listed;
+      onReport.accept(listed);
+    }
+  }
+
+  /** Stops the thread and deletes the nftables table, and blocks until that is done. */
+  void stopAndDelete() throws IOException, InterruptedException {
+    close();
+    if (loop.join(IDLE_INTERVAL)) {
+      sampleTable.sync("", 0);
+    }
+  }
+
+  /** Stops the thread. The nftables rules stay in the kernel, where they change no packet. */
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

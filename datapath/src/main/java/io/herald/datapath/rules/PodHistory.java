@@ -1,0 +1,123 @@
+package io.herald.datapath.rules;
+
+import java.time.Duration;
+import java.util.OptionalLong;
+
+/**
+ * What became of the recent SYNs to one pod of one Service port, whether clients or this node sent
+ * them. Not thread-safe; times are those of {@link System#nanoTime}.
+ */
+final class PodHistory {
+
+  /** The number of recent SYNs whose results are kept. */
+  private static final int WINDOW = 16;
+
+  /** The number of probes in a row that a silent pod must answer before it gets clients again. */
+  private static final int ANSWERS_TO_RETURN = 3;
+
+  /** The interval between the probes of a pod that is known to be silent. */
+  private static final Duration SLOW_INTERVAL = Duration.ofSeconds(1);
+
+  /** One bit for each recent SYN, with the latest in the lowest bit. A set bit means no answer. */
+  private int misses;
+
+  private int count;
+  private int missedProbesInARow;
+  private boolean acceptsProbes;
+  private boolean suspected;
+  private boolean silent;
+  private OptionalLong clientMissedAt = OptionalLong.empty();
+  private OptionalLong probedAt = OptionalLong.empty();
+
+  /** Makes the pod a suspect, which is probed until it answers. */
+  void suspect() {
+    suspected = true;
+  }
+
+  /** Records the result of a client's SYN. An answer ends any suspicion. */
+  void recordClient(boolean answered, long now) {
+    add(answered);
+    if (answered) {
+      clear();
+    } else {
+      suspected = true;
+      clientMissedAt = OptionalLong.of(now);
+    }
+  }
+
+  /**
+   * Records the result of a probe. The pod becomes silent if it has missed a client's SYN and
+   * enough probes, and has not answered in between. A pod that alternates between answers and
+   * misses is overloaded or behind a lossy link, and must miss a whole {@link #WINDOW} first.
+   *
+   * @param requiredMisses the number of probes in a row that a pod must miss to be silent
+   */
+  void recordProbe(SilentPods.Reply reply, int requiredMisses) {
+    boolean answered = reply != SilentPods.Reply.NONE;
+    add(answered);
+    if (answered) {
+      acceptsProbes = reply == SilentPods.Reply.ACCEPTED;
+      if (!silent || Integer.numberOfTrailingZeros(misses) >= ANSWERS_TO_RETURN) {
+        clear();
+      }
+    } else {
+      missedProbesInARow++;
+      boolean missedInOneRun = Integer.bitCount(misses) == Integer.numberOfTrailingZeros(~misses);
+      silent |=
+          clientMissedAt.isPresent() && missedProbesInARow >= requiredMisses && missedInOneRun;
+    }
+  }
+
+  private void add(boolean answered) {
+    misses = (misses << 1 | (answered ? 0 : 1)) & ((1 << WINDOW) - 1);
+    count = Math.min(count + 1, WINDOW);
+  }
+
+  private void clear() {
+    suspected = false;
+    silent = false;
+    missedProbesInARow = 0;
+    clientMissedAt = OptionalLong.empty();
+  }
+
+  boolean isSuspected() {
+    return suspected;
+  }
+
+  boolean isSilent() {
+    return silent;
+  }
+
+  boolean missedClientWithin(Duration time, long now) {
+    return clientMissedAt.isPresent() && now - clientMissedAt.getAsLong() < time.toNanos();
+  }
+
+  /**
+   * Returns whether the pod can take the clients of a silent one. It must accept probes, which also
+   * shows that probes are not filtered, and may have missed at most one SYN in eight.
+   */
+  boolean isSteady() {
+    return acceptsProbes && !silent && count >= 2 && 8 * missCount() <= count;
+  }
+
+  int missCount() {
+    return Integer.bitCount(misses);
+  }
+
+  /**
+   * Returns whether a suspect should get a probe now. It gets one in every round while its state
+   * may be about to change, and once a second while it stays silent.
+   */
+  boolean needsProbe(long now) {
+    return suspected
+        && (!silent || (misses & 1) == 0 || sinceProbe(now) >= SLOW_INTERVAL.toNanos());
+  }
+
+  long sinceProbe(long now) {
+    return probedAt.isPresent() ? now - probedAt.getAsLong() : Long.MAX_VALUE;
+  }
+
+  void markProbed(long now) {
+    probedAt = OptionalLong.of(now);
+  }
+}

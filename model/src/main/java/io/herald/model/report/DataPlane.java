@@ -1,0 +1,133 @@
+package io.herald.model.report;
+
+import io.herald.model.report.CheckReport.KubeProxy;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The software that forwards a Service's packets to its pods on a node. It decides which of
+ * Herald's features work there, because an eBPF program translates a packet before nftables sees
+ * it, and keeps its connections outside conntrack. docs/limits.md shows the same table as {@link
+ * Feature}.
+ */
+public enum DataPlane {
+  KUBE_PROXY("kube-proxy"),
+  CALICO_EBPF("Calico's eBPF"),
+  CILIUM("Cilium without kube-proxy"),
+  /**
+   * Cilium may or may not translate packets before kube-proxy does, and Herald cannot see which.
+   */
+  CILIUM_AND_KUBE_PROXY("Cilium beside kube-proxy");
+
+  /** Whether a feature works with a data plane. */
+  public enum Support {
+    YES,
+    /** The feature is on, but Herald neither promises it nor bases a decision on it. */
+    MAYBE,
+    /** The feature is off. */
+    NO
+  }
+
+  /** A feature, with its support by each data plane in the order of their declaration. */
+  public enum Feature {
+    TCP_SURVIVAL(
+        "Keeping TCP connections in a move", Support.YES, Support.YES, Support.NO, Support.MAYBE),
+    UDP_CONTINUATION(
+        "Continuing UDP flows after a move",
+        Support.YES,
+        Support.MAYBE,
+        Support.MAYBE,
+        Support.MAYBE),
+    RESETS(
+        "Resetting the connections of a dead announcing node",
+        Support.YES,
+        Support.MAYBE,
+        Support.NO,
+        Support.MAYBE),
+    SKIPPING_PODS(
+        "Skipping dead and silent pods", Support.YES, Support.NO, Support.NO, Support.MAYBE),
+    COUNTING(
+        "Counting connections for drain --wait",
+        Support.YES,
+        Support.NO,
+        Support.NO,
+        Support.MAYBE),
+    NODE_FORWARDING_CHECK(
+        "Detecting a node that forwards nothing",
+        Support.YES,
+        Support.NO,
+        Support.NO,
+        Support.MAYBE),
+    SPREADING("Spreading", Support.YES, Support.MAYBE, Support.NO, Support.MAYBE),
+    ADDRESS_RULES(
+        "Ping, virtual MAC addresses and gateways",
+        Support.YES,
+        Support.MAYBE,
+        Support.NO,
+        Support.MAYBE);
+
+    private final String title;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
+    private final List<Support> byDataPlane;
+
+    Feature(String title, Support... byDataPlane) {
+      this.title = title;
+      this.byDataPlane = List.of(byDataPlane);
+    }
+
+    public String title() {
+      return title;
+    }
+  }
+
+  private final String title;
+
+  DataPlane(String title) {
+    this.title = title;
+  }
+
+  /**
+   * Returns the data plane of a node. A speaker cannot tell by itself whether Cilium has replaced
+   * kube-proxy, so that follows from the reports of all speakers.
+   */
+  public static DataPlane of(String node, Map<String, SpeakerReport> reports) {
+    SpeakerReport own = reports.get(node);
+    return own == null
+        ? KUBE_PROXY
+        : of(own.checks(), reports.values().stream().map(SpeakerReport::checks).toList());
+  }
+
+  /**
+   * Returns the data plane of the node that reports {@code own}, given the reports of all nodes.
+   */
+  public static DataPlane of(CheckReport own, Collection<CheckReport> all) {
+    return KubeProxy.isReplaced(own, all) ? CILIUM : own.dataPlane();
+  }
+
+  public Support support(Feature feature) {
+    return feature.byDataPlane.get(List.of(values()).indexOf(this));
+  }
+
+  /** Returns whether a feature should be turned on. */
+  public boolean allows(Feature feature) {
+    return support(feature) != Support.NO;
+  }
+
+  /** Returns whether Herald may promise a feature, and rely on it. */
+  public boolean guarantees(Feature feature) {
+    return support(feature) == Support.YES;
+  }
+
+  /** Returns the name for operators, such as "Calico's eBPF". */
+  public String title() {
+    return title;
+  }
+
+  /** Returns the name in JSON, such as {@code calico-ebpf}. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,244 @@
+package io.herald.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.herald.cluster.spread.OpenConnections.Outcome;
+import io.herald.cluster.spread.Target;
+import io.herald.lab.SpeakerExpectations;
+import io.herald.lab.fault.Fault;
+import io.herald.lab.network.AddressPlan;
+import io.herald.lab.network.Sleep;
+import io.herald.lab.node.Node;
+import io.herald.lab.probe.Client.RunningProbe;
+import io.herald.lab.probe.ProbeSpec;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests what new connections notice when ready pods do not answer through a node, and when probes
+ * and clients disagree.
+ */
+@OnCluster(installed = false)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class SilentPodsIT extends TrafficFixture {
+
+  private static final List<Target> CLUSTER =
+      ORDINARY.stream().filter(target -> target.policy() == Target.Policy.Cluster).toList();
+
+  /** Without skipping, a third of the requests fail. The limit leaves room for a busy machine. */
+  private static final int MAX_LOST = 120;
+
+  SilentPodsIT(TestCluster herald, @TempDir Path folder) {
+    super(herald, folder);
+  }
+
+  @Test
+  @Order(0)
+  @Tag("gate")
+  void anotherNodesTunnelIsDown_itsPodIsSkippedAndNamed_untilItReturns() {
+    installAsTheReadmeSays();
+    settle();
+    breakTunnel(
+        c,
+        CLUSTER,
+        () -> {
+          await()
+              .untilAsserted(
+                  () ->
+                      assertThat(command("doctor"))
+                          .contains("PodsSilent", "between %s and %s".formatted(a, c)));
+          assertThat(herald.kubectl("get events --field-selector=reason=PodsSilent"))
+              .contains(" on " + c);
+          assertThat(SpeakerExpectations.ask(a, "/metrics"))
+              .containsPattern("herald_silent_pod.*pod_node=\"" + c);
+          assertThat(command("explain cluster")).contains("do not answer through this node");
+        });
+  }
+
+  @Test
+  @Order(1)
+  void announcingNodesTunnelIsDown_onlyItsOwnPodServes_andNothingMoves() {
+    installAsTheReadmeSays();
+    settle();
+    // Another node announces, because the previous test may have left a in its hold-down.
+    workload.announceFrom(b, targets);
+    breakTunnel(
+        b,
+        CLUSTER,
+        () ->
+            await()
+                .untilAsserted(
+                    () -> assertThat(command("doctor")).contains("the pod network of " + b)));
+    assertThat(announcers()).containsExactly(b);
+  }
+
+  @ParameterizedTest
+  @Order(2)
+  @ValueSource(ints = {50, 100})
+  void allPodsDropSyns_nothingIsSkipped(int percent) {
+    installAsTheReadmeSays();
+    settle();
+    for (var node : cluster.nodes()) {
+      node.namespace()
+          .run(
+              "nft",
+              "add table inet test; add chain inet test out { type filter hook postrouting priority 200; };"
+                  + " add rule inet test out ip daddr %s tcp dport 7 tcp flags syn / syn,ack numgen random mod 100 < %d drop"
+                      .formatted(AddressPlan.podNetwork(node.number()).ipv4(), percent))
+          .orThrow("nft");
+    }
+    var requests =
+        cluster.client().start(ProbeSpec.tcp(ADDRESS, Target.ECHO_PORT).every(25).timeout(950));
+    // The first results can favor one pod by chance.
+    pause(5000);
+    await()
+        .during(Duration.ofSeconds(10))
+        .atMost(Duration.ofSeconds(12))
+        .until(() -> !skipsPods(a));
+    var result = requests.stop();
+    Figures.print(
+        "all pods drop " + percent + "% of the SYNs",
+        "%d of %d requests failed".formatted(result.lost(), result.sent()));
+  }
+
+  @Test
+  @Order(3)
+  void withAffinity_clientsOfAnsweringPodsKeepThem_andOpenConnectionsSurviveAShortFault() {
+    installAsTheReadmeSays();
+    herald.kubectl("patch service cluster -p {\"spec\":{\"sessionAffinity\":\"ClientIP\"}}");
+    try (var clients = new ManyClients(cluster.clientHost(), 20)) {
+      settle();
+      workload.announceFrom(c, targets);
+      var before =
+          await()
+              .until(() -> clients.pages(ADDRESS), pages -> pages.equals(clients.pages(ADDRESS)));
+      assertThat(before).contains(a.name());
+      try (var connections = open()) {
+        var repair = Fault.BROKEN_TUNNEL.inject(cluster, a);
+        try {
+          var after = await().until(() -> clients.pages(ADDRESS), pages -> !pages.contains(""));
+          for (int i = 0; i < before.size(); i++) {
+            assertThat(before.get(i)).isIn(after.get(i), a.name());
+          }
+        } finally {
+          repair.run();
+        }
+        assertThat(connections.end(RECOVERY)).noneMatch(Outcome::broken);
+      }
+    } finally {
+      herald.kubectl("patch service cluster -p {\"spec\":{\"sessionAffinity\":\"None\"}}");
+    }
+  }
+
+  @Test
+  @Order(4)
+  void firewallBeginsToDropTheProbes_whileClientsConnect_nothingMovesOrBreaks() {
+    installAsTheReadmeSays();
+    assertSurvive(
+        "a firewall begins to drop the probes",
+        () -> {
+          await()
+              .untilAsserted(
+                  () ->
+                      assertThat(command("status")).doesNotContain("forwarding check is unknown"));
+          var requests = request(ADDRESS);
+          pause(3000);
+          var remove = Fault.FIREWALL.inject(cluster, a);
+          try {
+            await().untilAsserted(() -> assertThat(command("doctor")).contains("ProbesFiltered"));
+            await()
+                .during(Duration.ofSeconds(25))
+                .atMost(Duration.ofSeconds(35))
+                .until(() -> announcers().equals(Set.of(a)));
+          } finally {
+            remove.run();
+            requests.stop();
+          }
+        });
+  }
+
+  @Test
+  @Order(5)
+  void skipDeadPodsIsOff_nothingIsSkipped() {
+    installAsTheReadmeSays();
+    set("HERALD_SPREAD_SKIP_DEAD_PODS=false");
+    settle();
+    var repair = Fault.BROKEN_TUNNEL.inject(cluster, c);
+    try {
+      var requests = request(ADDRESS);
+      await()
+          .during(Duration.ofSeconds(6))
+          .atMost(Duration.ofSeconds(8))
+          .until(() -> !skipsPods(a));
+      var result = requests.stop();
+      assertThat(result.lost()).isGreaterThan(result.sent() / 6);
+    } finally {
+      repair.run();
+    }
+  }
+
+  @Test
+  @Order(6)
+  void withSpreading_eachNodeSkipsThePodsThatItCannotReach() {
+    targets = Target.ON_LAN;
+    herald.useSpreadOverlay();
+    serve();
+    settle();
+    breakTunnel(
+        c,
+        targets.stream()
+            .filter(target -> target.spread() && target.policy() == Target.Policy.Cluster)
+            .toList(),
+        () -> {});
+  }
+
+  /** Breaks a node's tunnel for 30 s, during which each target gets 40 requests a second. */
+  private void breakTunnel(Node node, List<Target> measured, Runnable meanwhile) {
+    var requests = measured.stream().map(target -> request(target.address())).toList();
+    pause(3000);
+    long begun = System.nanoTime();
+    var repair = Fault.BROKEN_TUNNEL.inject(cluster, node);
+    try {
+      pause(3000);
+      meanwhile.run();
+      Figures.print(
+          "the tunnel of " + node + " is down",
+          "all reports were seen after "
+              + Figures.seconds(Duration.ofNanos(System.nanoTime() - begun)));
+      Sleep.until(begun + Duration.ofSeconds(30).toNanos());
+      var results = requests.stream().map(RunningProbe::stop).toList();
+      for (int i = 0; i < results.size(); i++) {
+        Figures.print(
+            "the tunnel of %s is down, for %s".formatted(node, measured.get(i)),
+            "%d of %d requests failed".formatted(results.get(i).lost(), results.get(i).sent()));
+      }
+      assertThat(results).allSatisfy(result -> assertThat(result.lost()).isLessThan(MAX_LOST));
+    } finally {
+      repair.run();
+    }
+    long repaired = System.nanoTime();
+    await().until(() -> cluster.nodes().stream().noneMatch(SilentPodsIT::skipsPods));
+    Figures.print(
+        "the tunnel is repaired",
+        "all pods serve after " + Figures.seconds(Duration.ofNanos(System.nanoTime() - repaired)));
+  }
+
+  private RunningProbe request(String address) {
+    return cluster.client().start(ProbeSpec.tcp(address, Target.WEB_PORT).every(25).timeout(950));
+  }
+
+  private static boolean skipsPods(Node node) {
+    return node.namespace().run("nft", "list tables").orThrow("nft").contains("herald-dead-pods");
+  }
+}

@@ -1,0 +1,211 @@
+package io.herald.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.herald.cluster.spread.OpenConnections;
+import io.herald.cluster.spread.OpenConnections.Outcome;
+import io.herald.cluster.spread.Target;
+import io.herald.cluster.spread.Workload;
+import io.herald.lab.node.Node;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+
+/**
+ * The base of the tests in which clients use the Services of {@link Workload} while something
+ * happens to the nodes a, b and c. It repairs the cluster after each test.
+ */
+abstract class TrafficFixture {
+
+  static final List<Target> ORDINARY =
+      Target.ON_LAN.stream().filter(target -> !target.spread()).toList();
+  static final String ADDRESS = ORDINARY.get(0).address();
+
+  /** TCP doubles its wait after each retransmission, so it notices the end of an outage late. */
+  static final Duration RECOVERY = Duration.ofSeconds(40);
+
+  /**
+   * On a busy machine, a reset can miss the retransmission after 6.4 s. The next comes after 13 s.
+   */
+  private static final Duration RESET_LIMIT = Duration.ofSeconds(16);
+
+  /** A node sends to a Service only from its own address, unless it passes a packet on. */
+  static final String DROP_PASSED =
+      """
+      iifname "k8s-*" ip daddr 192.168.1.208/28 ip saddr != 192.168.0.8/29 drop
+      iifname "k8s-*" ip6 daddr fd00:192:168:1::210/124 ip6 saddr != fd00:192:168:1::10/124 meta l4proto { tcp, udp } drop\
+      """;
+
+  final TestCluster herald;
+  final RealCluster cluster;
+  final Workload workload;
+  final Terminal terminal;
+  final Node a;
+  final Node b;
+  final Node c;
+  List<Target> targets = ORDINARY;
+
+  TrafficFixture(TestCluster herald, Path folder) {
+    this.herald = herald;
+    cluster = herald.cluster();
+    workload = new Workload(cluster, herald.api());
+    terminal = new Terminal(cluster, folder).onClient();
+    a = cluster.nodes().get(0);
+    b = cluster.nodes().get(1);
+    c = cluster.nodes().get(2);
+  }
+
+  @AfterEach
+  void repair() {
+    cluster.lan().namespace().run("nft", "delete table bridge test");
+    for (var node : cluster.nodes()) {
+      if (!node.host().powered()) {
+        node.powerOn();
+      }
+      setPorts("up", node);
+      node.namespace().run("nft", "delete table inet test");
+    }
+    herald.kubectl("delete endpointslice cluster --ignore-not-found");
+    herald.kubectl("uncordon " + String.join(" ", workload.nodeNames()));
+    if (!herald
+        .kubectl("-n herald-system delete configmap herald-settings --ignore-not-found")
+        .isBlank()) {
+      herald.replaceSpeakers();
+    }
+  }
+
+  void installAsTheReadmeSays() {
+    if (!terminal.run("bin/installed-overlay").output().strip().equals("overlays/node-rules")) {
+      herald.uninstall();
+      assertThat(terminal.succeed("bin/install")).contains("the node rules are on");
+    }
+    serve();
+    workload.awaitRings();
+  }
+
+  void serve() {
+    workload.create(targets);
+    herald.awaitSpeakers();
+    workload.awaitHealthy(targets);
+  }
+
+  void set(String setting) {
+    herald.kubectl("-n herald-system create configmap herald-settings --from-literal=" + setting);
+    herald.replaceSpeakers();
+  }
+
+  void settle() {
+    workload.awaitSpeakers();
+    workload.announceFrom(a, targets);
+    workload.awaitStandbys(targets);
+    workload.awaitServing(targets, workload.nodeNames());
+  }
+
+  OpenConnections open() {
+    return OpenConnections.open(cluster.clientHost(), targets, 30);
+  }
+
+  void assertSurvive(String what, Runnable event) {
+    settle();
+    try (var connections = open()) {
+      event.run();
+      pause(1000);
+      var outcomes = connections.end(RECOVERY);
+      var broken = outcomes.stream().filter(Outcome::broken).map(Outcome::target).toList();
+      Figures.print(what, "%d of %d connections broke".formatted(broken.size(), outcomes.size()));
+      assertThat(Set.copyOf(broken)).as(what).isEmpty();
+    }
+  }
+
+  /**
+   * Checks only the connections that enter through one node, since those to a dead pod are reset
+   * later.
+   */
+  void assertReset(String what, Node forwarder, Runnable event) {
+    try (var connections = open()) {
+      event.run();
+      long begun = System.nanoTime();
+      var outcomes =
+          connections.end(RESET_LIMIT).stream()
+              .filter(outcome -> outcome.greeting().entry(cluster.nodes()).equals(forwarder.name()))
+              .toList();
+      assertThat(outcomes).as(what).isNotEmpty().allMatch(outcome -> outcome.resetAt().isPresent());
+      printResets(what, outcomes, begun);
+    }
+  }
+
+  static void printResets(String what, List<Outcome> outcomes, long begun) {
+    long last =
+        outcomes.stream()
+            .mapToLong(outcome -> outcome.resetAt().getAsLong() - begun)
+            .max()
+            .orElseThrow();
+    Figures.print(
+        what,
+        "%d connections were reset within %s"
+            .formatted(outcomes.size(), Figures.seconds(Duration.ofNanos(Math.max(0, last)))));
+  }
+
+  Set<Node> announcers() {
+    return targets.stream()
+        .map(target -> herald.awaitAnnouncer(target.address()))
+        .collect(Collectors.toSet());
+  }
+
+  /** A cordon moves an ordinary address only if its Services have no UDP port. */
+  void removeUdpPorts() {
+    herald.kubectl(
+        "patch service local cluster --type=json -p [{\"op\":\"remove\",\"path\":\"/spec/ports/4\"}]");
+  }
+
+  String command(String arguments) {
+    return terminal.succeed("bin/herald " + arguments);
+  }
+
+  void silence(Node node, int millis) {
+    interrupt(
+        "bridge link set dev " + node + " state 0",
+        millis,
+        "bridge link set dev " + node + " state 3");
+  }
+
+  void setPorts(String state, Node... nodes) {
+    for (var node : nodes) {
+      cluster.lan().namespace().run("ip", "link", "set", node.name(), state).orThrow("ip link set");
+    }
+  }
+
+  void onSwitch(String rules) {
+    onSwitch("forward", rules);
+  }
+
+  void onSwitch(String hook, String rules) {
+    var table =
+        "table bridge test { chain test { type filter hook %s priority 0; %s; }; }\n"
+            .formatted(hook, rules);
+    cluster.lan().namespace().runWithInput(table, "nft", "-f", "-").orThrow("nft");
+  }
+
+  static void pause(int millis) {
+    await().pollDelay(Duration.ofMillis(millis)).until(() -> true);
+  }
+
+  /** One shell ends the fault too, so that a busy machine prolongs it as little as possible. */
+  void interrupt(String begin, int millis, String end) {
+    cluster
+        .lan()
+        .namespace()
+        .run(
+            "nice",
+            "-n",
+            "-20",
+            "sh",
+            "-ec",
+            "%s; sleep %s; %s".formatted(begin, millis / 1000.0, end))
+        .orThrow(begin);
+  }
+}
