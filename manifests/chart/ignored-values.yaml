@@ -16,6 +16,13 @@ the speakers always form a cluster on the nodes' addresses, and create their own
   - speaker.memberlist.mlBindAddrOverride
   - speaker.memberlist.mlSecretKeyPath
   - speaker.secretName
+  - speaker.wanConfig
+the probes use the speaker's management port:
+  - speaker.startupProbe.port
+  - speaker.livenessProbe.port
+  - speaker.readinessProbe.port
+Herald's image has its own command:
+  - speaker.command
 settings.HERALD_NETWORK_EXCLUDED_INTERFACES lists the excluded interfaces:
   - speaker.excludeInterfaces
 the speaker serves all metrics itself, over plain HTTP:
@@ -24,6 +31,7 @@ the speaker serves all metrics itself, over plain HTTP:
   - prometheus.speakerMetricsTLSSecret
   - prometheus.controllerMetricsTLSSecret
   - prometheus.rbacProxy
+  - prometheus.podMonitor.tlsConfig
   - prometheus.serviceMonitor.speaker.tlsConfig
   - speaker.frr.metricsPort
   - speaker.frr.secureMetricsPort

@@ -28,6 +28,15 @@ WARNING: speaker.{{ $probe }} may fail on a busy node. Remove it to get timeoutS
 {{- if hasSuffix "metallb/speaker" $speaker.image.repository }}
 WARNING: speaker.image.repository is {{ $speaker.image.repository }}, which looks like MetalLB's image. Set it to the repository of Herald's image.
 {{- end }}
+{{- if regexMatch "^v0[.][0-9]+[.]" (toString $speaker.image.tag) }}
+WARNING: speaker.image.tag is {{ $speaker.image.tag }}, which looks like a version of MetalLB. Herald's tags have no "v". Remove it to get {{ .Chart.AppVersion }}.
+{{- end }}
+{{- $durations := (.Files.Get "setting-rules.yaml" | fromYaml).durations }}
+{{- range $name, $value := include "herald.settings" . | fromYaml }}
+{{- if and (hasKey $durations $name) (regexMatch "^[0-9.]*[1-9][0-9.]*$" (trim $value)) }}
+WARNING: settings.{{ $name }} is {{ $value }} without a unit, which means {{ $value }} milliseconds. Write {{ $value }}s for seconds or {{ $value }}ms.
+{{- end }}
+{{- end }}
 {{- include "herald.startNotes" . }}
 {{- with .Values.controller }}
 Without effect, since Herald has no controller:{{ range $name, $_ := . }} controller.{{ $name }}{{ end }}

@@ -61,7 +61,7 @@ Applies the values to the DaemonSet in place. The argument is a dict of .object 
 {{- $_ := set $container "resources" (mustMergeOverwrite ($container.resources | default dict) ($values.resources | default dict)) }}
 {{- range $probe := list "startupProbe" "livenessProbe" "readinessProbe" }}
 {{- $given := get $values $probe | default dict }}
-{{- $_ := mustMergeOverwrite (get $container $probe) (omit $given "enabled") }}
+{{- $_ := mustMergeOverwrite (get $container $probe) (omit $given "enabled" "port") }}
 {{- if eq (toString $given.enabled) "false" }}
 {{- $_ := unset $container $probe }}
 {{- end }}

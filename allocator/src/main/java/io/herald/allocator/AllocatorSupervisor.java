@@ -279,6 +279,9 @@ final class AllocatorSupervisor {
     checkConnection();
     if (child == null) {
       ports.health().heartbeat();
+      if (api.distrustsServer()) {
+        reconnect();
+      }
     } else {
       child.tell(Heartbeat.REQUESTED);
     }

@@ -8,6 +8,7 @@ import akka.actor.typed.ActorRef;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.herald.actors.protocol.AllocatorCommand;
+import io.herald.model.api.AllocatorLease;
 import io.herald.model.api.KubernetesApi;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -199,5 +200,28 @@ class AllocatorSupervisorTest {
     server.apply(ServiceBuilder.service("a"));
     await().until(() -> health.failures() == 1);
     await().until(() -> server.opened.size() == 2);
+  }
+
+  @Test
+  void speakerThatWaitsForTheLease_reconnectsToReadANewCa() {
+    server
+        .connect("other")
+        .contend(
+            new AllocatorLease.Listener() {
+              @Override
+              public void onAcquired(long term) {}
+
+              @Override
+              public void onUncontested() {}
+
+              @Override
+              public void onLost(String reason) {}
+            });
+    allocate(() -> server.connect("n1"));
+    await().until(() -> server.opened.size() == 2);
+    server.opened.get(1).hasOldCa = true;
+
+    await().until(() -> server.opened.size() == 3);
+    assertThat(health.failures()).isZero();
   }
 }

@@ -271,11 +271,19 @@ final class FakeApiServer {
     /** The problem that this connection reports. */
     volatile String problem = "";
 
+    /** Whether this connection has read a CA that the server no longer uses. */
+    volatile boolean hasOldCa;
+
     /** Whether reporting the configuration fails with an internal error. */
     volatile boolean failsToReport;
 
     Connection(String node) {
       this.node = node;
+    }
+
+    @Override
+    public boolean distrustsServer() {
+      return hasOldCa;
     }
 
     AllocatorLease.Listener told() {

@@ -128,6 +128,7 @@ final class SpeakerCommand implements Callable<Integer> {
     var environment = System.getenv();
     var loader = new SettingsLoader(environment, flags(), Optional.ofNullable(file));
     loader.unknownVariables("environment").stream().map(Problem::line).forEach(log::warn);
+    loader.durationsWithoutUnit("environment").stream().map(Problem::line).forEach(log::warn);
     var ignored = metalLb.ignored(spec.commandLine().getParseResult(), environment);
     if (!ignored.isEmpty()) {
       log.info("ignored MetalLB's settings that have no effect here: {}", ignored);

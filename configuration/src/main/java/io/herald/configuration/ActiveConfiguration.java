@@ -2,6 +2,7 @@ package io.herald.configuration;
 
 import io.herald.model.api.ConfigurationMemory;
 import io.herald.model.config.AddressPool;
+import io.herald.model.config.BgpConfiguration;
 import io.herald.model.config.Configuration;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.config.PendingConfiguration;
@@ -18,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -365,17 +367,36 @@ public final class ActiveConfiguration {
         active
                 .map(old -> ConfigurationRules.losesSomething(old, next))
                 .orElse(next.pools().isEmpty())
-            || ConfigurationRules.gainsUnannouncedPool(active, next);
-    // Wait 5 s instead of 1 s if no pool or no advertisement is left. Their CRD may be in the
-    // middle of being deleted, or a backup may be in the middle of being restored.
+            || ConfigurationRules.gainsUnannouncedPool(active, next)
+            || active.filter(old -> losesBgpObjects(old.bgp(), next.bgp())).isPresent();
+    // Wait 5 s instead of 1 s if there is no pool, or if the first configuration has no
+    // advertisement. Do the same when the last advertisement or peer of a kind disappears. A CRD
+    // may be in the middle of being deleted, or a backup in the middle of being restored.
     boolean noneLeft =
         next.pools().isEmpty()
-            || (!hasAdvertisements(next)
-                && active.map(ActiveConfiguration::hasAdvertisements).orElse(true));
+            || (!hasAdvertisements(next) && active.isEmpty())
+            || active.filter(old -> losesWholeKind(old, next)).isPresent();
     Duration debounce = noneLeft ? MAX_DEBOUNCE : DEBOUNCE;
     long since = pendingChange.map(PendingChange::since).orElse(now);
     long due = Math.min(now + debounce.toNanos(), since + MAX_DEBOUNCE.toNanos());
     return new PendingChange(change, since, waits ? due : now);
+  }
+
+  /**
+   * Returns whether a peer or an advertisement is removed, which may be the beginning of the
+   * deletion of its CRD.
+   */
+  private static boolean losesBgpObjects(BgpConfiguration before, BgpConfiguration after) {
+    return after.peers().size() < before.peers().size()
+        || after.advertisements().size() < before.advertisements().size();
+  }
+
+  private static boolean losesWholeKind(Configuration before, Configuration after) {
+    return Stream.<Function<Configuration, List<?>>>of(
+            Configuration::l2Advertisements,
+            all -> all.bgp().advertisements(),
+            all -> all.bgp().peers())
+        .anyMatch(kind -> !kind.apply(before).isEmpty() && kind.apply(after).isEmpty());
   }
 
   private static boolean hasAdvertisements(Configuration configuration) {

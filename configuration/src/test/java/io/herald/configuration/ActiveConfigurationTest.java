@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ActiveConfigurationTest {
 
@@ -495,6 +497,28 @@ class ActiveConfigurationTest {
 
     given(a, peer);
     assertThat(active(state).orElseThrow().bgp().advertisements()).as("deleted").isEmpty();
+  }
+
+  /** The server deletes the objects first, and Herald learns of the missing CRD a little later. */
+  @ParameterizedTest
+  @ValueSource(strings = {"BGPPeer", "BGPAdvertisement"})
+  void bgpDefinitionIsDeleted_nothingIsWithdrawnMeanwhile(String kind) {
+    ResourceSource a = pool("a", "10.0.0.0/24");
+    ResourceSource peer =
+        CustomResourceReaderTest.source(
+            "BGPPeer", "good", "{'myASN':1,'peerASN':2,'peerAddress':'10.9.0.2'}");
+    ResourceSource routes = CustomResourceReaderTest.source("BGPAdvertisement", "all", "{}");
+    ResourceSource other = kind.equals("BGPPeer") ? routes : peer;
+    given(a, announcesAll(), peer, routes);
+
+    state.onInput(
+        new ConfigurationInput(
+            Optional.empty(), List.of(a, announcesAll(), other), Map.of(), Set.of()));
+    pass(Duration.ofSeconds(4));
+    givenAfterDefinitionsWereGone(Set.of(kind), a, announcesAll(), other);
+
+    assertThat(active(state).orElseThrow().bgp().peers()).hasSize(1);
+    assertThat(active(state).orElseThrow().bgp().advertisements()).hasSize(1);
   }
 
   /** An older release lacks some of the definitions. */

@@ -26,6 +26,7 @@ import io.herald.model.api.StatusUpdate;
 import io.herald.model.api.WriteProblem;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,7 +120,21 @@ public final class KubernetesConnection implements KubernetesApi {
   }
 
   @Override
+  public boolean distrustsServer() {
+    return connection.reachability().isUntrusted();
+  }
+
+  @Override
   public List<Problem> accessProblems() {
+    if (connection.lastResponse().wasUnauthorized()) {
+      return List.of(
+          Problem.error(
+              ProblemCode.TOKEN_REJECTED,
+              Problem.CLUSTER,
+              "the API server rejects the tokens of the speakers' pods, as it does after their ServiceAccount was deleted or replaced",
+              "check that the ServiceAccount exists, and run kubectl -n %s rollout restart daemonset/speaker"
+                  .formatted(settings.namespace())));
+    }
     String kinds =
         Stream.concat(
                 watches.stream().flatMap(ClusterWatch::forbiddenKinds),
@@ -130,7 +145,7 @@ public final class KubernetesConnection implements KubernetesApi {
     if (!kinds.isEmpty()) {
       problems.add(
           Problem.error(
-              "PermissionMissing",
+              ProblemCode.PERMISSION_MISSING,
               Problem.CLUSTER,
               "the speakers have no permission to read " + kinds,
               "install Herald again, or bind the ClusterRole and the Role herald-speaker to its service account in "

@@ -389,6 +389,39 @@ final class ChartTest {
     assertThat(result.succeeded()).isEqualTo(accepted);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "speaker.livenessProbe.port=17472, speaker.livenessProbe.port",
+    "speaker.readinessProbe.port=17472, speaker.readinessProbe.port",
+    "prometheus.podMonitor.tlsConfig.insecureSkipVerify=true, prometheus.podMonitor.tlsConfig",
+    "speaker.wanConfig=true, speaker.wanConfig",
+    "speaker.command=/speaker, speaker.command",
+    "speaker.image.tag=v0.14.3, looks like a version of MetalLB",
+    "settings.HERALD_NODE_RULES_SILENT_NODE_TIMEOUT=10, which means 10 milliseconds"
+  })
+  void valueThatIsProbablyNotMeant_isAcceptedWithANote(String value, String note) {
+    var result = template("--set crds.enabled=false," + value);
+
+    assertThat(result.succeeded()).as(result.output()).isTrue();
+    assertThat(result.output()).contains(note).doesNotContain("17472");
+  }
+
+  /** The speaker refuses this value for every flag, number and duration. */
+  @Test
+  void everySettingWithBounds_hasARuleInTheChart() throws IOException {
+    var rules =
+        Files.readString(Checkout.file("manifests/chart/setting-rules.yaml"))
+            + Files.readString(Checkout.file("manifests/chart/templates/_settings.tpl"));
+
+    assertThat(SettingsLoader.variables())
+        .filteredOn(
+            name ->
+                speakerProblems(name + "=x").stream()
+                    .anyMatch(problem -> problem.contains("environment")))
+        .hasSizeGreaterThan(30)
+        .allMatch(rules::contains);
+  }
+
   /** Gives each setting that has a rule the same value, and compares which ones are refused. */
   @ParameterizedTest
   @ValueSource(

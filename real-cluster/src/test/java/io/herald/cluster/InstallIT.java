@@ -9,6 +9,7 @@ import io.herald.model.testing.NeedsRoot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -410,7 +411,7 @@ class InstallIT {
             "validatingadmissionpolicybinding.admissionregistration.k8s.io/herald-dead-endpoints created",
             "clusterrolebinding.rbac.authorization.k8s.io/herald-dead-endpoints created",
             "l2advertisement.metallb.io/default created",
-            "Herald is ready");
+            "starts when the cluster has a node");
     assertThat(kubectl(IMAGES)).isEqualTo("registry.invalid:5000/team/herald:1.2.3");
     assertThat(
             kubectl("-n herald-system get ipaddresspool default -o jsonpath={.spec.addresses[*]}"))
@@ -432,6 +433,61 @@ class InstallIT {
         .containsOnly("registry.invalid/herald:1.2.3", "registry.invalid/herald-frr:1.2.3");
     assertThat(kubectl(IMAGES.replace("[*].image", "[0].securityContext.capabilities.add[*]")))
         .isEqualTo("NET_RAW NET_ADMIN");
+  }
+
+  @Test
+  @Order(4)
+  void install_again_keepsTheOperatorsEdits_andUpdatesTheRest() {
+    var spec = "-n herald-system get daemonset speaker -o jsonpath={.spec.template.spec}";
+    kubectl("-n herald-system create secret generic registry");
+    succeed(INSTALL_IMAGE + "--tolerate first --pull-secret registry");
+    kubectl(
+        "-n herald-system patch daemonset speaker --type=json --patch-file=/dev/stdin",
+        """
+        [{"op": "add", "path": "/spec/template/spec/tolerations/-", "value": {"key": "second", "operator": "Exists"}},
+         {"op": "add", "path": "/spec/template/spec/nodeSelector/role", "value": "edge"},
+         {"op": "remove", "path": "/spec/template/spec/affinity"},
+         {"op": "add", "path": "/spec/template/spec/containers/0/resources/limits/memory", "value": "512Mi"}]
+        """);
+    try {
+      for (String tag : List.of("7.0.0", "8.0.0")) {
+        assertThat(succeed("bin/install --tolerate first --image registry.invalid/herald:" + tag))
+            .contains("keeping your edit");
+        assertThat(kubectl(spec))
+            .containsOnlyOnce("\"first\"")
+            .contains(
+                "\"second\"",
+                "\"role\":\"edge\"",
+                "512Mi",
+                "\"name\":\"registry\"",
+                "herald:" + tag)
+            .doesNotContain("nodeAffinity");
+      }
+    } finally {
+      kubectl(
+          "-n herald-system patch daemonset speaker --type=json -p [{\"op\":\"remove\",\"path\":\"/spec/template/spec/nodeSelector/role\"}]");
+    }
+  }
+
+  @Test
+  @Order(2)
+  void check_withTaintedNodes_namesTheTaint_andFailsIfNoNodeIsLeft() {
+    var node =
+        "{apiVersion: v1, kind: Node, metadata: {name: %s, labels: {kubernetes.io/os: linux}}, spec: {taints: [{key: %s, effect: NoSchedule}]}}";
+    try {
+      kubectl("create -f-", node.formatted("server", "CriticalAddonsOnly"));
+      assertThat(fail(1, "bin/install --check"))
+          .contains("no node can run a speaker", "off server", "--tolerate CriticalAddonsOnly");
+      assertThat(succeed("bin/install --check --tolerate CriticalAddonsOnly"))
+          .doesNotContain("taint");
+
+      kubectl("create -f-", node.formatted("control", "node-role.kubernetes.io/control-plane"));
+      assertThat(succeed("bin/install --check"))
+          .contains("CriticalAddonsOnly keeps the speakers off server")
+          .doesNotContain("control-plane");
+    } finally {
+      kubectl("delete nodes --all");
+    }
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.herald.health.heartbeat.ClusterIdentity;
 import io.herald.health.heartbeat.HeartbeatSettings;
 import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.peers.HeartbeatPort;
+import io.herald.model.api.EventReason;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.state.ClusterState;
 import io.herald.packets.link.RawSyns;
@@ -185,7 +186,7 @@ public final class LongLivedComponents implements AutoCloseable {
                 new RawSyns()::send,
                 new SilentPodEvents(
                     node,
-                    (reason, message) -> NodeEvents.warn(settings, reason, message),
+                    message -> NodeEvents.warn(settings, EventReason.PODS_SILENT, message),
                     System::nanoTime)));
     silentPods.start();
     var addressRules =

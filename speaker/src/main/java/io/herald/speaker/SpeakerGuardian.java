@@ -33,6 +33,7 @@ import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.probe.KubeProxyHealth;
 import io.herald.health.probe.KubeletClient;
 import io.herald.kubernetes.endpoints.ApiPodWithdrawal;
+import io.herald.model.api.EventReason;
 import io.herald.model.api.PodWithdrawal;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
@@ -366,7 +367,7 @@ public final class SpeakerGuardian {
         NonMemberWatch.create(
             settings,
             speaker.cluster(),
-            message -> NodeEvents.warn(settings, "SpeakersUnreachable", message),
+            message -> NodeEvents.warn(settings, EventReason.SPEAKERS_UNREACHABLE, message),
             found -> speaker.state().problems("outsiders", () -> found)),
         "outsider-watch");
   }

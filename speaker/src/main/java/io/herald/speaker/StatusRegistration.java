@@ -12,6 +12,7 @@ import io.herald.datapath.Shares;
 import io.herald.datapath.features.NodeRules;
 import io.herald.health.peers.PeerViews;
 import io.herald.kubernetes.pods.PodList;
+import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
 import io.herald.model.spread.SpreadAddress;
 import io.herald.speaker.events.NodeEvents;
@@ -122,7 +123,7 @@ final class StatusRegistration {
                     .filter(
                         rules -> rules.connectionRules().ringStatus().reaches(formerOwner, family))
                     .isPresent(),
-            message -> NodeEvents.warn(settings, "PrematureTakeover", message),
+            message -> NodeEvents.warn(settings, EventReason.PREMATURE_TAKEOVER, message),
             System::nanoTime);
     speakerState.takeoverListener(premature);
     state.problems("takeovers", premature::problems);

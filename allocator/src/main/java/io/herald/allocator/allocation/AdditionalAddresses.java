@@ -1,8 +1,10 @@
 package io.herald.allocator.allocation;
 
+import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -32,7 +34,7 @@ final class AdditionalAddresses {
    */
   static final int MAX_ADDRESSES = 16;
 
-  private static final String FIELD = "metadata.annotations." + Annotations.ADDRESSES;
+  private static final String FIELD = "metadata.annotations." + ServiceAnnotation.ADDRESSES.key();
 
   private static final String UPDATE_ADVICE =
       "update the speakers that run an earlier release, and the Service will get its other addresses";
@@ -165,9 +167,7 @@ final class AdditionalAddresses {
               "",
               "Herald cannot assign %s: it is not in pool %s"
                   .formatted(address, MetalLbFormat.quoted(pool)),
-              "name only addresses of one pool in "
-                  + Annotations.PREFIX
-                  + Annotations.LOAD_BALANCER_IPS);
+              "name only addresses of one pool in " + ServiceAnnotation.LOAD_BALANCER_IPS.key());
         }
       } else {
         events.keepPublished(service);
@@ -238,7 +238,7 @@ final class AdditionalAddresses {
   }
 
   private void warn(Service service, String field, String what, String fix) {
-    events.unmet(service, "AdditionalAssignFailed", field, what, fix);
+    events.unmet(service, EventReason.ADDITIONAL_ASSIGN_FAILED, field, what, fix);
   }
 
   private Optional<String> pool(Service service, IpAddress address) {

@@ -6,13 +6,18 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.IpFamilyPolicy;
+import io.herald.model.snapshot.LastAddresses;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -23,11 +28,21 @@ import java.util.stream.Stream;
 final class AddressChooser {
 
   static final String WHERE_REQUESTED =
-      "spec.loadBalancerIP or " + Annotations.PREFIX + Annotations.LOAD_BALANCER_IPS;
+      "spec.loadBalancerIP or " + ServiceAnnotation.LOAD_BALANCER_IPS.key();
 
-  private static final String POOL_ANNOTATION = Annotations.PREFIX + Annotations.ADDRESS_POOL;
+  private static final String POOL_ANNOTATION = ServiceAnnotation.ADDRESS_POOL.key();
+
+  private static final int MAX_NAMED = 3;
 
   private final PoolIndex pools;
+  private final Collection<Service> services;
+
+  /**
+   * The cached results of {@link #findUnaskedUsers}, because thousands of Services may wait for one
+   * pool.
+   */
+  private final Map<String, List<ServiceKey>> unaskedUsers = new HashMap<>();
+
   private final PendingPools pendingPools;
   private final AddressTable table;
   private final DynamicPoolRules dynamicPools;
@@ -35,6 +50,7 @@ final class AddressChooser {
 
   AddressChooser(PoolIndex pools, ClusterSnapshot snapshot, AddressTable table) {
     this.pools = pools;
+    services = snapshot.services().values();
     pendingPools = new PendingPools(snapshot);
     this.table = table;
     dynamicPools = new DynamicPoolRules(table, snapshot);
@@ -98,7 +114,12 @@ final class AddressChooser {
     if (request.pool().isPresent()) {
       return chooseFrom(request.pool().get(), service, request, stack);
     }
-    Optional<Choice> found = search(service, request, () -> pools.automaticFor(service), stack);
+    Optional<Choice> found =
+        search(
+            service,
+            request,
+            () -> Stream.concat(poolsWithFormerAddress(service), pools.automaticFor(service)),
+            stack);
     if (found.isPresent()) {
       return found.get();
     }
@@ -122,6 +143,31 @@ final class AddressChooser {
         };
     return new Choice.None(
         cause, "no available IPs", fix + recordShortage(pools.automaticFor(service)));
+  }
+
+  /** Returns whether one of the Service's previous addresses is still available. */
+  boolean canGetBack(Service service) {
+    return poolsWithFormerAddress(service).findAny().isPresent();
+  }
+
+  /**
+   * Returns the pools from which the Service may get an address, and in which one of its previous
+   * addresses is available.
+   */
+  private Stream<AddressPool> poolsWithFormerAddress(Service service) {
+    return LastAddresses.of(service).stream()
+        .flatMap(
+            address ->
+                pools
+                    .covering(address)
+                    .filter(pool -> isAvailable(address, pool, service))
+                    .stream())
+        .filter(pool -> pools.mayAllocate(pool, service, Annotations.addressPool(service)));
+  }
+
+  private boolean isAvailable(IpAddress address, AddressPool pool, Service service) {
+    return table.isAvailable(
+        address, pool, service.key(), SharingKey.of(service), Set.copyOf(service.ports()));
   }
 
   private Cause shortage(Service service, IpStack stack) {
@@ -174,7 +220,7 @@ final class AddressChooser {
       return overBudget(service);
     }
     return search(service, request, pools.named(pool)::stream, IpStack.of(family))
-        .orElseGet(() -> exhausted(pool, IpStack.of(family)));
+        .orElseGet(() -> exhausted(pool, IpStack.of(family), false));
   }
 
   private Optional<Choice.None> refusal(
@@ -267,12 +313,15 @@ final class AddressChooser {
       return new Choice.None(
           Cause.UNKNOWN_POOL,
           "unknown pool " + MetalLbFormat.quoted(name),
-          "correct the annotation " + POOL_ANNOTATION + ", or create the pool");
+          "correct the annotation "
+              + POOL_ANNOTATION
+              + ", or create the pool in Herald's namespace; pools in other namespaces are ignored");
     }
     if (!pools.allows(pool.get(), service)) {
       return incompatible(pool.get());
     }
-    return search(service, request, pool::stream, stack).orElseGet(() -> exhausted(name, stack));
+    return search(service, request, pool::stream, stack)
+        .orElseGet(() -> exhausted(name, stack, true));
   }
 
   /**
@@ -372,30 +421,85 @@ final class AddressChooser {
     return new Choice.Found(List.of(address), pool.name());
   }
 
+  /** Finds an address of the pool, and prefers one that the Service had before. */
   private Optional<IpAddress> find(Service service, AddressPool pool, IpFamily family) {
     boolean leased = family == IpFamily.IPV4 && pool.network().provides(family);
-    return table.firstFor(
-        leased ? dynamicPools.usablePart(pool, service) : pool,
-        family,
-        SharingKey.of(service),
-        Set.copyOf(service.ports()));
+    AddressPool usable = leased ? dynamicPools.usablePart(pool, service) : pool;
+    return LastAddresses.of(service).stream()
+        .filter(address -> address.family() == family && isAvailable(address, usable, service))
+        .findFirst()
+        .or(
+            () ->
+                table.firstFor(
+                    usable, family, SharingKey.of(service), Set.copyOf(service.ports())));
   }
 
   private static Choice.None incompatible(AddressPool pool) {
     return new Choice.None(
         Cause.POOL_NOT_FOR_SERVICE,
         "pool " + pool.name() + " not compatible for ip assignment",
+        "its spec.serviceAllocation does not allow this Service's namespace or labels",
         "let spec.serviceAllocation of that pool allow this Service, or ask for another pool or address");
   }
 
-  private Choice.None exhausted(String pool, IpStack stack) {
-    boolean isOfFamily = pools.named(pool).filter(found -> hasFamilies(found, stack)).isPresent();
-    return new Choice.None(
-        isOfFamily ? Cause.POOL_FULL : Cause.WRONG_FAMILY,
-        "no available IPs in pool " + MetalLbFormat.quoted(pool) + " for " + stack + " IPFamily",
+  /**
+   * Explains why a pool has no address.
+   *
+   * @param requested whether the Service has named the pool, so that other users of the pool are
+   *     worth naming
+   */
+  private Choice.None exhausted(String pool, IpStack stack, boolean requested) {
+    String error =
+        "no available IPs in pool " + MetalLbFormat.quoted(pool) + " for " + stack + " IPFamily";
+    String fix =
         "add addresses to the pool's spec.addresses, or name another pool in the annotation "
             + POOL_ANNOTATION
-            + recordShortage(pools.named(pool).stream()));
+            + recordShortage(pools.named(pool).stream());
+    Optional<IpFamily> missing =
+        pools
+            .named(pool)
+            .flatMap(
+                found ->
+                    Stream.of(IpFamily.values())
+                        .filter(
+                            family ->
+                                (stack == IpStack.DUAL || stack == IpStack.of(family))
+                                    && !found.has(family))
+                        .findFirst());
+    if (missing.isPresent()) {
+      return new Choice.None(
+          Cause.WRONG_FAMILY, error, "the pool has no " + missing.get() + " addresses", fix);
+    }
+    List<ServiceKey> unasked =
+        requested ? unaskedUsers.computeIfAbsent(pool, this::findUnaskedUsers) : List.of();
+    return unasked.isEmpty()
+        ? new Choice.None(Cause.POOL_FULL, error, fix)
+        : new Choice.None(
+            Cause.POOL_FULL,
+            error,
+            "Services that did not ask for this pool use it, such as "
+                + unasked.stream().map(ServiceKey::toString).collect(Collectors.joining(", ")),
+            "set spec.autoAssign: false on the pool and name another pool in the annotation "
+                + POOL_ANNOTATION
+                + " of those Services, or add addresses to the pool's spec.addresses"
+                + recordShortage(pools.named(pool).stream()));
+  }
+
+  /**
+   * Returns a few Services that have an address of the pool, although they request neither the pool
+   * nor an address.
+   */
+  private List<ServiceKey> findUnaskedUsers(String pool) {
+    return services.stream()
+        .filter(service -> Annotations.allocatedFrom(service).filter(pool::equals).isPresent())
+        .filter(
+            service ->
+                Annotations.addressPool(service).isEmpty()
+                    && Request.of(service).addresses().isEmpty())
+        .map(Service::key)
+        .sorted()
+        .limit(MAX_NAMED)
+        .toList();
   }
 
   /**

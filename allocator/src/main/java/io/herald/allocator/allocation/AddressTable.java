@@ -12,10 +12,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -75,11 +78,29 @@ final class AddressTable {
    */
   private final Map<AddressPool, Optional<String>> occupantMessages = new IdentityHashMap<>();
 
+  /**
+   * The free addresses that a waiting Service had before. Others get them only if the pool has no
+   * other.
+   */
+  private final NavigableSet<IpAddress> formerlyUsed = new TreeSet<>();
+
+  /** The free addresses that a node has itself. They are given out after {@link #formerlyUsed}. */
+  private final NavigableSet<IpAddress> ofNodes = new TreeSet<>();
+
   private final Set<IpAddress> awaited = new HashSet<>();
   private final Set<AddressPool> exhausted = Collections.newSetFromMap(new IdentityHashMap<>());
 
   AddressTable(Map<IpAddress, Occupant> quarantined) {
     this.quarantined = quarantined;
+  }
+
+  /**
+   * Sets the addresses that are given out last. Call this method before any address is reserved.
+   */
+  void keepForLast(Collection<IpAddress> former, Collection<IpAddress> own) {
+    formerlyUsed.addAll(former);
+    ofNodes.addAll(own);
+    own.forEach(formerlyUsed::remove);
   }
 
   boolean isUsed(IpAddress address) {
@@ -217,6 +238,8 @@ final class AddressTable {
       IpAddress address, ServiceKey service, SharingKey key, Collection<ServicePort> ports) {
     Use use = uses.computeIfAbsent(address, unused -> new Use());
     use.services.put(service, key);
+    formerlyUsed.remove(address);
+    ofNodes.remove(address);
     ports.forEach(port -> use.ports.putIfAbsent(port, service));
     if (key.isShareable()) {
       sharedAddresses.computeIfAbsent(key, unused -> new SharedAddresses()).add(address);
@@ -236,12 +259,47 @@ final class AddressTable {
               Optional<IpAddress> free = firstFree(pool, range);
               return firstShared(pool, range, free, key, ports).or(() -> free).stream();
             })
-        .findFirst();
+        .findFirst()
+        .or(() -> lastResort(pool, family));
+  }
+
+  private Optional<IpAddress> lastResort(AddressPool pool, IpFamily family) {
+    for (NavigableSet<IpAddress> addresses : List.of(formerlyUsed, ofNodes)) {
+      for (IpRange range : pool.ranges()) {
+        if (range.family() == family) {
+          for (IpAddress address : addresses.subSet(range.first(), true, range.last(), true)) {
+            if (!isBarred(pool, address)) {
+              return Optional.of(address);
+            }
+          }
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns whether a Service that does not have this address of the pool yet could be given it.
+   */
+  boolean isAvailable(
+      IpAddress address,
+      AddressPool pool,
+      ServiceKey service,
+      SharingKey key,
+      Set<ServicePort> ports) {
+    return pool.contains(address)
+        && !isBarred(pool, address)
+        && !users(address).contains(service)
+        && fits(address, key, ports);
   }
 
   private Optional<IpAddress> firstFree(AddressPool pool, IpRange range) {
     Cursor cursor = cursors.computeIfAbsent(range, Cursor::new);
-    while (!cursor.exhausted && (isUsed(cursor.next) || isBarred(pool, cursor.next))) {
+    while (!cursor.exhausted
+        && (isUsed(cursor.next)
+            || isBarred(pool, cursor.next)
+            || formerlyUsed.contains(cursor.next)
+            || ofNodes.contains(cursor.next))) {
       cursor.advance();
     }
     return cursor.exhausted ? Optional.empty() : Optional.of(cursor.next);

@@ -2,6 +2,7 @@ package io.herald.allocator.allocation;
 
 import io.herald.allocator.allocation.AllocationState.PublishedEvent;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.Configuration;
 import io.herald.model.net.IpAddress;
@@ -9,6 +10,8 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Labels;
+import io.herald.model.snapshot.LastAddresses;
+import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
@@ -21,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -80,6 +84,8 @@ final class AllocationPass {
       }
     }
     managedServices.sort(ManagedService.ORDER);
+    table.keepForLast(
+        formerAddresses(managedServices), Node.addressesOf(snapshot.nodes().values()).keySet());
     decide(managedServices, others);
     managedServices.forEach(this::warnOfOversizedFields);
     managedServices.forEach(this::updateStatus);
@@ -98,6 +104,14 @@ final class AllocationPass {
         chooser.waitingForLeases(),
         table.awaitedAddresses(),
         events.warnings());
+  }
+
+  /** Returns the addresses that the Services without an address had before. */
+  private static List<IpAddress> formerAddresses(List<ManagedService> services) {
+    return services.stream()
+        .filter(managed -> managed.current().isEmpty())
+        .flatMap(managed -> LastAddresses.of(managed.service()).stream())
+        .toList();
   }
 
   /**
@@ -186,11 +200,17 @@ final class AllocationPass {
   }
 
   /**
-   * Allocates free addresses to the Services that accept any. Every Service gets its first address
-   * before any Service gets an additional one.
+   * Allocates free addresses to the Services that accept any. Services whose previous address is
+   * available are served first, because another Service could take it from a nearly full pool.
+   * Every Service gets its first address before any Service gets an additional one.
    */
   private void allocateAutomatically(List<ManagedService> waiting, List<ManagedService> all) {
-    waiting.stream().filter(managed -> !managed.isSpecific()).forEach(this::allocate);
+    Map<Boolean, List<ManagedService>> returning =
+        waiting.stream()
+            .filter(managed -> !managed.isSpecific())
+            .collect(Collectors.partitioningBy(managed -> chooser.canGetBack(managed.service())));
+    returning.get(true).forEach(this::allocate);
+    returning.get(false).forEach(this::allocate);
     all.stream()
         .filter(managed -> Annotations.addresses(managed.service()).isPresent())
         .sorted(ManagedService.WAITING_ORDER)
@@ -253,7 +273,7 @@ final class AllocationPass {
           hold(managed, new Choice.Found(all, allocated.pool()));
           events.oneTime(
               managed.service(),
-              "IPAllocated",
+              EventReason.IP_ALLOCATED,
               "Assigned additional IP " + MetalLbFormat.quoted(address));
         });
   }
@@ -283,7 +303,7 @@ final class AllocationPass {
     if (Labels.areUnread(service.labels())) {
       warn(
           managed,
-          "ServiceNotRead",
+          EventReason.SERVICE_NOT_READ,
           ("metadata.labels has more than %d labels or %d characters, too many to read: the Service"
                   + " keeps the address that it has, but gets no new one from a pool with serviceSelectors;"
                   + " remove some labels")
@@ -292,7 +312,7 @@ final class AllocationPass {
     if (service.ports().contains(ServicePort.UNREAD)) {
       warn(
           managed,
-          "ServiceNotRead",
+          EventReason.SERVICE_NOT_READ,
           ("spec.ports has more than %d ports, too many to compare: the Service keeps the address"
                   + " that it has, but no further Service can share it; use fewer ports")
               .formatted(ServicePort.MAX_PORTS));
@@ -348,7 +368,7 @@ final class AllocationPass {
     if (service.ipFamilyPolicy() == IpFamilyPolicy.REQUIRE_DUAL_STACK && clusterIps.size() < 2) {
       refuse(
           managed,
-          "not enough clusterips",
+          EventReason.NOT_ENOUGH_CLUSTER_IPS,
           new Unassigned(
               Unassigned.Cause.WRONG_FAMILY,
               "spec.ipFamilyPolicy",
@@ -364,7 +384,7 @@ final class AllocationPass {
               .formatted(MetalLbFormat.quoted(clusterIps), IpStack.problem(clusterIps));
       refuse(
           managed,
-          "noclusterIPsIPFamily",
+          EventReason.NO_CLUSTER_IPS_IP_FAMILY,
           new Unassigned(
               Unassigned.Cause.IMPOSSIBLE_REQUEST,
               "spec.clusterIPs",
@@ -378,7 +398,7 @@ final class AllocationPass {
    * Records why a Service gets no address, and publishes a warning event. The event has exactly
    * MetalLB's error text, because users' alerts match on it.
    */
-  private void refuse(ManagedService managed, String reason, Unassigned why) {
+  private void refuse(ManagedService managed, EventReason reason, Unassigned why) {
     warn(managed, reason, why.error());
     unassigned.put(managed.key(), why);
   }
@@ -438,13 +458,13 @@ final class AllocationPass {
     if (occupant.get().secondaryAddress()) {
       warn(
           managed,
-          "AddressConflict",
+          EventReason.ADDRESS_CONFLICT,
           occupied
               + " as well: some program has put it on an interface; the Service keeps it; remove it from that interface or from the pool");
     } else {
       warn(
           managed,
-          "NodeAddressInUse",
+          EventReason.NODE_ADDRESS_IN_USE,
           occupied
               + " as its own address; the Service keeps it, but no other node can take it"
               + " over; for failover, give the Service an address that no node has");
@@ -472,7 +492,7 @@ final class AllocationPass {
         && IpStack.of(current).isEmpty()) {
       warn(
           managed,
-          "nolbIPsIPFamily",
+          EventReason.NO_LB_IPS_IP_FAMILY,
           "Failed to retrieve LBIPs IPFamily for %s: %s"
               .formatted(MetalLbFormat.quoted(current), IpStack.problem(current)));
     }
@@ -525,20 +545,24 @@ final class AllocationPass {
       all.add(required ? 0 : all.size(), added);
       hold(managed, new Choice.Found(all, found.pool()));
       events.oneTime(
-          service, "IPAllocated", "Assigned additional IP " + MetalLbFormat.quoted(added));
+          service,
+          EventReason.IP_ALLOCATED,
+          "Assigned additional IP " + MetalLbFormat.quoted(added));
     } else if (required && choice instanceof Choice.None none) {
       Unassigned why = Unassigned.of(service, none);
       String lack = "the Service has no IPv4 address: ";
       if (none.waits()) {
-        events.persistent(service, Event.Type.NORMAL, "AdditionalAssignFailed", lack + why);
+        events.persistent(
+            service, Event.Type.NORMAL, EventReason.ADDITIONAL_ASSIGN_FAILED, lack + why);
       } else {
-        events.unmet(service, "AdditionalAssignFailed", "", lack + why.reason(), why.fix());
+        events.unmet(
+            service, EventReason.ADDITIONAL_ASSIGN_FAILED, "", lack + why.reason(), why.fix());
       }
     } else if (choice instanceof Choice.None none) {
       events.persistent(
           service,
           Event.Type.NORMAL,
-          "AdditionalAssignFailed",
+          EventReason.ADDITIONAL_ASSIGN_FAILED,
           "cannot assign additional IP in PreferDualStack: " + none.error());
     }
   }
@@ -549,7 +573,7 @@ final class AllocationPass {
    */
   private Unassigned reportInvalid(ManagedService managed, Choice.None problem) {
     Unassigned why = Unassigned.of(managed.service(), problem);
-    warn(managed, "LoadBalancerFailed", why.toString());
+    warn(managed, EventReason.LOAD_BALANCER_FAILED, why.toString());
     return why;
   }
 
@@ -568,7 +592,9 @@ final class AllocationPass {
     if (choice instanceof Choice.Found found) {
       hold(managed, found);
       events.oneTime(
-          service, "IPAllocated", "Assigned IP " + MetalLbFormat.quoted(found.addresses()));
+          service,
+          EventReason.IP_ALLOCATED,
+          "Assigned IP " + MetalLbFormat.quoted(found.addresses()));
       addMissingFamily(managed);
     } else if (choice instanceof Choice.None none) {
       Unassigned why = Unassigned.of(service, none);
@@ -577,7 +603,7 @@ final class AllocationPass {
       if (none.waits()) {
         events.waiting(service, why);
       } else {
-        warn(managed, "AllocationFailed", message);
+        warn(managed, EventReason.ALLOCATION_FAILED, message);
       }
       unassigned.put(managed.key(), why);
     } else {
@@ -646,14 +672,16 @@ final class AllocationPass {
       if (Annotations.isDeprecated(key)) {
         String message = "Service uses deprecated annotation " + key;
         if (written
-            || events.wasPublished(service, new PublishedEvent("deprecatedAnnotation", message))) {
-          events.persistent(service, Event.Type.WARNING, "deprecatedAnnotation", message);
+            || events.wasPublished(
+                service, new PublishedEvent(EventReason.DEPRECATED_ANNOTATION.label(), message))) {
+          events.persistent(
+              service, Event.Type.WARNING, EventReason.DEPRECATED_ANNOTATION, message);
         }
       }
     }
   }
 
-  private void warn(ManagedService managed, String reason, String message) {
+  private void warn(ManagedService managed, EventReason reason, String message) {
     events.persistent(managed.service(), Event.Type.WARNING, reason, message);
   }
 }

@@ -1,63 +1,27 @@
 package io.herald.allocator.allocation;
 
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The annotations of a Service that Herald reads. MetalLB's may have the prefix {@code metallb.io/}
- * or the deprecated {@code metallb.universe.tf/}; the former wins when present, even when empty.
- */
+/** Interprets the values of a Service's {@link ServiceAnnotation}s for allocation and placement. */
 public final class Annotations {
 
-  public static final String PREFIX = "metallb.io/";
-
-  public static final String DEPRECATED_PREFIX = "metallb.universe.tf/";
-
-  /** The annotation in which the allocator records the pool of a Service's addresses. */
-  public static final String ALLOCATED_FROM = PREFIX + "ip-allocated-from-pool";
-
-  /**
-   * The annotation that names the node that should announce the Service's addresses, unless other
-   * nodes are better suited.
-   */
-  public static final String PREFERRED_NODE = "herald.io/preferred-node";
-
-  /**
-   * The annotation that asks Herald to announce addresses that it did not allocate: those in {@code
-   * spec.externalIPs}, and those from the controller of another load-balancer class.
-   */
-  public static final String ANNOUNCE_FOREIGN = "herald.io/announce-foreign";
-
-  /**
-   * The annotation with the number of addresses that a Service requests for each IP family. Herald
-   * tries to announce each of them from a different node.
-   */
-  public static final String ADDRESSES = "herald.io/addresses";
-
-  /** The annotation that asks Herald to spread connections over all nodes that can serve them. */
-  public static final String SPREAD = "herald.io/spread";
-
-  /**
-   * The annotation that asks for a virtual MAC address, which moves between nodes with the
-   * Service's address.
-   */
-  public static final String VIRTUAL_MAC = "herald.io/virtual-mac";
-
-  static final String LOAD_BALANCER_IPS = "loadBalancerIPs";
-  static final String ADDRESS_POOL = "address-pool";
-  static final String ALLOW_SHARED_IP = "allow-shared-ip";
   private static final String DEPRECATED_DOMAIN = "metallb.universe.tf";
 
-  /** The names, without a prefix, of the MetalLB annotations that users set on a Service. */
-  private static final List<String> USER_ANNOTATIONS =
-      List.of(LOAD_BALANCER_IPS, ADDRESS_POOL, ALLOW_SHARED_IP);
+  /** The annotations of MetalLB that users set on a Service. */
+  private static final List<ServiceAnnotation> USER_ANNOTATIONS =
+      List.of(
+          ServiceAnnotation.LOAD_BALANCER_IPS,
+          ServiceAnnotation.ADDRESS_POOL,
+          ServiceAnnotation.ALLOW_SHARED_IP);
 
   private Annotations() {}
 
   public static Optional<String> addressPool(Service service) {
-    return value(service, ADDRESS_POOL).filter(pool -> !pool.isEmpty());
+    return ServiceAnnotation.ADDRESS_POOL.of(service).filter(pool -> !pool.isEmpty());
   }
 
   /**
@@ -65,7 +29,9 @@ public final class Annotations {
    * requests no address.
    */
   public static Optional<String> loadBalancerIps(Service service) {
-    return value(service, LOAD_BALANCER_IPS).filter(addresses -> !addresses.isEmpty());
+    return ServiceAnnotation.LOAD_BALANCER_IPS
+        .of(service)
+        .filter(addresses -> !addresses.isEmpty());
   }
 
   public static String sharingKey(Service service) {
@@ -77,16 +43,16 @@ public final class Annotations {
    * empty value.
    */
   public static boolean mentionsSharing(Service service) {
-    return value(service, ALLOW_SHARED_IP).isPresent();
+    return ServiceAnnotation.ALLOW_SHARED_IP.of(service).isPresent();
   }
 
   public static Optional<String> preferredNode(Service service) {
-    return Optional.ofNullable(service.annotations().get(PREFERRED_NODE))
-        .filter(node -> !node.isEmpty());
+    return ServiceAnnotation.PREFERRED_NODE.of(service).filter(node -> !node.isEmpty());
   }
 
   public static boolean announcesForeign(Service service) {
-    return "true".equalsIgnoreCase(service.annotations().get(ANNOUNCE_FOREIGN));
+    return "true"
+        .equalsIgnoreCase(service.annotations().get(ServiceAnnotation.ANNOUNCE_FOREIGN.key()));
   }
 
   /**
@@ -94,13 +60,14 @@ public final class Annotations {
    * missing or blank, which means one address per IP family.
    */
   public static Optional<String> addresses(Service service) {
-    return Optional.ofNullable(service.annotations().get(ADDRESSES))
+    return ServiceAnnotation.ADDRESSES
+        .of(service)
         .map(String::strip)
         .filter(text -> !text.isEmpty());
   }
 
   public static Optional<String> allocatedFrom(Service service) {
-    return Optional.ofNullable(service.annotations().get(ALLOCATED_FROM));
+    return Optional.ofNullable(service.annotations().get(ServiceAnnotation.ALLOCATED_FROM.key()));
   }
 
   public static boolean isDeprecated(String key) {
@@ -110,37 +77,33 @@ public final class Annotations {
   /** Rewrites the annotation names in a message to the prefix that the Service uses. */
   public static String asSpelled(Service service, String message) {
     Set<String> present = service.annotations().keySet();
-    if (present.stream().noneMatch(key -> key.startsWith(DEPRECATED_PREFIX))) {
+    if (present.stream().noneMatch(key -> isDeprecated(key))) {
       return message;
     }
     boolean usesBoth =
-        USER_ANNOTATIONS.stream().anyMatch(suffix -> present.contains(PREFIX + suffix));
+        USER_ANNOTATIONS.stream().anyMatch(annotation -> present.contains(annotation.key()));
     String spelled = message;
-    for (String suffix : USER_ANNOTATIONS) {
+    for (ServiceAnnotation annotation : USER_ANNOTATIONS) {
       boolean deprecated =
-          !present.contains(PREFIX + suffix)
-              && (!usesBoth || present.contains(DEPRECATED_PREFIX + suffix));
+          !present.contains(annotation.key())
+              && (!usesBoth || present.contains(annotation.deprecatedKey()));
       if (deprecated) {
-        spelled = spelled.replace(PREFIX + suffix, DEPRECATED_PREFIX + suffix);
+        spelled = spelled.replace(annotation.key(), annotation.deprecatedKey());
       }
     }
     return spelled;
   }
 
   /** Returns the field path of an annotation, with the prefix that the Service uses. */
-  static String path(Service service, String suffix) {
-    boolean current = service.annotations().containsKey(PREFIX + suffix);
-    return "metadata.annotations." + (current ? PREFIX : DEPRECATED_PREFIX) + suffix;
+  static String path(Service service, ServiceAnnotation annotation) {
+    boolean current = service.annotations().containsKey(annotation.key());
+    return "metadata.annotations." + (current ? annotation.key() : annotation.deprecatedKey());
   }
 
   /** Returns whether a Service asks for its connections to be spread over the nodes. */
   public static boolean wantsSpreading(Service service) {
-    return "true".equalsIgnoreCase(service.annotations().getOrDefault(SPREAD, "").strip());
-  }
-
-  private static Optional<String> value(Service service, String suffix) {
-    String value = service.annotations().get(PREFIX + suffix);
-    return Optional.ofNullable(
-        value != null ? value : service.annotations().get(DEPRECATED_PREFIX + suffix));
+    return "true"
+        .equalsIgnoreCase(
+            service.annotations().getOrDefault(ServiceAnnotation.SPREAD.key(), "").strip());
   }
 }

@@ -1,6 +1,7 @@
 package io.herald.allocator.allocation;
 
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.DhcpLease;
 import io.herald.model.config.PoolNetwork;
@@ -80,7 +81,7 @@ final class DynamicPoolChanges {
     events.persistent(
         service,
         Event.Type.WARNING,
-        "AddressRenumbered",
+        EventReason.ADDRESS_RENUMBERED,
         "%s replaces %s, because %s; update the DNS records and firewall rules that name it"
             .formatted(
                 next,
@@ -94,7 +95,7 @@ final class DynamicPoolChanges {
     events.persistent(
         service,
         Event.Type.WARNING,
-        "DHCPRenewalFailed",
+        EventReason.DHCP_RENEWAL_FAILED,
         "the lease of %s with MAC %s was not renewed: %s; the address stays announced; check the DHCP server"
             .formatted(lease.address().orElseThrow(), lease.mac(), lease.attempt().problem()));
   }

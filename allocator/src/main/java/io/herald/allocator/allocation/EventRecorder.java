@@ -2,6 +2,7 @@ package io.herald.allocator.allocation;
 
 import io.herald.allocator.allocation.AllocationState.PublishedEvent;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.snapshot.Service;
@@ -31,12 +32,12 @@ final class EventRecorder {
     this.node = node;
   }
 
-  void oneTime(Service service, String reason, String message) {
+  void oneTime(Service service, EventReason reason, String message) {
     publish(service, Event.Type.NORMAL, reason, message);
   }
 
-  void persistent(Service service, Event.Type type, String reason, String message) {
-    PublishedEvent published = new PublishedEvent(reason, message);
+  void persistent(Service service, Event.Type type, EventReason reason, String message) {
+    PublishedEvent published = new PublishedEvent(reason.label(), message);
     if (!wasPublished(service, published)) {
       publish(service, type, reason, message);
     }
@@ -47,7 +48,7 @@ final class EventRecorder {
    * Publishes a warning that a part of the Service's request is not met, and returns the warning's
    * message.
    */
-  String unmet(Service service, String reason, String field, String what, String fix) {
+  String unmet(Service service, EventReason reason, String field, String what, String fix) {
     String message = (field.isEmpty() ? "" : field + " ") + what + "; " + fix;
     persistent(service, Event.Type.WARNING, reason, message);
     warnings
@@ -60,7 +61,7 @@ final class EventRecorder {
   void lost(Service service, String why) {
     oneTime(
         service,
-        "ClearAssignment",
+        EventReason.CLEAR_ASSIGNMENT,
         "current IP for %s not allowed by config, will attempt for new IP assignment: %s"
             .formatted(MetalLbFormat.quoted(service.key()), why));
     warnings.lossReasons().merge(service.key(), why, (one, other) -> one + "; " + other);
@@ -71,7 +72,7 @@ final class EventRecorder {
   }
 
   void waiting(Service service, Unassigned why) {
-    persistent(service, Event.Type.NORMAL, "WaitingForNetwork", why.toString());
+    persistent(service, Event.Type.NORMAL, EventReason.WAITING_FOR_NETWORK, why.toString());
   }
 
   boolean wasPublished(Service service, PublishedEvent published) {
@@ -110,7 +111,7 @@ final class EventRecorder {
     return current;
   }
 
-  private void publish(Service service, Event.Type type, String reason, String message) {
+  private void publish(Service service, Event.Type type, EventReason reason, String message) {
     events.add(new Event(service.ref(), type, reason, message, Event.ALLOCATOR, node));
   }
 }

@@ -1,7 +1,9 @@
 package io.herald.allocator.allocation;
 
+import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,7 +58,9 @@ final class ForeignAddresses {
       Map<ServiceKey, List<IpAddress>> before) {
     List<Requested> requests =
         services.stream()
-            .filter(service -> service.annotations().containsKey(Annotations.ANNOUNCE_FOREIGN))
+            .filter(
+                service ->
+                    service.annotations().containsKey(ServiceAnnotation.ANNOUNCE_FOREIGN.key()))
             .sorted(Comparator.comparing(Service::created).thenComparing(Service::key))
             .flatMap(
                 service -> of(service).stream().map(address -> new Requested(service, address)))
@@ -83,11 +87,12 @@ final class ForeignAddresses {
 
   private Set<IpAddress> of(Service service) {
     if (!Annotations.announcesForeign(service)) {
-      String value = service.annotations().getOrDefault(Annotations.ANNOUNCE_FOREIGN, "");
+      String value =
+          service.annotations().getOrDefault(ServiceAnnotation.ANNOUNCE_FOREIGN.key(), "");
       if (!value.isEmpty() && !value.equalsIgnoreCase("false")) {
         refuse(
             service,
-            "metadata.annotations." + Annotations.ANNOUNCE_FOREIGN,
+            "metadata.annotations." + ServiceAnnotation.ANNOUNCE_FOREIGN.key(),
             "is " + MetalLbFormat.quoted(value),
             "write \"true\", or remove it");
       }
@@ -146,7 +151,7 @@ final class ForeignAddresses {
   }
 
   private void refuse(Service service, String field, String what, String fix) {
-    String why = events.unmet(service, "ForeignAddressRefused", field, what, fix);
+    String why = events.unmet(service, EventReason.FOREIGN_ADDRESS_REFUSED, field, what, fix);
     refusalReasons.merge(service.key(), why, (one, other) -> one + "; " + other);
   }
 

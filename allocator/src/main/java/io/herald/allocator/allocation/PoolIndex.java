@@ -167,7 +167,7 @@ public final class PoolIndex {
         .toList();
   }
 
-  private boolean mayAllocate(AddressPool pool, Service service, Optional<String> requested) {
+  boolean mayAllocate(AddressPool pool, Service service, Optional<String> requested) {
     return allows(pool, service) && requested.map(pool.name()::equals).orElse(pool.autoAssign());
   }
 

@@ -4,6 +4,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.SpecialAddresses;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -27,7 +28,7 @@ record Request(
     Optional<String> pool,
     Optional<Choice.None> problem) {
 
-  private static final String ANNOTATION = Annotations.PREFIX + Annotations.LOAD_BALANCER_IPS;
+  private static final String ANNOTATION = ServiceAnnotation.LOAD_BALANCER_IPS.key();
 
   private static final String ONE_OF_EACH =
       "give one address, or one IPv4 and one IPv6 address, in " + AddressChooser.WHERE_REQUESTED;
@@ -85,10 +86,10 @@ record Request(
       return "spec.loadBalancerIP";
     }
     if (Annotations.loadBalancerIps(service).isPresent()) {
-      return Annotations.path(service, Annotations.LOAD_BALANCER_IPS);
+      return Annotations.path(service, ServiceAnnotation.LOAD_BALANCER_IPS);
     }
     return Annotations.addressPool(service).isPresent()
-        ? Annotations.path(service, Annotations.ADDRESS_POOL)
+        ? Annotations.path(service, ServiceAnnotation.ADDRESS_POOL)
         : "spec.type";
   }
 
@@ -119,7 +120,7 @@ record Request(
       if (named > AdditionalAddresses.requestedCount(service).orElse(0)) {
         return invalid(
             "%s names %d addresses of one family".formatted(ANNOTATION, named),
-            "ask for at least as many in " + Annotations.ADDRESSES + ", or name fewer",
+            "ask for at least as many in " + ServiceAnnotation.ADDRESSES.key() + ", or name fewer",
             pool);
       }
     }

@@ -1,6 +1,7 @@
 package io.herald.allocator.allocation;
 
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -48,7 +49,7 @@ public record SharingKey(String key, String backend) {
    * which uses the address with the given key.
    */
   Choice.None explainMismatch(ServiceKey holder, SharingKey holderKey) {
-    String annotation = Annotations.PREFIX + Annotations.ALLOW_SHARED_IP;
+    String annotation = ServiceAnnotation.ALLOW_SHARED_IP.key();
     if (!isShareable() || !holderKey.isShareable()) {
       return new Choice.None(
           Unassigned.Cause.NOT_SHARED,

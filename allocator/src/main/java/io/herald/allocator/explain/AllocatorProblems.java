@@ -11,10 +11,12 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.IneffectiveField;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceCondition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,7 +35,7 @@ import java.util.stream.Stream;
  *
  * <p>These problems appear in {@code /state}, next to those that the other components of a speaker
  * supply. To add a kind of problem, create the {@link Problem} where it is noticed, and add its
- * code to the table in {@code docs/troubleshooting.md}.
+ * code to {@link ProblemCode} and to the table in {@code docs/troubleshooting.md}.
  */
 public final class AllocatorProblems {
 
@@ -47,9 +49,11 @@ public final class AllocatorProblems {
   private final List<Cidr> subnets;
   private final List<RoutedInsideSubnet> routedInside;
   private final Set<ProbeTarget> refused;
+  private final Map<IpAddress, String> nodeAddresses;
 
   AllocatorProblems(DecisionPass pass) {
     this.pass = pass;
+    nodeAddresses = Node.addressesOf(pass.snapshot().nodes().values());
     subnets =
         pass.snapshot().nodes().values().stream()
             .flatMap(node -> node.links().stream())
@@ -72,15 +76,19 @@ public final class AllocatorProblems {
   static Problem of(ConfigurationProblem found) {
     return found.isError()
         ? Problem.error(
-            "InvalidConfiguration", found.object().toString(), found.description(), found.fix())
+            ProblemCode.INVALID_CONFIGURATION,
+            found.object().toString(),
+            found.description(),
+            found.fix())
         : warning(found);
   }
 
   private static Problem warning(ConfigurationProblem found) {
     String object = found.object().toString();
     return found.waiting()
-        ? Problem.warning("ChangeWaiting", object, found.description(), found.fix())
-        : Problem.warning("ConfigurationWarning", object, found.description(), found.fix());
+        ? Problem.warning(ProblemCode.CHANGE_WAITING, object, found.description(), found.fix())
+        : Problem.warning(
+            ProblemCode.CONFIGURATION_WARNING, object, found.description(), found.fix());
   }
 
   /**
@@ -107,7 +115,7 @@ public final class AllocatorProblems {
         .map(
             report ->
                 Problem.error(
-                    "NodeAddressChanged",
+                    ProblemCode.NODE_ADDRESS_CHANGED,
                     report.node(),
                     "its address has changed, and its speaker still uses "
                         + report.memberId().host(),
@@ -142,7 +150,7 @@ public final class AllocatorProblems {
   private static Problem overBudget(String namespace, String kind) {
     String objects = kind.equals("namespaces") ? "labels" : kind;
     return Problem.error(
-        "NamespaceOverBudget",
+        ProblemCode.NAMESPACE_OVER_BUDGET,
         "Namespace " + namespace,
         "the %s of namespace %s need too much of Herald's memory, so its Services keep their addresses but get no new ones"
             .formatted(objects, namespace),
@@ -150,9 +158,9 @@ public final class AllocatorProblems {
   }
 
   /**
-   * Returns the Service's problems {@code NoAddress} and {@code NotAnnounced}. {@link
-   * ProblemEvents} leaves these out, because allocation and placement already publish events for
-   * them.
+   * Returns the Service's problems {@code NoAddress}, {@code NotAnnounced} and {@code
+   * NodeAddressInUse}. {@link ProblemEvents} leaves these out, because allocation and placement
+   * already publish events for them.
    */
   private List<Problem> withOwnEvents(Service service) {
     List<Problem> problems = new ArrayList<>();
@@ -160,7 +168,10 @@ public final class AllocatorProblems {
     if (unassigned != null) {
       problems.add(
           Problem.error(
-              "NoAddress", name(service), "no address: " + unassigned.reason(), unassigned.fix()));
+              ProblemCode.NO_ADDRESS,
+              name(service),
+              "no address: " + unassigned.reason(),
+              unassigned.fix()));
     }
     Unannounced why = pass.unannounced().get(service.key());
     if (why != null && why.cause() != Unannounced.Cause.NO_ENDPOINTS) {
@@ -168,8 +179,21 @@ public final class AllocatorProblems {
       // grace period, so that pods and speakers can be replaced without an error.
       ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
       problems.add(
-          Problem.error("NotAnnounced", name(service), why.message(), why.fix())
+          Problem.error(ProblemCode.NOT_ANNOUNCED, name(service), why.message(), why.fix())
               .warningIf(shown != null && shown.holds()));
+    }
+    for (IpAddress address : service.ingress()) {
+      if (nodeAddresses.containsKey(address) && pass.isOurs(service)) {
+        problems.add(
+            Problem.warning(
+                ProblemCode.NODE_ADDRESS_IN_USE,
+                name(service),
+                "its address %s is on an interface of node %s, so it cannot fail over, and the Service's ports hide those of the node"
+                    .formatted(address, nodeAddresses.get(address)),
+                "if that is not intended, remove the address from spec.addresses of "
+                    + poolOf(address)
+                    + ", and from the Service if it requests it"));
+      }
     }
     return problems;
   }
@@ -186,12 +210,13 @@ public final class AllocatorProblems {
     problems.addAll(notShownByConditions(service));
     Unannounced why = pass.unannounced().get(service.key());
     if (why != null && why.cause() == Unannounced.Cause.NO_ENDPOINTS) {
-      problems.add(Problem.warning("NoEndpoints", name(service), why.message(), why.fix()));
+      problems.add(
+          Problem.warning(ProblemCode.NO_ENDPOINTS, name(service), why.message(), why.fix()));
     }
     for (String cause : pass.leftOut().getOrDefault(service.key(), List.of())) {
       problems.add(
           Problem.warning(
-              "NotSpread",
+              ProblemCode.NOT_SPREAD,
               name(service),
               "a node is left out: " + cause,
               "correct that on the node (see docs/spreading.md)"));
@@ -206,11 +231,23 @@ public final class AllocatorProblems {
   List<Problem> notShownByConditions(Service service) {
     List<Problem> problems = new ArrayList<>(ofFields(service));
     problems.addAll(targetPorts(service).problems());
+    Set<String> nodes = pass.snapshot().nodes().keySet();
+    Annotations.preferredNode(service)
+        .filter(node -> !nodes.isEmpty() && !nodes.contains(node))
+        .map(
+            node ->
+                Problem.warning(
+                    ProblemCode.UNKNOWN_NODE,
+                    name(service),
+                    "the annotation %s names the node \"%s\", which does not exist"
+                        .formatted(ServiceAnnotation.PREFERRED_NODE, node),
+                    "write a name that kubectl get nodes lists, or remove the annotation"))
+        .ifPresent(problems::add);
     for (IpAddress address : service.ingress()) {
       if (isOutsideNetworks(address)) {
         problems.add(
             Problem.warning(
-                "OutsideNodeNetworks",
+                ProblemCode.OUTSIDE_NODE_NETWORKS,
                 name(service),
                 "its address " + address + " is in no node's subnet, so clients may not reach it",
                 "change spec.addresses of "
@@ -224,7 +261,7 @@ public final class AllocatorProblems {
           .map(
               routed ->
                   Problem.warning(
-                      "RoutedInsideNodeNetwork",
+                      ProblemCode.ROUTED_INSIDE_NODE_NETWORK,
                       name(service),
                       "only BGP announces its address %s, so hosts in the nodes' subnet %s cannot reach it"
                           .formatted(address, routed.subnet()),
@@ -261,7 +298,7 @@ public final class AllocatorProblems {
         .map(
             name ->
                 Problem.warning(
-                    "ServiceIgnored",
+                    ProblemCode.SERVICE_IGNORED,
                     name(service),
                     "it has no address, and Herald does not serve its spec.loadBalancerClass "
                         + name,
@@ -289,7 +326,8 @@ public final class AllocatorProblems {
   }
 
   private static List<Problem> ofFields(Service service) {
-    String code = service.loadBalancer() ? "UnknownAnnotation" : "ServiceIgnored";
+    ProblemCode code =
+        service.loadBalancer() ? ProblemCode.UNKNOWN_ANNOTATION : ProblemCode.SERVICE_IGNORED;
     return service.ineffective().values().stream()
         .sorted(Comparator.comparing(IneffectiveField::subject))
         .map(
@@ -307,22 +345,22 @@ public final class AllocatorProblems {
             cause ->
                 problems.add(
                     Problem.warning(
-                        "NotSpread",
+                        ProblemCode.NOT_SPREAD,
                         name(service),
                         "not spread: " + cause,
                         "correct that (see docs/spreading.md), or remove the annotation "
-                            + Annotations.SPREAD)));
+                            + ServiceAnnotation.SPREAD.key())));
     service
         .failure(ServiceCondition.VIRTUAL_MAC)
         .ifPresent(
             cause ->
                 problems.add(
                     Problem.warning(
-                        "NoVirtualMAC",
+                        ProblemCode.NO_VIRTUAL_MAC,
                         name(service),
                         "no virtual MAC address: " + cause,
                         "correct that (see docs/failover.md), or remove the annotation "
-                            + Annotations.VIRTUAL_MAC)));
+                            + ServiceAnnotation.VIRTUAL_MAC.key())));
     return problems;
   }
 
@@ -333,7 +371,7 @@ public final class AllocatorProblems {
         .map(
             lease ->
                 Problem.error(
-                    "LeaseNotRenewed",
+                    ProblemCode.LEASE_NOT_RENEWED,
                     lease.address().orElseThrow().toString(),
                     "its lease was not renewed: " + lease.attempt().problem(),
                     "check the DHCP server: it must run, and answer on the nodes' network"));
@@ -358,7 +396,7 @@ public final class AllocatorProblems {
                     .map(
                         owner ->
                             Problem.warning(
-                                "GatewayProblem",
+                                ProblemCode.GATEWAY_PROBLEM,
                                 owner.node(),
                                 "the gateway "
                                     + pass.gatewayOf(planned.address())

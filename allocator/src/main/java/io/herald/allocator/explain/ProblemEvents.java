@@ -1,6 +1,7 @@
 package io.herald.allocator.explain;
 
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.problem.Problem;
 import io.herald.model.snapshot.Service;
@@ -30,7 +31,11 @@ public final class ProblemEvents {
    */
   private static final int MAX_PER_UPDATE = 20;
 
-  private record Key(ObjectRef object, String code) {}
+  /**
+   * Identifies a problem for as long as it lasts. The message is a part of it, because an object
+   * can have several problems with one code, such as two misspelled annotations.
+   */
+  private record Key(ObjectRef object, String reason, String message) {}
 
   private final Consumer<Event> publish;
   private final Map<Key, Long> firstSeen = new HashMap<>();
@@ -53,11 +58,14 @@ public final class ProblemEvents {
         .forEach(
             (name, problem) ->
                 current.put(
-                    new Key(new ObjectRef("v1", "Namespace", name, name, ""), problem.code()),
+                    new Key(
+                        new ObjectRef("v1", "Namespace", name, name, ""),
+                        EventReason.NAMESPACE_OVER_BUDGET.label(),
+                        problem.message()),
                     problem));
     for (Service service : pass.snapshot().services().values()) {
       for (Problem problem : problems.needingEvents(service)) {
-        current.putIfAbsent(new Key(service.ref(), problem.code()), problem);
+        current.putIfAbsent(new Key(service.ref(), problem.code(), problem.message()), problem);
       }
     }
     int budget = MAX_PER_UPDATE;
@@ -71,7 +79,7 @@ public final class ProblemEvents {
             new Event(
                 key.object(),
                 Event.Type.WARNING,
-                key.code(),
+                key.reason(),
                 entry.getValue().line(),
                 Event.ALLOCATOR,
                 pass.placementSettings().node()));

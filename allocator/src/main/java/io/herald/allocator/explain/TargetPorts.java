@@ -2,6 +2,7 @@ package io.herald.allocator.explain;
 
 import io.herald.model.plan.ProbeTarget;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.Service;
@@ -23,7 +24,7 @@ import java.util.Set;
  */
 public record TargetPorts(List<Problem> problems, boolean allWrong) {
 
-  private static final String CODE = "WrongTargetPort";
+  private static final ProblemCode CODE = ProblemCode.WRONG_TARGET_PORT;
 
   /**
    * Compares a Service's ports with those of its ready endpoints.

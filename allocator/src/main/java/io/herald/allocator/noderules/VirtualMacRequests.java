@@ -1,6 +1,5 @@
 package io.herald.allocator.noderules;
 
-import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.placement.AddressHolders;
 import io.herald.allocator.spread.SpreadInput;
 import io.herald.allocator.spread.SpreadSettings;
@@ -14,6 +13,7 @@ import io.herald.model.report.NodeRulesStatus;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.report.VirtualMacStatus;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ public final class VirtualMacRequests {
   }
 
   private static String value(Service service) {
-    return service.annotations().getOrDefault(Annotations.VIRTUAL_MAC, "false").strip();
+    return service.annotations().getOrDefault(ServiceAnnotation.VIRTUAL_MAC.key(), "false").strip();
   }
 
   private ServiceCondition decide(Service service, AddressHolders holders) {
@@ -83,7 +83,7 @@ public final class VirtualMacRequests {
       return refusal(
           "InvalidAnnotation",
           "metadata.annotations.%s is \"%s\"; write \"true\" or \"false\""
-              .formatted(Annotations.VIRTUAL_MAC, value(service)));
+              .formatted(ServiceAnnotation.VIRTUAL_MAC.key(), value(service)));
     }
     List<Assignment> planned =
         Stream.concat(service.ingress().stream(), service.externalIps().stream())

@@ -143,7 +143,7 @@ public final class Quarantine {
   /**
    * Quarantines the pool addresses that nodes use themselves, and releases those that they no
    * longer use. A single-node cluster is exempt, since the node's own address is often the only one
-   * that it can allocate.
+   * that it can allocate. Allocation then keeps that address for last.
    */
   public void update(ClusterSnapshot snapshot, Collection<SpeakerReport> speakers) {
     Map<IpAddress, Occupant> present =

@@ -2,8 +2,10 @@ package io.herald.allocator.placement;
 
 import io.herald.allocator.allocation.Annotations;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.report.MoveEffects.Effect;
 import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -13,10 +15,9 @@ import java.util.stream.Stream;
 
 /**
  * Decides to which nodes a cordoned node may hand over an address that it has owned since it was
- * cordoned. A cordon is not always followed by a reboot, so the address moves only if no connection
- * breaks. That requires a new owner that can forward the packets of existing connections to the
- * cordoned node. A node that {@code drain --wait} has labelled as retiring hands over the same
- * addresses at once, and keeps the others for their clients. An instance is valid for one run of
+ * cordoned. A cordon is not always followed by a reboot, so the address moves only if no client
+ * notices. The same test applies to a node that {@code drain --wait} has labelled as retiring,
+ * which keeps its other addresses for their existing clients. An instance is valid for one run of
  * {@link Placement}.
  */
 final class CordonHandOver {
@@ -53,7 +54,7 @@ final class CordonHandOver {
    */
   static Stream<Event> movedEvents(PlacedAddress placed, String allocatorNode) {
     String message = "IP \"%s\" has moved: %s".formatted(placed.address(), placed.reason());
-    return events(placed, "NodeCordoned", message, allocatorNode);
+    return events(placed, EventReason.NODE_CORDONED, message, allocatorNode);
   }
 
   /**
@@ -66,7 +67,7 @@ final class CordonHandOver {
             owner ->
                 events(
                     placed,
-                    "StaysOnCordonedNode",
+                    EventReason.STAYS_ON_CORDONED_NODE,
                     "IP \"%s\" stays on %s, which is cordoned, and its connections break if that node goes down: %s"
                         .formatted(
                             placed.address(), owner.name(), whyStays(placed.evaluated(), owner)),
@@ -83,7 +84,7 @@ final class CordonHandOver {
                 Annotations.preferredNode(user.service())
                     .filter(owner.name()::equals)
                     .isPresent())) {
-      return "the annotation " + Annotations.PREFERRED_NODE + " names the node";
+      return "the annotation " + ServiceAnnotation.PREFERRED_NODE.key() + " names the node";
     }
     return evaluated.eligibleNodes().best().stream()
         .filter(
@@ -101,7 +102,7 @@ final class CordonHandOver {
   }
 
   private static Stream<Event> events(
-      PlacedAddress placed, String reason, String message, String allocatorNode) {
+      PlacedAddress placed, EventReason reason, String message, String allocatorNode) {
     return placed.evaluated().users().stream()
         .map(
             user ->

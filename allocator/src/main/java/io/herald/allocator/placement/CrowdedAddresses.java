@@ -2,11 +2,13 @@ package io.herald.allocator.placement;
 
 import io.herald.allocator.allocation.Annotations;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,8 +70,13 @@ public final class CrowdedAddresses {
     String message =
         ("node \"%s\" announces %s, so these addresses fail together; to separate them once another"
                 + " node can announce them, lower %s and raise it again")
-            .formatted(node, owned, Annotations.ADDRESSES);
+            .formatted(node, owned, ServiceAnnotation.ADDRESSES.key());
     return new Event(
-        service.ref(), Event.Type.WARNING, "AddressesOnOneNode", message, Event.SPEAKER, source);
+        service.ref(),
+        Event.Type.WARNING,
+        EventReason.ADDRESSES_ON_ONE_NODE,
+        message,
+        Event.SPEAKER,
+        source);
   }
 }

@@ -4,6 +4,7 @@ import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.allocation.PoolIndex;
 import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.Configuration;
 import io.herald.model.config.L2Advertisement;
@@ -63,6 +64,7 @@ final class Eligibility {
             speakers,
             health,
             new AddressHolders(snapshot.nodes(), input.speakers()),
+            new UnreachedLinks(input.speakers()),
             input.previous(),
             settings.honourExcludeStrictly());
     for (L2Advertisement advertisement : configuration.l2Advertisements()) {
@@ -112,7 +114,7 @@ final class Eligibility {
 
   /**
    * Returns the nodes that may announce the address with ARP or NDP, ranked together with the nodes
-   * in {@code bgpNode}, which advertise it over BGP. A node that does both appears twice.
+   * in {@code routing}, which advertise it over BGP. A node that does both appears twice.
    */
   RankedNodes eligibleNodes(
       IpAddress address, SortedSet<ServiceKey> services, Set<String> routing) {
@@ -358,7 +360,7 @@ final class Eligibility {
             .formatted(address, node, advice);
     return users.stream()
         .filter(AddressUser::isAnnounced)
-        .map(user -> warning(user, "announceFailed", message))
+        .map(user -> warning(user, EventReason.ANNOUNCE_FAILED, message))
         .toList();
   }
 
@@ -368,10 +370,12 @@ final class Eligibility {
                 + " label from a node, or set herald.services.honour-exclude-label-strictly to have"
                 + " nobody announce")
             .formatted(address, Node.EXCLUDE_LABEL);
-    return announced.stream().map(user -> warning(user, "excludedNodesOnly", message)).toList();
+    return announced.stream()
+        .map(user -> warning(user, EventReason.EXCLUDED_NODES_ONLY, message))
+        .toList();
   }
 
-  private Event warning(AddressUser user, String reason, String message) {
+  private Event warning(AddressUser user, EventReason reason, String message) {
     return new Event(
         user.service().ref(), Event.Type.WARNING, reason, message, Event.SPEAKER, settings.node());
   }

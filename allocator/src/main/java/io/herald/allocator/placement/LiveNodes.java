@@ -5,6 +5,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Candidate;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.IpConnectivity;
@@ -30,8 +31,8 @@ import java.util.stream.Collectors;
  *
  * <p>Thousands of addresses have the same eligible nodes, so results are cached. A result depends
  * only on the Services' requirements, the IP family, the subnets that contain the address, the
- * nodes that have it on an interface, and the nodes other than its owner whose kube-proxy is down.
- * Not thread-safe.
+ * nodes that have it on an interface, the nodes other than its owner whose kube-proxy is down, and
+ * an owner that the other nodes may not reach. Not thread-safe.
  */
 final class LiveNodes {
 
@@ -40,12 +41,14 @@ final class LiveNodes {
       IpFamily family,
       List<Cidr> subnets,
       Set<String> holders,
-      Set<String> frozen) {}
+      Set<String> frozen,
+      Optional<String> unreachedOwner) {}
 
   private final SortedMap<String, Speaker> speakers;
   private final boolean honourExcludeStrictly;
   private final NodeHealth health;
   private final AddressHolders holders;
+  private final UnreachedLinks unreached;
   private final Plan previous;
   private final Set<Cidr> subnets;
   private final Map<CacheKey, RankedNodes> cache = new HashMap<>();
@@ -54,9 +57,11 @@ final class LiveNodes {
       SortedMap<String, Speaker> speakers,
       NodeHealth health,
       AddressHolders holders,
+      UnreachedLinks unreached,
       Plan previous,
       boolean honourExcludeStrictly) {
     this.holders = holders;
+    this.unreached = unreached;
     this.previous = previous;
     this.health = health;
     this.speakers = speakers;
@@ -85,7 +90,12 @@ final class LiveNodes {
     List<Cidr> around = subnets.stream().filter(subnet -> subnet.contains(address)).toList();
     return cache.computeIfAbsent(
         new CacheKey(
-            requirements, address.family(), around, holders.of(address), frozenFor(address)),
+            requirements,
+            address.family(),
+            around,
+            holders.of(address),
+            frozenFor(address),
+            ownerOf(address).filter(unreached::concerns)),
         unused -> new RankedNodes(findEligible(address, requirements, (node, refusal) -> {})));
   }
 
@@ -108,6 +118,10 @@ final class LiveNodes {
     return health.withFrozenRules().stream()
         .filter(node -> before.filter(planned -> planned.isOwnedBy(node)).isEmpty())
         .collect(Collectors.toSet());
+  }
+
+  private Optional<String> ownerOf(IpAddress address) {
+    return previous.assignment(address).flatMap(Assignment::owner).map(Candidate::node);
   }
 
   /**
@@ -164,7 +178,8 @@ final class LiveNodes {
   /**
    * Returns the nodes with {@code hasBetterAlternative} set on each one that lacks something, such
    * as a default route, that a node with a reachable speaker has; see {@link IpConnectivity}. Nodes
-   * with unreachable speakers set no standard, because their reports may be outdated.
+   * with unreachable speakers set no standard, because their reports may be outdated. It is also
+   * set on a node that the others have never reached; see {@link UnreachedLinks}.
    */
   private List<EligibleNode> compareConnectivity(
       List<EligibleNode> eligibleNodes, IpAddress address) {
@@ -183,8 +198,13 @@ final class LiveNodes {
         .map(
             eligible ->
                 eligible.withBetterAlternative(
-                    reached.stream()
-                        .anyMatch(other -> other.isBetterThan(connectivity.get(eligible.node())))))
+                    unreached.isUnreached(
+                            eligible.node(),
+                            eligible.links(),
+                            ownerOf(address).filter(eligible.node()::equals).isPresent())
+                        || reached.stream()
+                            .anyMatch(
+                                other -> other.isBetterThan(connectivity.get(eligible.node())))))
         .toList();
   }
 

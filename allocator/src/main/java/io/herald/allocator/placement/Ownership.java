@@ -9,6 +9,7 @@ import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -244,7 +245,7 @@ final class Ownership {
                     isOwner(node.node(), before)
                         ? "stays on " + node.node()
                         : "herald move, herald rebalance or %s chose %s"
-                            .formatted(Annotations.PREFERRED_NODE, node.node())));
+                            .formatted(ServiceAnnotation.PREFERRED_NODE.key(), node.node())));
   }
 
   /**
@@ -293,7 +294,7 @@ final class Ownership {
    * Returns the explanation of a move for operators, such as "b took over from a, which is
    * leaving".
    *
-   * @param explainClaim whether the new owner took the address over without waiting for the plan
+   * @param claimed whether the new owner took the address over without waiting for the plan
    */
   private String explainMove(
       String node, String former, EvaluatedAddress evaluated, boolean claimed) {

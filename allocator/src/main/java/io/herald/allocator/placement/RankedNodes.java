@@ -19,7 +19,8 @@ final class RankedNodes {
    * ties of those before it:
    *
    * <ol>
-   *   <li>The node lacks no route or subnet address that another eligible node has.
+   *   <li>The node lacks no route or subnet address that another eligible node has, and the other
+   *       nodes reach it.
    *   <li>It is not shutting down, its kubelet reports, and it is neither excluded nor retiring;
    *       see {@link NodeRank}.
    *   <li>Its kube-proxy runs, or it owns the address already.
@@ -148,7 +149,7 @@ final class RankedNodes {
     }
     EligibleNode eligible = found.get();
     if (eligible.hasBetterAlternative()) {
-      return "which lacks a route or an address in the subnet that another node has";
+      return "which lacks a route or an address in the subnet that another node has, or which the other nodes do not reach there";
     } else if (eligible.availability().isLeaving()) {
       return "which is leaving";
     } else if (eligible.notReady()) {

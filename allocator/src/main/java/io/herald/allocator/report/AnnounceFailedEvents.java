@@ -2,6 +2,7 @@ package io.herald.allocator.report;
 
 import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
@@ -53,7 +54,7 @@ final class AnnounceFailedEvents {
           new Event(
               service.ref(),
               Event.Type.WARNING,
-              "announceFailed",
+              EventReason.ANNOUNCE_FAILED,
               announced.message(),
               Event.SPEAKER,
               node));

@@ -2,8 +2,10 @@ package io.herald.allocator.report;
 
 import io.herald.allocator.allocation.Annotations;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.ConfigurationProblem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceCondition;
@@ -55,7 +57,10 @@ public final class MissingConfiguration {
       ClusterSnapshot snapshot, Predicate<Service> isManaged) {
     ServiceCondition silent =
         new ServiceCondition(
-            ServiceCondition.ANNOUNCED, false, "InvalidConfiguration", reason(snapshot));
+            ServiceCondition.ANNOUNCED,
+            false,
+            ProblemCode.INVALID_CONFIGURATION.label(),
+            reason(snapshot));
     return snapshot.services().values().stream()
         .filter(isManaged)
         .filter(service -> service.conditions().getOrDefault(silent.type(), silent).holds())
@@ -83,7 +88,7 @@ public final class MissingConfiguration {
     return new Event(
         service.ref(),
         Event.Type.WARNING,
-        "AllocationFailed",
+        EventReason.ALLOCATION_FAILED,
         "Failed to allocate IP for \"%s\": %s".formatted(service.key(), why),
         Event.ALLOCATOR,
         node);

@@ -1,6 +1,7 @@
 package io.herald.allocator.report;
 
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
@@ -25,7 +26,7 @@ public final class NodeReports {
 
   private static final Logger log = LoggerFactory.getLogger(NodeReports.class);
 
-  private static final String REASON = "NoUsableInterface";
+  private static final EventReason REASON = EventReason.NO_USABLE_INTERFACE;
 
   private static final String MESSAGE =
       "no network interface of this node can be used, so nothing is announced from it; bring one up,"
@@ -74,7 +75,7 @@ public final class NodeReports {
                 report(
                     node,
                     Event.Type.WARNING,
-                    "NodeCheckFailed",
+                    EventReason.NODE_CHECK_FAILED,
                     node + " " + failure.describe() + "; " + advice(failure));
               }
             });
@@ -89,7 +90,7 @@ public final class NodeReports {
         report(
             node,
             Event.Type.NORMAL,
-            "NodeCheckPassed",
+            EventReason.NODE_CHECK_PASSED,
             node + " no longer fails the " + check + " check, and may announce addresses again");
       }
     }
@@ -105,7 +106,8 @@ public final class NodeReports {
     down.stream()
         .filter(node -> !withoutKubeProxy.contains(node))
         .sorted()
-        .forEach(node -> report(node, Event.Type.WARNING, "KubeProxyDown", KUBE_PROXY_DOWN));
+        .forEach(
+            node -> report(node, Event.Type.WARNING, EventReason.KUBE_PROXY_DOWN, KUBE_PROXY_DOWN));
     withoutKubeProxy = down;
   }
 
@@ -121,10 +123,10 @@ public final class NodeReports {
    * Logs and publishes an event on a Node. As in the kubelet's events, the node's name serves as
    * its UID, which lets {@code kubectl describe node} find the event.
    */
-  private void report(String node, Event.Type type, String reason, String message) {
+  private void report(String node, Event.Type type, EventReason reason, String message) {
     (type == Event.Type.WARNING ? log.atWarn() : log.atInfo())
         .addKeyValue("node", node)
-        .log(reason);
+        .log(reason.label());
     ObjectRef object = new ObjectRef("v1", "Node", "", node, node);
     publish.accept(new Event(object, type, reason, message, Event.SPEAKER, node));
   }

@@ -1,6 +1,7 @@
 package io.herald.allocator.report;
 
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.config.ConfigurationProblem;
 import java.util.HashSet;
 import java.util.List;
@@ -52,13 +53,13 @@ public final class ProblemReports {
   }
 
   private void report(ConfigurationProblem problem, String message) {
-    String reason =
+    EventReason reason =
         switch (problem.severity()) {
-          case ERROR, REFUSED -> "InvalidConfiguration";
-          case WARNING -> "ConfigurationWarning";
-          case IGNORED -> "ConfigurationIgnored";
+          case ERROR, REFUSED -> EventReason.INVALID_CONFIGURATION;
+          case WARNING -> EventReason.CONFIGURATION_WARNING;
+          case IGNORED -> EventReason.CONFIGURATION_IGNORED;
         };
-    log.warn("{}: {}", reason, message);
+    log.warn("{}: {}", reason.label(), message);
     publish.accept(
         new Event(problem.object(), Event.Type.WARNING, reason, message, Event.ALLOCATOR, node));
   }

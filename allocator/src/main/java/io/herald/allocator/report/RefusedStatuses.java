@@ -1,6 +1,7 @@
 package io.herald.allocator.report;
 
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.HashMap;
@@ -38,7 +39,7 @@ public final class RefusedStatuses {
           new Event(
               update.service().ref(),
               Event.Type.WARNING,
-              "StatusRefused",
+              EventReason.STATUS_REFUSED,
               "the API server rejects the status with the addresses "
                   + update.ingress()
                   + "; retrying: "

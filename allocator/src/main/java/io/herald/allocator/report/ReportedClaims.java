@@ -2,6 +2,7 @@ package io.herald.allocator.report;
 
 import io.herald.actors.protocol.AllocatorCommand.Conflict;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.Plan;
@@ -92,7 +93,7 @@ public final class ReportedClaims {
           new Event(
               service.ref(),
               Event.Type.NORMAL,
-              "nodeAssigned",
+              EventReason.NODE_ASSIGNED,
               "announcing from node \"" + claim.node() + "\" with protocol \"layer2\"",
               Event.SPEAKER,
               claim.node()));
@@ -119,7 +120,7 @@ public final class ReportedClaims {
     return new Event(
         service.ref(),
         Event.Type.WARNING,
-        "AddressConflict",
+        EventReason.ADDRESS_CONFLICT,
         what + consequence,
         Event.SPEAKER,
         conflict.node());

@@ -2,6 +2,7 @@ package io.herald.allocator.routing;
 
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
 import io.herald.model.routing.Offer;
 import io.herald.model.routing.RoutedAddress;
@@ -104,7 +105,7 @@ public final class Routes {
     return new Event(
         service.ref(),
         Event.Type.NORMAL,
-        "nodeAssigned",
+        EventReason.NODE_ASSIGNED,
         "announcing from node "
             + names
             + (others > 0 ? " and " + others + " more" : "")

@@ -5,6 +5,7 @@ import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.BgpAdvertisement;
 import io.herald.model.config.Configuration;
@@ -137,9 +138,11 @@ public final class RoutingDecision {
         refuse(service, withoutRouter(offers));
       }
     }
-    result.conflict().ifPresent(message -> warn(service, "conflictingAdvertisements", message));
+    result
+        .conflict()
+        .ifPresent(message -> warn(service, EventReason.CONFLICTING_ADVERTISEMENTS, message));
     if (result.excludedOnly()) {
-      warn(service, "excludedNodesOnly", excludedOnly(address));
+      warn(service, EventReason.EXCLUDED_NODES_ONLY, excludedOnly(address));
     }
   }
 
@@ -201,7 +204,7 @@ public final class RoutingDecision {
         .formatted(address, Node.EXCLUDE_LABEL);
   }
 
-  private void warn(Service service, String reason, String message) {
+  private void warn(Service service, EventReason reason, String message) {
     warnings.add(
         new Event(
             service.ref(), Event.Type.WARNING, reason, message, Event.SPEAKER, settings.node()));

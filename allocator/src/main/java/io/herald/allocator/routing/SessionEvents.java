@@ -1,6 +1,7 @@
 package io.herald.allocator.routing;
 
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.routing.RouterReport;
 import io.herald.model.routing.RouterReport.SessionState;
@@ -59,7 +60,8 @@ final class SessionEvents {
           && !report.problem().isEmpty()
           && !report.problem().equals(before.problem())) {
         ObjectRef node = new ObjectRef("v1", "Node", "", report.node(), report.node());
-        events.add(event(node, Event.Type.WARNING, "RouterFailed", report.problem(), report));
+        events.add(
+            event(node, Event.Type.WARNING, EventReason.ROUTER_FAILED, report.problem(), report));
       }
     }
     lastReports = reports;
@@ -69,8 +71,14 @@ final class SessionEvents {
 
   private static Event sessionEvent(ObjectRef peer, SessionState session, RouterReport report) {
     return session.established()
-        ? event(peer, Event.Type.NORMAL, "SessionUp", text(session, report, "up"), report)
-        : event(peer, Event.Type.WARNING, "SessionDown", text(session, report, "down"), report);
+        ? event(
+            peer, Event.Type.NORMAL, EventReason.SESSION_UP, text(session, report, "up"), report)
+        : event(
+            peer,
+            Event.Type.WARNING,
+            EventReason.SESSION_DOWN,
+            text(session, report, "down"),
+            report);
   }
 
   private static String text(SessionState session, RouterReport report, String state) {
@@ -84,7 +92,7 @@ final class SessionEvents {
   }
 
   private static Event event(
-      ObjectRef object, Event.Type type, String reason, String message, RouterReport report) {
+      ObjectRef object, Event.Type type, EventReason reason, String message, RouterReport report) {
     return new Event(object, type, reason, message, Event.SPEAKER, report.node());
   }
 }

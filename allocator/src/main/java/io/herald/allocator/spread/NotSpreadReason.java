@@ -1,8 +1,8 @@
 package io.herald.allocator.spread;
 
-import io.herald.allocator.allocation.Annotations;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServicePort;
 import java.util.Set;
@@ -26,7 +26,7 @@ record NotSpreadReason(String reason, String message) {
     return new NotSpreadReason(
         "InvalidAnnotation",
         "metadata.annotations.%s is \"%s\"; write \"true\" or \"false\""
-            .formatted(Annotations.SPREAD, SpreadRequest.value(service)));
+            .formatted(ServiceAnnotation.SPREAD.key(), SpreadRequest.value(service)));
   }
 
   static NotSpreadReason notEnabled(String node) {
@@ -44,7 +44,7 @@ record NotSpreadReason(String reason, String message) {
             + " shares "
             + address
             + " and does not have the annotation "
-            + Annotations.SPREAD
+            + ServiceAnnotation.SPREAD.key()
             + ": \"true\"");
   }
 

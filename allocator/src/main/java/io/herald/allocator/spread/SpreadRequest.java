@@ -7,6 +7,7 @@ import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.spread.Ports;
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ record SpreadRequest(
   }
 
   static String value(Service service) {
-    return service.annotations().getOrDefault(Annotations.SPREAD, "false").strip();
+    return service.annotations().getOrDefault(ServiceAnnotation.SPREAD.key(), "false").strip();
   }
 
   SortedSet<ServiceKey> keys() {

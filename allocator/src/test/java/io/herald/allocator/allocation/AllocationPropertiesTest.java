@@ -13,6 +13,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -118,7 +119,7 @@ class AllocationPropertiesTest {
           next.uid(old.uid())
               .ingress(old.ingress().stream().map(IpAddress::toString).toArray(String[]::new));
           Annotations.allocatedFrom(old)
-              .ifPresent(pool -> next.annotation(Annotations.ALLOCATED_FROM, pool));
+              .ifPresent(pool -> next.annotation(ServiceAnnotation.ALLOCATED_FROM.key(), pool));
         }
         api.apply(next);
       }

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.api.Event;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.MacAddress;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,7 +128,7 @@ class AllocationTest {
                 + " new IP assignment: [\"10.0.0.1\"] is not allowed in config",
             "AllocationFailed: Failed to allocate IP for \"default/b\": no available IPs");
     assertThat(api.status("b")).isEmpty();
-    assertThat(api.get("b").annotations()).isEmpty();
+    assertThat(api.get("b").annotations()).containsOnlyKeys("allocator.herald.io/last-addresses");
   }
 
   @Test
@@ -211,7 +212,8 @@ class AllocationTest {
                 + " add it to a pool, or ask for an address of a pool in spec.loadBalancerIP or"
                 + " metallb.io/loadBalancerIPs",
             "Failed to allocate IP for \"default/lost\": unknown pool \"q\"; correct the annotation"
-                + " metallb.io/address-pool, or create the pool",
+                + " metallb.io/address-pool, or create the pool in Herald's namespace; pools in other"
+                + " namespaces are ignored",
             "Failed to allocate IP for \"default/taken\": can't change sharing key for"
                 + " \"default/taken\", address also in use by default/first; this Service has no"
                 + " annotation metallb.io/allow-shared-ip; give both Services the same value, or ask for"
@@ -575,7 +577,8 @@ class AllocationTest {
         Apiserver.with(pool("p", "10.0.0.0/24")).apply(service("s").ingress("10.0.0.3"));
     assertThat(api.reconcile()).isEqualTo(1);
     assertThat(api.status("s")).containsExactly("10.0.0.3");
-    assertThat(api.get("s").annotations()).containsEntry(Annotations.ALLOCATED_FROM, "p");
+    assertThat(api.get("s").annotations())
+        .containsEntry(ServiceAnnotation.ALLOCATED_FROM.key(), "p");
     assertThat(api.published()).isEmpty();
   }
 

@@ -11,7 +11,9 @@ import io.herald.model.config.PendingConfiguration;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,6 +33,7 @@ final class Apiserver {
   final Map<ServiceKey, Service> services = new HashMap<>();
   final Map<String, Map<String, String>> namespaces = new HashMap<>();
   Map<String, String> overBudget = Map.of();
+  Map<String, Node> nodes = Map.of();
   Optional<Configuration> configuration = Optional.empty();
   List<ConfigurationProblem> problems = List.of();
   PendingConfiguration pending = PendingConfiguration.NONE;
@@ -102,7 +105,7 @@ final class Apiserver {
 
   ClusterSnapshot snapshot() {
     return new ClusterSnapshot(
-        services, Map.of(), Map.of(), namespaces, configuration, problems, pending, overBudget);
+        services, Map.of(), nodes, namespaces, configuration, problems, pending, overBudget);
   }
 
   /** Runs one pass and leaves its writes in flight. */
@@ -136,8 +139,11 @@ final class Apiserver {
     update
         .pool()
         .ifPresentOrElse(
-            pool -> changed.annotation(Annotations.ALLOCATED_FROM, pool),
-            () -> changed.withoutAnnotation(Annotations.ALLOCATED_FROM));
+            pool -> changed.annotation(ServiceAnnotation.ALLOCATED_FROM.key(), pool),
+            () -> changed.withoutAnnotation(ServiceAnnotation.ALLOCATED_FROM.key()));
+    update
+        .lastAddresses()
+        .ifPresent(text -> changed.annotation(ServiceAnnotation.LAST_ADDRESSES.key(), text));
     Service written = withoutForeign(changed.build());
     services.put(written.key(), written);
     return true;

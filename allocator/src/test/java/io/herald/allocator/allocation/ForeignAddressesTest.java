@@ -76,7 +76,8 @@ class ForeignAddressesTest {
                 + " to an IPAddressPool"),
         Arguments.of(
             clusterIp("s").externalIps("10.9.0.1"),
-            "Herald does not announce 10.9.0.1: pool other not compatible for ip assignment; let"
+            "Herald does not announce 10.9.0.1: pool other not compatible for ip assignment; its"
+                + " spec.serviceAllocation does not allow this Service's namespace or labels; let"
                 + " spec.serviceAllocation of that pool allow this Service"),
         Arguments.of(
             gateway("s", "10.0.0.1").announcingForeign(),

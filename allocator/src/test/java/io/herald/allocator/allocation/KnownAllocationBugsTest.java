@@ -7,6 +7,7 @@ import static io.herald.model.snapshot.IpFamilyPolicy.PREFER_DUAL_STACK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -103,7 +104,7 @@ class KnownAllocationBugsTest {
     api.apply(api.edit("s").noLoadBalancer());
     assertThat(api.reconcile()).isEqualTo(1);
     assertThat(api.status("s")).isEmpty();
-    assertThat(api.get("s").annotations()).isEmpty();
+    assertThat(api.get("s").annotations()).containsOnlyKeys("allocator.herald.io/last-addresses");
     assertThat(api.published()).isEmpty();
     assertThat(api.reconcile()).isZero();
   }
@@ -115,7 +116,8 @@ class KnownAllocationBugsTest {
     api.reconcile();
     api.apply(api.edit("s").annotation("metallb.io/address-pool", "q")).reconcile();
     assertThat(api.status("s")).containsExactly("10.1.0.0");
-    assertThat(api.get("s").annotations()).containsEntry(Annotations.ALLOCATED_FROM, "q");
+    assertThat(api.get("s").annotations())
+        .containsEntry(ServiceAnnotation.ALLOCATED_FROM.key(), "q");
   }
 
   @Test
@@ -213,7 +215,8 @@ class KnownAllocationBugsTest {
     api.pools(pool("x", "10.0.0.1/32"), pool("y", "10.0.0.2/32"));
     assertThat(api.reconcile()).isEqualTo(2);
     assertThat(api.status("a")).containsExactly("10.0.0.1");
-    assertThat(api.get("b").annotations()).containsEntry(Annotations.ALLOCATED_FROM, "y");
+    assertThat(api.get("b").annotations())
+        .containsEntry(ServiceAnnotation.ALLOCATED_FROM.key(), "y");
     assertThat(api.published()).isEmpty();
   }
 

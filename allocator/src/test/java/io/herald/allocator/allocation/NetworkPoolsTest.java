@@ -26,6 +26,7 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.state.NetworkStateJson;
 import java.time.Duration;
 import java.time.Instant;
@@ -127,7 +128,7 @@ class NetworkPoolsTest {
 
   @Test
   void severalAddresses_haveALeaseEach() {
-    apply(service("a").annotation(Annotations.ADDRESSES, "2"));
+    apply(service("a").annotation(ServiceAnnotation.ADDRESSES.key(), "2"));
     grant(0, "10.0.0.100");
     grant(1, "10.0.0.101");
 

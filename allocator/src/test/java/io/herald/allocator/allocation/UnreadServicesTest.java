@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.model.config.AddressPool;
 import io.herald.model.snapshot.Labels;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServicePort;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,7 @@ class UnreadServicesTest {
         Apiserver.with(pool("p", "10.0.0.1-10.0.0.9"))
             .apply(
                 service("flood/old")
-                    .annotation(Annotations.ADDRESSES, "2")
+                    .annotation(ServiceAnnotation.ADDRESSES.key(), "2")
                     .assigned("p", "10.0.0.1"),
                 service("flood/new").created(1),
                 service("flood/reduced").annotation(Service.REDUCED, ""),

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.actors.serialization.ReplicatedCodecs;
 import io.herald.allocator.Pools;
 import io.herald.allocator.ServiceBuilder;
-import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.spread.SpreadInput;
 import io.herald.allocator.spread.SpreadSettings;
 import io.herald.model.config.BgpConfiguration;
@@ -28,6 +27,7 @@ import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.table.Table;
@@ -59,7 +59,7 @@ class NodeRulesAddressTableTest {
     IpAddress address = new IpAddress(IpFamily.IPV6, 0xfd00L << 48, services.size() + 1L);
     Service service =
         ServiceBuilder.service("s" + (1000 + services.size()))
-            .annotation(Annotations.VIRTUAL_MAC, virtualMac)
+            .annotation(ServiceAnnotation.VIRTUAL_MAC.key(), virtualMac)
             .ingress(address.toString())
             .exposure(new Exposure(Map.of(1L, new ServicePort("TCP", 80)), false, List.of()))
             .build();

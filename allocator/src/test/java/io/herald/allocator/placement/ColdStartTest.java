@@ -4,9 +4,9 @@ import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.allocator.ServiceBuilder;
-import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.plan.Planner;
 import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServicePort;
 import java.time.Duration;
 import java.util.List;
@@ -100,7 +100,7 @@ class ColdStartTest {
           switch (kind) {
             case "UDP" -> service.exposure(udp);
             case "affinity" -> service.clientAffinity();
-            default -> service.annotation(Annotations.PREFERRED_NODE, "a");
+            default -> service.annotation(ServiceAnnotation.PREFERRED_NODE.key(), "a");
           },
           "192.168.1." + i);
     }

@@ -4,11 +4,11 @@ import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.allocator.ServiceBuilder;
-import io.herald.allocator.allocation.Annotations;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.DataPlane;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServicePort;
 import java.util.List;
 import java.util.Map;
@@ -131,7 +131,7 @@ class CordonTest {
 
   @Test
   void preferredNode_keepsTheAddress() {
-    announce(service("web").annotation(Annotations.PREFERRED_NODE, "a"));
+    announce(service("web").annotation(ServiceAnnotation.PREFERRED_NODE.key(), "a"));
 
     assertThat(ownerAfterCordoning("a")).isEqualTo("a");
   }

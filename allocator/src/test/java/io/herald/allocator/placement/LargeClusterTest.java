@@ -3,8 +3,8 @@ package io.herald.allocator.placement;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.allocation.Annotations;
 import io.herald.model.plan.Candidate;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,7 +31,8 @@ class LargeClusterTest {
   @CsvSource({"a, ''", "abc, ba", "abca, cb", "abcdefgh, gfedc"})
   void formerOwners_areTheLastFive(String owners, String former) {
     for (String owner : owners.split("")) {
-      site.service(service("web").annotation(Annotations.PREFERRED_NODE, owner), ADDRESS)
+      site.service(
+              service("web").annotation(ServiceAnnotation.PREFERRED_NODE.key(), owner), ADDRESS)
           .place()
           .place();
     }

@@ -4,7 +4,6 @@ import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.allocator.ServiceBuilder;
-import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.BgpConfiguration;
@@ -38,6 +37,7 @@ import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Node;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Backend.Share;
@@ -91,7 +91,7 @@ class SpreadPlannerTest {
   private static Service wanting(String name, String value) {
     return ServiceBuilder.service(name)
         .local()
-        .annotation(Annotations.SPREAD, value)
+        .annotation(ServiceAnnotation.SPREAD.key(), value)
         .ingress(ADDRESS.toString())
         .build();
   }
@@ -252,7 +252,7 @@ class SpreadPlannerTest {
       services.set(
           0,
           ServiceBuilder.service("web")
-              .annotation(Annotations.SPREAD, "true")
+              .annotation(ServiceAnnotation.SPREAD.key(), "true")
               .ingress(ADDRESS.toString())
               .build());
     }
@@ -434,7 +434,9 @@ class SpreadPlannerTest {
   void nodeThatReachesThePodsWorseThanAnother_getsNoNewConnections_untilItReachesThem(
       boolean local, String own, String second, String third, String expected) {
     var service =
-        ServiceBuilder.service("web").annotation(Annotations.SPREAD, "true").ingress("10.0.0.200");
+        ServiceBuilder.service("web")
+            .annotation(ServiceAnnotation.SPREAD.key(), "true")
+            .ingress("10.0.0.200");
     services.set(0, (local ? service.local() : service).build());
     settle();
     for (String node : NODES) {

@@ -3,6 +3,7 @@ package io.herald.bgp.node;
 import io.herald.bgp.Session;
 import io.herald.model.config.BgpPeer;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class RouterProblems implements Supplier<List<Problem>> {
       if (!session.established()) {
         problems.add(
             Problem.error(
-                "SessionDown",
+                ProblemCode.SESSION_DOWN,
                 "BGPPeer " + namespace + "/" + session.peer(),
                 "%s has no session with %s%s"
                     .formatted(
@@ -74,7 +75,7 @@ public final class RouterProblems implements Supplier<List<Problem>> {
         ? Optional.empty()
         : Optional.of(
             Problem.error(
-                "RouterFailed",
+                ProblemCode.ROUTER_FAILED,
                 node,
                 "BGP is not fully configured: " + cause,
                 "correct what the message names; FRR logs its reasons in the container bgpd of this node's speaker pod, or on the node if it runs there"));

@@ -1,6 +1,7 @@
 package io.herald.bootstrap.merge;
 
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -105,7 +106,7 @@ final class BlockedPorts {
   private Problem problem(String host, OpenPorts open) {
     if (open.management() != open.mesh()) {
       return Problem.error(
-          "PortBlocked",
+          ProblemCode.PORT_BLOCKED,
           host,
           "TCP port %d is blocked there".formatted(open.mesh() ? managementPort : meshPort),
           "allow that port between the nodes in the firewalls");
@@ -113,12 +114,12 @@ final class BlockedPorts {
     String ports = "TCP ports %d and %d".formatted(meshPort, managementPort);
     return open.mesh()
         ? Problem.error(
-            "ClusterSplit",
+            ProblemCode.CLUSTER_SPLIT,
             host,
             "speakers there accept connections, but do not join",
             "check that they can reach " + ports + " of the other nodes, and read their logs")
         : Problem.warning(
-            "PortBlocked",
+            ProblemCode.PORT_BLOCKED,
             host,
             ports + " do not answer there",
             "if their pods are running, allow both ports between the nodes in the firewalls");

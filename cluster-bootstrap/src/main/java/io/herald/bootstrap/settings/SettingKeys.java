@@ -32,6 +32,11 @@ final class SettingKeys {
     return path.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
   }
 
+  /** Returns whether a setting is a duration, which its default value shows by a unit. */
+  static boolean isDuration(String path) {
+    return String.valueOf(ALL.get(path).unwrapped()).matches("\\d+(ms|s|m|h)");
+  }
+
   static String nearest(String path) {
     return Spelling.nearest(path, ALL.keySet());
   }

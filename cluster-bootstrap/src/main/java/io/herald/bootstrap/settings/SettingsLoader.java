@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,6 +49,9 @@ public final class SettingsLoader {
    * herald-metrics produces {@code HERALD_METRICS_PORT}.
    */
   private static final Pattern SERVICE_LINK_VALUE = Pattern.compile("(tcp|udp|sctp)://.*");
+
+  /** Matches a number other than zero. */
+  private static final Pattern BARE_NUMBER = Pattern.compile("(?=.*[1-9])[0-9.]+");
 
   private final Map<String, String> environment;
   private final Map<String, String> commandLine;
@@ -100,10 +104,33 @@ public final class SettingsLoader {
         .map(
             name ->
                 Problem.error(
-                    "InvalidSetting",
+                    ProblemCode.INVALID_SETTING,
                     subject,
                     name + " is not a setting",
                     "did you mean " + nearestVariable(name) + "?"))
+        .toList();
+  }
+
+  /**
+   * Returns a warning for each environment variable that gives a duration without a unit. Such a
+   * value counts as milliseconds, which is rarely intended. It is not rejected, because that would
+   * stop existing installations after an upgrade.
+   */
+  public List<Problem> durationsWithoutUnit(String subject) {
+    return fromVariables().entrySet().stream()
+        .filter(
+            entry ->
+                SettingKeys.isDuration(entry.getKey())
+                    && BARE_NUMBER.matcher(entry.getValue().strip()).matches())
+        .map(
+            entry ->
+                Problem.warning(
+                    ProblemCode.INVALID_SETTING,
+                    subject,
+                    "%1$s is %2$s without a unit, which means %2$s milliseconds"
+                        .formatted(SettingKeys.variable(entry.getKey()), entry.getValue().strip()),
+                    "write %1$ss for seconds or %1$sms, and restart the speakers"
+                        .formatted(entry.getValue().strip())))
         .toList();
   }
 

@@ -278,4 +278,20 @@ class SettingsLoaderTest {
       Map<String, String> environment, Map<String, String> flags, Optional<Path> file) {
     return new SettingsLoader(environment, flags, file).load();
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "HERALD_NODE_RULES_SILENT_NODE_TIMEOUT, 10, 1",
+    "HERALD_LIVENESS_TAKEOVER_DELAY, 0.5, 1",
+    "HERALD_NODE_RULES_SILENT_NODE_TIMEOUT, 10s, 0",
+    "HERALD_NODE_RULES_SILENT_NODE_TIMEOUT, 0, 0",
+    "HERALD_NETWORK_MESH_PORT, 7000, 0"
+  })
+  void durationWithoutUnit_isAWarning(String variable, String value, int warnings) {
+    assertThat(
+            new SettingsLoader(Map.of(variable, value), Map.of(), Optional.empty())
+                .durationsWithoutUnit("environment"))
+        .hasSize(warnings)
+        .allMatch(problem -> !problem.isError() && problem.fix().contains(value + "s"));
+  }
 }

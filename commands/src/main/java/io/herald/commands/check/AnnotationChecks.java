@@ -6,6 +6,7 @@ import io.herald.model.config.ConfigurationProblem;
 import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -30,8 +31,8 @@ final class AnnotationChecks {
   static List<ConfigurationProblem> ofValues(ClusterSnapshot snapshot) {
     List<ConfigurationProblem> problems = new ArrayList<>();
     for (Service service : services(snapshot)) {
-      checkFlag(service, Annotations.SPREAD, "is not spread").ifPresent(problems::add);
-      checkFlag(service, Annotations.VIRTUAL_MAC, "gets no virtual MAC address")
+      checkFlag(service, ServiceAnnotation.SPREAD.key(), "is not spread").ifPresent(problems::add);
+      checkFlag(service, ServiceAnnotation.VIRTUAL_MAC.key(), "gets no virtual MAC address")
           .ifPresent(problems::add);
     }
     return problems;
@@ -82,10 +83,11 @@ final class AnnotationChecks {
   private static ConfigurationProblem shared(Service service, IpAddress address, Service other) {
     return warning(
         service,
-        Annotations.SPREAD,
+        ServiceAnnotation.SPREAD.key(),
         "has no effect, because %s shares %s and does not ask for spreading"
             .formatted(other.key(), address),
-        "set %s: \"true\" on every Service of this address".formatted(Annotations.SPREAD));
+        "set %s: \"true\" on every Service of this address"
+            .formatted(ServiceAnnotation.SPREAD.key()));
   }
 
   private static Collection<Service> services(ClusterSnapshot snapshot) {

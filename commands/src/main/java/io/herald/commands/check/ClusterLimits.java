@@ -15,6 +15,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.NodeList;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.spread.Ports;
 import io.herald.model.table.Table;
@@ -40,8 +41,9 @@ final class ClusterLimits {
   private static final int MAX_SPREAD_ADDRESSES = 300;
   private static final int FEW_NODES = 10;
 
-  private static final String SPREAD = "metadata.annotations." + Annotations.SPREAD;
-  private static final String VIRTUAL_MAC = "metadata.annotations." + Annotations.VIRTUAL_MAC;
+  private static final String SPREAD = "metadata.annotations." + ServiceAnnotation.SPREAD.key();
+  private static final String VIRTUAL_MAC =
+      "metadata.annotations." + ServiceAnnotation.VIRTUAL_MAC.key();
 
   private final AllocatorDecisions decisions;
   private final ClusterSnapshot snapshot;
@@ -180,7 +182,7 @@ final class ClusterLimits {
   private static boolean wantsVirtualMac(Service service) {
     return service
         .annotations()
-        .getOrDefault(Annotations.VIRTUAL_MAC, "")
+        .getOrDefault(ServiceAnnotation.VIRTUAL_MAC.key(), "")
         .strip()
         .equalsIgnoreCase("true");
   }

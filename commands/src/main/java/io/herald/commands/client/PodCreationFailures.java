@@ -2,6 +2,7 @@ package io.herald.commands.client;
 
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.Speakers;
 import java.time.Duration;
@@ -80,7 +81,7 @@ final class PodCreationFailures {
 
   private static Problem problem(String namespace, String name, String message) {
     return Problem.error(
-        "PodsRefused",
+        ProblemCode.PODS_REFUSED,
         "DaemonSet " + namespace + "/" + name,
         "it cannot create the speakers' pods (FailedCreate): "
             + message.replace("(combined from similar events): ", ""),

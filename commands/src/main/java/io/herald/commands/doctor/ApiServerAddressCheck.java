@@ -4,6 +4,7 @@ import io.herald.kubernetes.access.Tree;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -37,7 +38,7 @@ public final class ApiServerAddressCheck {
         .map(
             address ->
                 Problem.warning(
-                    "ApiServerBehindHerald",
+                    ProblemCode.API_SERVER_BEHIND_HERALD,
                     "kube-proxy",
                     "it reaches the API server at "
                         + address

@@ -4,6 +4,7 @@ import io.herald.commands.cli.ProgressLine;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import java.util.List;
 
 /**
@@ -59,7 +60,7 @@ final class CiliumPoolsCheck {
 
   private static Problem warning(String pool) {
     return Problem.warning(
-        "OtherLoadBalancer",
+        ProblemCode.OTHER_LOAD_BALANCER,
         "CiliumLoadBalancerIPPool " + pool,
         "Cilium assigns addresses as well: both would overwrite the status of the same Services",
         "delete Cilium's pools and put their ranges in an IPAddressPool, or let one of the two serve a spec.loadBalancerClass of its own");

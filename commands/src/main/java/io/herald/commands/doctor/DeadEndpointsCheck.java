@@ -2,6 +2,7 @@ package io.herald.commands.doctor;
 
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.speaker.status.Speakers;
 import java.util.List;
 import java.util.Optional;
@@ -115,6 +116,7 @@ public final class DeadEndpointsCheck {
   }
 
   private static Optional<Problem> warning(String reason, String fix) {
-    return Optional.of(Problem.warning("DeadEndpointsSetup", Problem.CLUSTER, reason, fix));
+    return Optional.of(
+        Problem.warning(ProblemCode.DEAD_ENDPOINTS_SETUP, Problem.CLUSTER, reason, fix));
   }
 }

@@ -6,6 +6,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.plan.Assignment;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.SpeakerReport;
 import io.herald.speaker.metrics.SpeakerState;
 import io.herald.speaker.status.ClusterProblems;
@@ -97,7 +98,7 @@ public final class DoctorChecks {
       boolean single = without.size() == 1;
       findings.add(
           Problem.warning(
-              "NodeWithoutSpeaker",
+              ProblemCode.NODE_WITHOUT_SPEAKER,
               single ? without.iterator().next() : Problem.CLUSTER,
               (single ? "it has no speaker" : without.size() + " nodes have no speaker")
                   + ": such a node announces nothing, so its pods get no traffic from Services with"
@@ -121,7 +122,7 @@ public final class DoctorChecks {
     if (versions.size() > 1 && !updating && rollout.nodes().isEmpty()) {
       findings.add(
           Problem.warning(
-              "MixedVersions",
+              ProblemCode.MIXED_VERSIONS,
               Problem.CLUSTER,
               "speakers of several versions: "
                   + versions.entrySet().stream()
@@ -136,7 +137,7 @@ public final class DoctorChecks {
     if (speakers.all().size() > MAX_SPEAKERS) {
       findings.add(
           Problem.warning(
-              "ClusterTooLarge",
+              ProblemCode.CLUSTER_TOO_LARGE,
               Problem.CLUSTER,
               "it has %d speakers, and Herald supports %d"
                   .formatted(speakers.all().size(), MAX_SPEAKERS),
@@ -145,7 +146,7 @@ public final class DoctorChecks {
     if (input.nodes().size() > MAX_NODES) {
       findings.add(
           Problem.warning(
-              "ClusterTooLarge",
+              ProblemCode.CLUSTER_TOO_LARGE,
               Problem.CLUSTER,
               "it has %d nodes, and Herald supports %d".formatted(input.nodes().size(), MAX_NODES),
               "watch the speakers' memory and CPU use, and raise their limits if necessary"));
@@ -168,12 +169,12 @@ public final class DoctorChecks {
                   other ->
                       findings.add(
                           Problem.error(
-                              "InterfaceProblem",
+                              ProblemCode.INTERFACE_PROBLEM,
                               report.node(),
                               "its interface %s has received no ARP or NDP, although %s in the same subnet has"
                                   .formatted(link.name(), other.node()),
                               "check the switch, the VLAN and the hypervisor's port security; if that"
-                                  + " drops broadcasts, set HERALD_NETWORK_PROMISCUOUS=true in the ConfigMap herald-settings")));
+                                  + " drops broadcasts, set HERALD_NETWORK_PROMISCUOUS=true in the ConfigMap herald-settings. If the node is on another network with the same subnet, leave it out with spec.nodeSelectors of the L2Advertisement")));
         }
       }
     }
@@ -231,7 +232,7 @@ public final class DoctorChecks {
     } else if (isCompetitor(speaker.get(), address)) {
       findings.add(
           Problem.error(
-              "AddressConflict",
+              ProblemCode.ADDRESS_CONFLICT,
               node,
               "%s answers for %s as well".formatted(speaker.get(), address),
               "if that lasts, the two speakers receive no heartbeats from each other, so allow TCP and UDP %s between the two nodes in the firewalls"

@@ -1,5 +1,6 @@
 package io.herald.commands.doctor;
 
+import com.google.gson.JsonObject;
 import io.herald.allocator.explain.AllocatorProblems;
 import io.herald.commands.cli.Output;
 import io.herald.commands.cli.ProgressLine;
@@ -15,6 +16,7 @@ import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.watch.StoredCluster;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.speaker.status.ReportedChecks;
 import io.herald.speaker.status.SpeakerStatuses;
 import io.herald.speaker.status.SpeakerUpdate;
@@ -59,22 +61,35 @@ public final class DoctorCommand extends ClusterSubcommand {
   protected int run(HeraldClient client, ProgressLine progress) throws IOException {
     Speakers speakers = client.speakersAndNodes();
     SpeakerStatuses statuses = speakers.statuses();
+    List<Tree> nodeObjects = list(client, progress, "/api/v1/nodes");
     Set<String> nodes =
-        list(client, progress, "/api/v1/nodes").stream()
+        nodeObjects.stream()
             .map(node -> node.at("metadata").text("name"))
             .collect(Collectors.toSet());
     List<Tree> workloads = workloads(client, progress);
     Optional<Problem> refusal = client.refusedPods(speakers, progress::note);
     List<Problem> findings = new ArrayList<>(refusal.stream().toList());
     findings.addAll(StoppedUpdateCheck.findings(client.podList(), speakers));
-    findings.addAll(settings(client, progress, workloads));
+    findings.addAll(settings(client, progress, workloads, speakers));
+    findings.addAll(MisplacedAnnotationsCheck.findings(workloads));
     findings.addAll(
         DoctorChecks.findings(
             new DoctorChecks.Input(speakers, nodes, client.metrics(speakers), workloads)));
     // If the API server refuses to create the speakers' pods, drop the warning about nodes without
     // a speaker, which is only a consequence.
     findings.removeIf(
-        problem -> refusal.isPresent() && problem.code().equals("NodeWithoutSpeaker"));
+        problem -> refusal.isPresent() && problem.is(ProblemCode.NODE_WITHOUT_SPEAKER));
+    daemonSet(client, workloads)
+        .ifPresent(
+            daemonSet ->
+                findings.replaceAll(
+                    new UntoleratedTaints(
+                            nodeObjects.stream()
+                                .filter(
+                                    node -> speakers.on(node.at("metadata").text("name")).isEmpty())
+                                .toList(),
+                            daemonSet)
+                        ::addTo));
     Optional<String> update =
         new SpeakerUpdate(speakers).note().filter(unused -> refusal.isEmpty());
     deadEndpointPermissions(client, progress, workloads)
@@ -194,7 +209,8 @@ public final class DoctorCommand extends ClusterSubcommand {
 
   /** Checks the settings that the speakers' DaemonSet takes from a ConfigMap. */
   private static List<Problem> settings(
-      HeraldClient client, ProgressLine progress, List<Tree> workloads) throws IOException {
+      HeraldClient client, ProgressLine progress, List<Tree> workloads, Speakers speakers)
+      throws IOException {
     String namespacePath = "/namespaces/" + client.namespace();
     Optional<Tree> daemonSet = daemonSet(client, workloads);
     if (daemonSet.isEmpty()) {
@@ -205,10 +221,26 @@ public final class DoctorCommand extends ClusterSubcommand {
         list(client, progress, "/apis/rbac.authorization.k8s.io/v1" + namespacePath + "/roles");
     // Select the ConfigMap by name, so that an RBAC rule for just this ConfigMap allows the list.
     Map<String, String> byName = Map.of("fieldSelector", "metadata.name=" + name);
-    return list(client, progress, "/api/v1" + namespacePath + "/configmaps", byName).stream()
-        .filter(configMap -> configMap.at("metadata").text("name").equals(name))
-        .flatMap(configMap -> SettingsCheck.findings(daemonSet.get(), configMap, roles).stream())
-        .toList();
+    List<Problem> problems = new ArrayList<>();
+    for (Tree configMap :
+        list(client, progress, "/api/v1" + namespacePath + "/configmaps", byName)) {
+      if (configMap.at("metadata").text("name").equals(name)) {
+        problems.addAll(SettingsCheck.findings(daemonSet.get(), configMap, roles));
+        if (new SpeakerUpdate(speakers).nodes().isEmpty()) {
+          runningSettings(client, speakers)
+              .flatMap(running -> SettingsCheck.notApplied(daemonSet.get(), configMap, running))
+              .ifPresent(problems::add);
+        }
+      }
+    }
+    return problems;
+  }
+
+  /** Returns the settings of the oldest speaker, which is the last one to get a change. */
+  private static Optional<JsonObject> runningSettings(HeraldClient client, Speakers speakers) {
+    return speakers.answering().stream()
+        .min(Comparator.comparing(view -> view.pod().history().created()))
+        .flatMap(view -> client.variables(view.pod()));
   }
 
   private static Optional<Tree> daemonSet(HeraldClient client, List<Tree> workloads) {

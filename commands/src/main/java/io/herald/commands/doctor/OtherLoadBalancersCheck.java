@@ -2,6 +2,7 @@ package io.herald.commands.doctor;
 
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ final class OtherLoadBalancersCheck {
 
   private static Problem warning(String program, Tree workload) {
     return Problem.warning(
-        "OtherLoadBalancer",
+        ProblemCode.OTHER_LOAD_BALANCER,
         workload.at("metadata").text("namespace") + "/" + workload.at("metadata").text("name"),
         program + " runs as well: both would assign addresses to the same Services",
         program.startsWith("K3s")

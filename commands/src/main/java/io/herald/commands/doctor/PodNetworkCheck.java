@@ -3,6 +3,7 @@ package io.herald.commands.doctor;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport.Result;
 import io.herald.model.report.PodReach;
 import io.herald.model.report.ReachComparison;
@@ -73,7 +74,7 @@ final class PodNetworkCheck {
 
   private static Problem finding(String node, ReachComparison.Deficit deficit) {
     return Problem.warning(
-        "PodNetworkBroken",
+        ProblemCode.POD_NETWORK_BROKEN,
         node,
         "its pod network seems broken: probes for %s that are sent through it reach no pod on another node, and get more answers through %s"
             .formatted(deficit.address(), deficit.reference()),

@@ -1,17 +1,22 @@
 package io.herald.commands.doctor;
 
+import com.google.gson.JsonObject;
 import io.herald.bootstrap.settings.MetalLbVariables;
 import io.herald.bootstrap.settings.SettingsException;
 import io.herald.bootstrap.settings.SettingsLoader;
 import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +74,7 @@ public final class SettingsCheck {
   }
 
   private void error(String reason, String fix) {
-    findings.add(Problem.error("InvalidSetting", about, reason, fix));
+    findings.add(Problem.error(ProblemCode.INVALID_SETTING, about, reason, fix));
   }
 
   private static Tree container(Tree podSpec) {
@@ -106,13 +111,14 @@ public final class SettingsCheck {
 
   private void names() {
     findings.addAll(loader(settings).unknownVariables(about));
+    findings.addAll(loader(settings).durationsWithoutUnit(about));
     MetalLbVariables.WITHOUT_EFFECT.stream()
         .filter(settings::containsKey)
         .forEach(
             name ->
                 findings.add(
                     Problem.warning(
-                        "InvalidSetting",
+                        ProblemCode.INVALID_SETTING,
                         about,
                         name + " is a setting of MetalLB, and has no effect in Herald",
                         "remove it; docs/settings.md lists the settings")));
@@ -183,5 +189,46 @@ public final class SettingsCheck {
         .filter(rule -> !Collections.disjoint(List.of("get", "list"), rule.texts("verbs")))
         .map(rule -> Set.copyOf(rule.texts("resourceNames")))
         .anyMatch(names -> names.isEmpty() || names.contains(name));
+  }
+
+  /**
+   * Returns the merge patch that gives a ConfigMap's data the values with which a speaker runs.
+   *
+   * @param running each setting's variable with the speaker's value, or null if it is not set
+   * @param fromPod the variables that the pod sets itself, which the ConfigMap does not affect
+   */
+  public static Map<String, @Nullable String> changes(
+      JsonObject running, List<String> fromPod, Tree data) {
+    Map<String, @Nullable String> changes = new TreeMap<>();
+    for (String variable : running.keySet()) {
+      String value = running.get(variable).isJsonNull() ? null : Json.text(running, variable);
+      if (!fromPod.contains(variable)
+          && !Objects.equals(value, data.has(variable) ? data.text(variable) : null)) {
+        changes.put(variable, value);
+      }
+    }
+    return changes;
+  }
+
+  /**
+   * Returns a warning if a speaker runs with other settings than the ConfigMap has now.
+   *
+   * @param running the variables that the speaker reports
+   */
+  static Optional<Problem> notApplied(Tree daemonSet, Tree configMap, JsonObject running) {
+    List<String> fromPod = variablesInPod(daemonSet.at("spec", "template", "spec"));
+    Set<String> variables = changes(running, fromPod, configMap.at("data")).keySet();
+    return variables.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Problem.warning(
+                ProblemCode.INVALID_SETTING,
+                "ConfigMap " + source(daemonSet).orElseThrow(),
+                "the change of %s has no effect yet, because speakers read their settings only when they start"
+                    .formatted(String.join(", ", variables)),
+                "run kubectl -n %s rollout restart daemonset/%s"
+                    .formatted(
+                        daemonSet.at("metadata").text("namespace"),
+                        daemonSet.at("metadata").text("name"))));
   }
 }

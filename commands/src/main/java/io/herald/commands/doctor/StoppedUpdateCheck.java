@@ -2,6 +2,7 @@ package io.herald.commands.doctor;
 
 import io.herald.kubernetes.pods.PodList;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.speaker.startup.UpdateTrial;
 import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.SpeakerView;
@@ -33,7 +34,7 @@ final class StoppedUpdateCheck {
     List<String> codes = view.problems().stream().map(Problem::code).toList();
     boolean stopped =
         pod.isStuck() || codes.contains("InvalidSetting") || !pod.isYoungerThan(MAX_START);
-    if (!stopped || codes.contains(UpdateTrial.STOPPED)) {
+    if (!stopped || codes.contains(ProblemCode.UPDATE_STOPPED.label())) {
       return Optional.empty();
     }
     String reason = pod.notRunningReason().isEmpty() ? "" : " (" + pod.notRunningReason() + ")";

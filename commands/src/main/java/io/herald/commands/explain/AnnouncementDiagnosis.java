@@ -71,6 +71,7 @@ final class AnnouncementDiagnosis {
         .or(this::unknownAllocator)
         .or(this::noEligibleNode)
         .or(this::nobodyAnswers)
+        .or(this::stuckOwner)
         .orElseGet(this::announced);
   }
 
@@ -134,6 +135,29 @@ final class AnnouncementDiagnosis {
                 "NobodyAnswers",
                 about + "no speaker answers for " + Diagnosis.join(unanswered),
                 "if that lasts longer than a few seconds, run \"doctor\" to find the reason"));
+  }
+
+  /**
+   * Returns a diagnosis if an address's owner may no longer announce it, and no allocator runs that
+   * would move it.
+   */
+  private Optional<Diagnosis> stuckOwner() {
+    return service.ingress().stream()
+        .filter(address -> speakers.statuses().lacksAllocator())
+        .flatMap(
+            address ->
+                owner(address)
+                    .filter(node -> !absentOwners.containsKey(node))
+                    .flatMap(node -> decision.refusal(address, node))
+                    .stream())
+        .findFirst()
+        .map(
+            refused ->
+                Diagnosis.noAllocator(
+                    about,
+                    "its address stays on %s, which may not announce it: %s"
+                        .formatted(refused.node(), refused.reason()),
+                    speakers));
   }
 
   private Diagnosis announced() {

@@ -72,18 +72,33 @@ public final class ConnectionHints {
    * A port that a container declares, or that one of its readiness, liveness or startup probes
    * uses. The name may be empty.
    */
-  private record DeclaredPort(String protocol, String number, String name) {}
+  private record DeclaredPort(String protocol, String number, String name) {
+    boolean has(String numberOrName) {
+      return numberOrName.equals(number) || numberOrName.equals(name);
+    }
+  }
 
   private static Optional<String> ofPort(Tree port, String field, Set<DeclaredPort> all) {
     String target = port.has("targetPort") ? port.text("targetPort") : port.text("port");
     List<DeclaredPort> declared =
         all.stream().filter(other -> other.protocol().equals(protocol(port))).toList();
+    boolean onlyOtherProtocol =
+        all.stream().anyMatch(other -> other.has(target))
+            && declared.stream().noneMatch(other -> other.has(target));
+    if (onlyOtherProtocol) {
+      return Optional.of(
+          "Port %s uses %s, but the pods declare port %s only for another protocol. If clients get no answer, correct %s."
+              .formatted(
+                  port.text("port"),
+                  protocol(port),
+                  target,
+                  field.replace("targetPort", "protocol")));
+    }
     // Give no hint if the pods declare the target port. Pods need not declare any ports, so if they
     // have none of this protocol, give a hint only if targetPort differs from port.
     if (declared.isEmpty()
         ? target.equals(port.text("port"))
-        : declared.stream()
-            .anyMatch(other -> target.equals(other.number()) || target.equals(other.name()))) {
+        : declared.stream().anyMatch(other -> other.has(target))) {
       return Optional.empty();
     }
     List<String> numbers = declared.stream().map(DeclaredPort::number).sorted().distinct().toList();

@@ -1,18 +1,18 @@
 package io.herald.commands.explain;
 
-import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.speaker.status.SpeakerStatuses;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -96,14 +96,15 @@ public record Diagnosis(String cause, String message, String fix) {
   /** Returns a hint if the Service has spec.externalIPs that Herald does not announce. */
   public static Optional<String> ofExternalIps(Tree service) {
     List<String> own = service.at("spec").texts("externalIPs");
-    String annotation = service.at("metadata").at("annotations").text(Annotations.ANNOUNCE_FOREIGN);
+    String annotation =
+        service.at("metadata").at("annotations").text(ServiceAnnotation.ANNOUNCE_FOREIGN.key());
     return own.isEmpty() || annotation.equalsIgnoreCase("true")
         ? Optional.empty()
         : Optional.of(
             ("Nobody announces its spec.externalIPs %s: put them into a pool, and ask for them with"
                     + " the annotation metallb.io/loadBalancerIPs of a Service of type LoadBalancer,"
                     + " or have them announced as they are with %s: \"true\"")
-                .formatted(String.join(", ", own), Annotations.ANNOUNCE_FOREIGN));
+                .formatted(String.join(", ", own), ServiceAnnotation.ANNOUNCE_FOREIGN.key()));
   }
 
   private static Diagnosis otherClass(Service service, Optional<String> served) {
@@ -119,7 +120,7 @@ public record Diagnosis(String cause, String message, String fix) {
         "delete it and create it with the right class, since that field is immutable, or set"
             + " herald.services.load-balancer-class; to have Herald announce an address of its pools"
             + " that another controller assigns, add the annotation "
-            + Annotations.ANNOUNCE_FOREIGN
+            + ServiceAnnotation.ANNOUNCE_FOREIGN.key()
             + ": \"true\"");
   }
 
@@ -166,24 +167,39 @@ public record Diagnosis(String cause, String message, String fix) {
         "NoSpeaker", about + "no speaker answers: " + pods, "look at the logs of these pods");
   }
 
+  private static Optional<Problem> accessProblem(Speakers speakers) {
+    return speakers.answering().stream()
+        .flatMap(view -> view.problems().stream())
+        .filter(
+            found ->
+                found.is(
+                    ProblemCode.TOKEN_REJECTED,
+                    ProblemCode.WRITES_REFUSED,
+                    ProblemCode.PERMISSION_MISSING))
+        .findFirst();
+  }
+
+  /** Returns the diagnosis that no allocator runs, with the cause if a speaker knows it. */
+  static Diagnosis noAllocator(String about, String consequence, Speakers speakers) {
+    Optional<Problem> refusal = accessProblem(speakers);
+    return new Diagnosis(
+        "NoAllocator",
+        about
+            + "no speaker holds the allocator's Lease, so "
+            + consequence
+            + refusal.map(found -> "; " + found.message()).orElse(""),
+        refusal
+            .map(Problem::fix)
+            .orElse(
+                "if that lasts longer than 20 s, check in the speakers' logs whether they can write to the API server"));
+  }
+
   private static Diagnosis unassigned(
       Service service, String about, ServiceAnswer decision, Speakers speakers) {
-    Optional<Problem> refusal =
-        speakers.answering().stream()
-            .flatMap(view -> view.problems().stream())
-            .filter(found -> Set.of("WritesRefused", "PermissionMissing").contains(found.code()))
-            .findFirst();
     if (speakers.statuses().lacksAllocator()) {
-      return new Diagnosis(
-          "NoAllocator",
-          about
-              + "no speaker holds the allocator's Lease, so no addresses are allocated"
-              + refusal.map(found -> "; " + found.message()).orElse(""),
-          refusal
-              .map(Problem::fix)
-              .orElse(
-                  "if that lasts longer than 20 s, check in the speakers' logs whether they can write to the API server"));
+      return noAllocator(about, "no addresses are allocated", speakers);
     }
+    Optional<Problem> refusal = accessProblem(speakers);
     if (decision.unassigned().exists()) {
       return because(about, decision.unassigned());
     }

@@ -1,11 +1,11 @@
 package io.herald.commands.move;
 
-import io.herald.allocator.allocation.Annotations;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.client.HeraldClient;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.SpeakerView;
@@ -77,7 +77,7 @@ record AddressMover(HeraldClient client, ProgressLine progress, int seconds) {
         if (!e.isNotFound()) {
           progress.note(
               "remove the annotation %s of Service %s yourself: %s"
-                  .formatted(Annotations.PREFERRED_NODE, service, e.getMessage()));
+                  .formatted(ServiceAnnotation.PREFERRED_NODE.key(), service, e.getMessage()));
         }
       }
     }
@@ -85,7 +85,7 @@ record AddressMover(HeraldClient client, ProgressLine progress, int seconds) {
 
   private void annotate(ServiceKey service, @Nullable String node) throws AccessException {
     Map<String, Object> annotation = new HashMap<>();
-    annotation.put(Annotations.PREFERRED_NODE, node);
+    annotation.put(ServiceAnnotation.PREFERRED_NODE.key(), node);
     client
         .cluster()
         .patch(

@@ -1,6 +1,5 @@
 package io.herald.commands.move;
 
-import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.explain.PlacementAnswer.Situation;
 import io.herald.commands.cli.DurationConverter;
 import io.herald.commands.cli.Output;
@@ -15,6 +14,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;
 import io.herald.model.report.MoveEffects.Effect;
 import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.SpeakerView;
 import io.herald.speaker.status.Speakers;
@@ -383,7 +383,7 @@ public final class DrainCommand extends ClusterSubcommand {
   private static String reason(Situation situation) {
     if (situation.pinned()) {
       return "no other node is better suited, and its Service has the annotation "
-          + Annotations.PREFERRED_NODE;
+          + ServiceAnnotation.PREFERRED_NODE.key();
     }
     String why = situation.refusals();
     return "no other node is better suited" + (why.isEmpty() ? "" : ": " + why);

@@ -1,6 +1,5 @@
 package io.herald.commands.move;
 
-import io.herald.allocator.allocation.Annotations;
 import io.herald.allocator.explain.ServiceAnswer;
 import io.herald.commands.cli.ProgressLine;
 import io.herald.commands.cli.Subcommand;
@@ -24,9 +23,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Moves an address to another node, which announces it before the old one stops.",
       "",
-      "It annotates the Services that use the address with "
-          + Annotations.PREFERRED_NODE
-          + ", waits for the move, and removes the annotation; the address then stays there. All"
+      "It annotates the Services that use the address with herald.io/preferred-node, waits for the move, and removes the annotation; the address then stays there. All"
           + " addresses of these Services move."
     },
     exitCodeList = {

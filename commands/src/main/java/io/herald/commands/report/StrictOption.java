@@ -2,6 +2,7 @@ package io.herald.commands.report;
 
 import io.herald.commands.cli.Subcommand;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import java.util.List;
 import java.util.function.Predicate;
 import picocli.CommandLine.Option;
@@ -23,7 +24,7 @@ public final class StrictOption {
    * @param failing the mildest severity that fails the command without {@code --strict}
    */
   public int exitStatus(List<Problem> problems, Problem.Severity failing) {
-    Predicate<Problem> isUnknown = problem -> problem.code().equals("SpeakerUnknown");
+    Predicate<Problem> isUnknown = problem -> problem.is(ProblemCode.SPEAKER_UNKNOWN);
     if (problems.stream()
         .filter(isUnknown.negate())
         .anyMatch(problem -> strict || problem.severity().compareTo(failing) <= 0)) {

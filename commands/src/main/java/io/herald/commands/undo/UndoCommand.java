@@ -11,14 +11,10 @@ import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.kubernetes.pods.PodList.Pod;
-import io.herald.model.json.Json;
 import io.herald.speaker.status.SpeakerPod;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -109,7 +105,7 @@ public final class UndoCommand extends ClusterSubcommand {
     Optional<Tree> stored = find(client.cluster(), path);
     Tree data = stored.orElse(Tree.EMPTY).at("data");
     Map<String, @Nullable String> changes =
-        changes(running.get(), SettingsCheck.variablesInPod(pod.at("spec")), data);
+        SettingsCheck.changes(running.get(), SettingsCheck.variablesInPod(pod.at("spec")), data);
     if (changes.isEmpty()) {
       return false;
     }
@@ -128,25 +124,6 @@ public final class UndoCommand extends ClusterSubcommand {
                 (value == null ? "Removed " + variable : "Restored " + variable + "=" + value)
                     + (data.has(variable) ? ", which was " + data.text(variable) + "." : ".")));
     return true;
-  }
-
-  /**
-   * Returns the merge patch that gives a ConfigMap's data the values with which a speaker runs.
-   *
-   * @param running each setting's variable with the speaker's value, or null if it is not set
-   * @param fromPod the variables that the pod sets itself, which the ConfigMap does not affect
-   */
-  private static Map<String, @Nullable String> changes(
-      JsonObject running, List<String> fromPod, Tree data) {
-    Map<String, @Nullable String> changes = new TreeMap<>();
-    for (String variable : running.keySet()) {
-      String value = running.get(variable).isJsonNull() ? null : Json.text(running, variable);
-      if (!fromPod.contains(variable)
-          && !Objects.equals(value, data.has(variable) ? data.text(variable) : null)) {
-        changes.put(variable, value);
-      }
-    }
-    return changes;
   }
 
   private static Optional<Tree> find(ClusterAccess cluster, String path) throws AccessException {

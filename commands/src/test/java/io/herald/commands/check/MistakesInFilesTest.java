@@ -46,6 +46,7 @@ class MistakesInFilesTest {
           {name: w, annotation: {a: b}}    | {}                                  | metadata.annotation          | unknown key          | write annotations
           {name: Web_1}                    | {}                                  | metadata.name                | is not a valid object name           | letters a to z
           {name: a.b}                      | {}                                  | metadata.name                | is not a valid object name           | letters a to z
+          {name: 1web}                     | {}                                  | metadata.name                | is not a valid name for a Service    | begin it with a letter
           {namespace: b}                   | {}                                  | metadata.name                | is missing           | give it a name
           7                                | {}                                  | metadata                     | 7 is not a map       | write a map
           {name: w, labels: {metallb.io/address-pool: a}} | {}                   | metadata.labels.metallb.io/address-pool | as a label | metadata.annotations

@@ -221,6 +221,7 @@ class ServiceMistakesTest {
           ports: [{port: 80, targetPort: 8080}] | readinessProbe: {tcpSocket: {port: 8080}} |
           ports: [{port: 80, targetPort: 80}]   | name: a                                  |
           ports: [{port: 53, protocol: UDP}]    | ports: [{containerPort: 80}]             |
+          ports: [{port: 80, protocol: UDP}]    | ports: [{containerPort: 80}]             | correct spec.ports[0].protocol
           loadBalancerSourceRanges: [10.0.0.0/8] | name: a                                 | Only clients in 10.0.0.0/8
           """)
   void explain_hintsAtWhatMayKeepClientsOut(String spec, String container, String expected)

@@ -2,12 +2,12 @@ package io.herald.commands.move;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.allocator.allocation.Annotations;
 import io.herald.commands.Commands;
 import io.herald.commands.FakeCluster;
 import io.herald.commands.FakeCluster.Answer;
 import io.herald.model.json.Json;
 import io.herald.model.snapshot.Node;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,7 +82,9 @@ class DrainLabelledNodesTest {
 
   /** Among equal nodes the allocator moves an address only to the one that its Service prefers. */
   private String state(String node) {
-    owner = metadata("services/web", "annotations").getOrDefault(Annotations.PREFERRED_NODE, owner);
+    owner =
+        metadata("services/web", "annotations")
+            .getOrDefault(ServiceAnnotation.PREFERRED_NODE.key(), owner);
     return """
         {"announced": [%s],
          "plan": {"version": {"term": 1, "sequence": 1}, "assignments": [
@@ -125,11 +127,11 @@ class DrainLabelledNodesTest {
 
   @Test
   void preferredNodeSetByAUser_isNotOverwritten() throws IOException {
-    service(Annotations.PREFERRED_NODE + ": n1");
+    service(ServiceAnnotation.PREFERRED_NODE.key() + ": n1");
 
     assertThat(drain("n1")).isEqualTo(1);
 
-    assertThat(commands.out()).contains(Annotations.PREFERRED_NODE);
+    assertThat(commands.out()).contains(ServiceAnnotation.PREFERRED_NODE.key());
     assertThat(metadata("services/web", "annotations")).containsValue("n1");
   }
 

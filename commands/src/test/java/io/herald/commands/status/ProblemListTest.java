@@ -15,6 +15,7 @@ import io.herald.model.api.Event;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.snapshot.Node;
 import io.herald.speaker.status.ClusterProblems;
 import io.herald.speaker.status.SpeakerPod;
@@ -76,6 +77,9 @@ class ProblemListTest {
             "warning UnknownAnnotation Service default/web",
             all.replace("annotations: {}", "annotations: {metallb.io/adress-pool: lan}")),
         Arguments.of(
+            "warning UnknownNode Service default/web",
+            all.replace("annotations: {}", "annotations: {herald.io/preferred-node: n-1}")),
+        Arguments.of(
             "warning NotSpread Service default/web",
             all.replace("status: {", failed.formatted("Spread"))),
         Arguments.of(
@@ -120,6 +124,76 @@ class ProblemListTest {
     events.update(pass, Duration.ofSeconds(35).toNanos());
 
     assertThat(published).map(Event::reason).containsExactly("NoEndpoints");
+  }
+
+  @Test
+  void twoProblemsWithOneCode_becomeTwoEvents() {
+    DecisionPass pass =
+        pass(
+            POOL,
+            ADVERTISEMENT,
+            ENDPOINTS,
+            WEB.replace(
+                "annotations: {}",
+                "annotations: {metallb.io/adress-pool: lan, herald.io/spred: 'true'}"));
+    List<Event> published = new ArrayList<>();
+    ProblemEvents events = new ProblemEvents(published::add);
+
+    events.update(pass, 0);
+    events.update(pass, Duration.ofSeconds(30).toNanos());
+
+    assertThat(published)
+        .map(Event::reason)
+        .containsExactly("UnknownAnnotation", "UnknownAnnotation");
+  }
+
+  @Test
+  void rebootedNodeWhoseSpeakerWaits_isNotReportedAsDown() {
+    var pod =
+        SpeakerPod.of(
+            Tree.parse(
+                """
+        {"metadata": {"namespace": "herald-system", "name": "speaker-n2"}, "spec": {"nodeName": "n2"},
+         "status": {"containerStatuses": [{"name": "speaker", "ready": false, "state": {"running": {}}}]}}
+        """));
+    var views =
+        List.of(
+            Scene.view(
+                "n1",
+                ALLOCATES
+                    + ", \"downNodes\": [\"n2\"], \"deadNodes\": [{\"node\": \"n2\"}], \"peers\": [{\"node\": \"n2\", \"status\": \"suspected\"}]"),
+            SpeakerView.failed(pod, "refused"));
+
+    assertThat(ClusterProblems.of(new Speakers(views, Map.of("n1", "True", "n2", "True"))))
+        .singleElement()
+        .satisfies(
+            problem ->
+                assertThat(problem.line())
+                    .contains("has started", "clock", "read that pod's logs"));
+  }
+
+  @Test
+  void nodeThatAnswersOnlyOnTheLan_namesItsInternalIp() {
+    String report =
+        """
+        {"node": "%s", "lane": "100.64.0.%2$s:7946#1", "interfaces": [
+          {"name": "eth0", "mac": "02:00:00:00:00:0%2$s", "carrier": true, "arp": true, "subnets": ["192.168.1.%2$s/24"]}]}
+        """;
+    var n1 =
+        Scene.answered(
+            Scene.pod("n1", ""),
+            "{%s, \"standsInFor\": [\"n2\"], \"speakers\": [%s, %s]}"
+                .formatted(ALLOCATES, report.formatted("n1", 1), report.formatted("n2", 2)));
+
+    assertThat(
+            ClusterProblems.of(
+                new Speakers(
+                    List.of(n1, SpeakerView.failed(Scene.pod("n2", ""), "no answer in time")))))
+        .singleElement()
+        .satisfies(
+            problem ->
+                assertThat(problem.line())
+                    .contains("nothing answers at its InternalIP 100.64.0.2", "VPN"));
   }
 
   @ParameterizedTest
@@ -211,7 +285,7 @@ class ProblemListTest {
   void manyProblemsOfOneKind_areSummarized() {
     List<Problem> all =
         IntStream.range(0, 10_000)
-            .mapToObj(i -> Problem.error("NoAddress", "s" + i, "", ""))
+            .mapToObj(i -> Problem.error(ProblemCode.NO_ADDRESS, "s" + i, "", ""))
             .toList();
 
     assertThat(Problem.summarize(all))

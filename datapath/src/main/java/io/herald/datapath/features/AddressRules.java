@@ -368,8 +368,7 @@ public final class AddressRules implements AutoCloseable {
               boolean replaced = detourTable.sync(DetourRules.script(needed), now);
               silentPods.confirmDetours(silent);
               // Compare with the last status too, because the table stays unchanged if the pods
-              // were
-              // already skipped as silent when their node was declared dead.
+              // were already skipped as silent when their node was declared dead.
               if (!skipped.isEmpty() && (replaced || !skipped.equals(status.skippedPods()))) {
                 log.atInfo()
                     .addKeyValue("nodes", dead)

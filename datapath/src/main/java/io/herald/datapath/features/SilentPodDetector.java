@@ -153,7 +153,10 @@ public final class SilentPodDetector implements AutoCloseable {
     detoured = loaded;
   }
 
-  /** Returns the silent pods, except for those on dead nodes. */
+  /**
+   * Returns at most 100 pods that have been silent for a few seconds, without those on dead nodes.
+   * A pod stays listed while it is given clients for a trial.
+   */
   public List<SilentPod> report() {
     return report;
   }
@@ -187,6 +190,8 @@ public final class SilentPodDetector implements AutoCloseable {
             .log("this node cannot detect silent pods");
       }
       problem = String.valueOf(e.getMessage());
+      pendingSamples.clear();
+      pendingProbes.clear();
     }
     publish(System.nanoTime());
     boolean busy = problem.isEmpty() && (pods.isBusy() || now - sampledAt < IDLE_AFTER.toNanos());
@@ -345,7 +350,10 @@ public final class SilentPodDetector implements AutoCloseable {
     }
   }
 
-  /** Stops the thread and deletes the nftables table, and blocks until that is done. */
+  /**
+   * Stops the thread and deletes the nftables table. If the thread does not end within two seconds,
+   * the table stays.
+   */
   void stopAndDelete() throws IOException, InterruptedException {
     close();
     if (loop.join(IDLE_INTERVAL)) {

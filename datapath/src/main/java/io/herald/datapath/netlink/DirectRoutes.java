@@ -16,14 +16,22 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A copy of the kernel's routes that need no gateway, from the main and the local routing table. It
- * is read once through netlink, so that looking up many hosts costs no system calls. The numeric
- * constants come from linux/rtnetlink.h.
+ * Tells to which interface a host is directly attached. It is a copy of the main and the local
+ * routing table, read once through netlink, so that looking up many hosts costs no system calls.
+ * The numeric constants come from linux/rtnetlink.h.
  */
 public final class DirectRoutes {
 
   /** The index of the loopback interface, which is the same in every network namespace. */
   private static final int LOOPBACK = 1;
+
+  /** The value that marks a route through a gateway. No interface has this index. */
+  static final int ROUTED = 0;
+
+  /**
+   * The most routes that are kept, because a node may have the full routing table of the internet.
+   */
+  private static final int MAX_ROUTES = 20_000;
 
   private static final int GET_ROUTE = 26;
   private static final Map<Byte, IpFamily> FAMILIES =
@@ -75,33 +83,35 @@ public final class DirectRoutes {
     ByteBuffer index = attribute(route, OUTPUT_INTERFACE).order(ByteOrder.nativeOrder());
     if (family == null
         || Byte.toUnsignedInt(route.get(TABLE_OFFSET)) < MAIN_TABLE
-        || !destination.hasRemaining()
-        || !index.hasRemaining()
-        || attribute(route, GATEWAY).hasRemaining()
-        || attribute(route, GATEWAY_OF_OTHER_FAMILY).hasRemaining()) {
+        || !destination.hasRemaining()) {
       return;
     }
+    boolean direct =
+        index.hasRemaining()
+            && !attribute(route, GATEWAY).hasRemaining()
+            && !attribute(route, GATEWAY_OF_OTHER_FAMILY).hasRemaining();
     Cidr subnet =
         new Cidr(
             NfTables.address(destination, family),
             Byte.toUnsignedInt(route.get(PREFIX_LENGTH_OFFSET)));
     if (route.get(TYPE_OFFSET) == LOCAL) {
       interfaces.put(subnet, LOOPBACK);
-    } else if (route.get(TYPE_OFFSET) == UNICAST) {
-      interfaces.putIfAbsent(subnet, index.getInt());
+    } else if (route.get(TYPE_OFFSET) == UNICAST && interfaces.size() < MAX_ROUTES) {
+      interfaces.putIfAbsent(subnet, direct ? index.getInt() : ROUTED);
     }
   }
 
   /**
    * Returns the index of the interface through which a host is reached directly, which is the
-   * loopback interface for the node's own addresses. The result is empty if no direct route covers
-   * the host.
+   * loopback interface for the node's own addresses. The result is empty if the host is behind a
+   * router or has no route.
    */
   public Optional<Integer> attachedTo(IpAddress host) {
     return longestFirst.stream()
         .filter(length -> length <= host.family().bits())
         .map(length -> interfaces.get(new Cidr(host, length).masked()))
         .filter(Objects::nonNull)
-        .findFirst();
+        .findFirst()
+        .filter(index -> index != ROUTED);
   }
 }

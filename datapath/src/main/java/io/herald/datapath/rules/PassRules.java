@@ -42,8 +42,9 @@ final class PassRules {
           .formatted(FLOW);
 
   /**
-   * The rules that drop the original of a packet whose copy has left this node. The last rule
-   * records the destination of any other packet, so that the speaker can report the firewall.
+   * The rules that drop a packet once its copy has left for another node. If the copy has not left,
+   * this node's firewall has probably dropped it. The last rule then records the destination, so
+   * that the speaker can warn of it.
    */
   private static final String CONFIRM =
       """

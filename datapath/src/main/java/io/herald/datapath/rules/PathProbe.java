@@ -33,9 +33,9 @@ public record PathProbe(String link, MacAddress via, IpAddress address, ServiceP
   }
 
   /**
-   * Returns whether this probe is a bare ACK rather than a SYN. The probes of a {@link Ring} are,
-   * because its packets come from the middle of a connection. A stateful filter would drop those
-   * and admit a SYN.
+   * Returns whether this probe is a bare ACK. A {@link Ring} carries packets of established
+   * connections, so its probes imitate them. A SYN could pass a stateful firewall that drops the
+   * real packets.
    */
   public boolean isAck() {
     return ttl == ProbeRules.RING_TTL;

@@ -46,9 +46,9 @@ final class PodHistory {
   }
 
   /**
-   * Records the result of a probe. The pod becomes silent if it has missed a client's SYN and
-   * enough probes, and has not answered in between. A pod that alternates between answers and
-   * misses is overloaded or behind a lossy link, and must miss a whole {@link #WINDOW} first.
+   * Records the result of a probe. The pod becomes silent after it has missed a client's SYN and
+   * enough probes in a row. If it also missed a SYN before its last answer, it may only be
+   * overloaded. It then becomes silent only when that older miss has left the {@link #WINDOW}.
    *
    * @param requiredMisses the number of probes in a row that a pod must miss to be silent
    */

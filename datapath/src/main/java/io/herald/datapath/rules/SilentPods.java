@@ -39,15 +39,16 @@ public final class SilentPods {
   static final int MAX_PORTS = 512;
 
   /**
-   * How long no further pod of a Service port is skipped after one has been given clients again.
-   * Pods that overflow in turn would otherwise be skipped in turn.
+   * After a skipped pod gets clients again, no further pod of its Service port is skipped for this
+   * long. Overloaded pods would otherwise be skipped one after another, as the load moves between
+   * them.
    */
   static final Duration HOLD_DOWN = Duration.ofSeconds(30);
 
   /**
-   * How long after a client's last unanswered SYN a pod is skipped. The pod then gets clients
-   * again, in case only the probes fail. If it misses a client's SYN once more, it is skipped at
-   * once.
+   * A pod stays skipped for at most this long after the last client's SYN that it missed. It then
+   * gets clients again, in case only the probes fail. If it misses another client's SYN, it is
+   * skipped at once.
    */
   static final Duration CLIENT_EVIDENCE = Duration.ofMinutes(5);
 
@@ -89,7 +90,8 @@ public final class SilentPods {
     final Map<IpAddress, PodHistory> histories = new HashMap<>();
 
     /**
-     * The silent pods for which another pod can take over, each with the time since which it is so.
+     * Maps each silent pod that has a working replacement to the time at which that was first
+     * established.
      */
     final Map<Pod, Long> confirmed = new LinkedHashMap<>();
 
@@ -245,8 +247,9 @@ public final class SilentPods {
   }
 
   /**
-   * Returns whether a Service port needs no further attention. That is so when no pod has been a
-   * suspect for a while, or when no client has confirmed the suspicion for a long time.
+   * Returns whether the examination of a Service port can end. It ends {@link #HOLD_DOWN} after the
+   * last overdue SYN of a client, or much later if suspects remain. It never ends during a
+   * hold-down.
    */
   private static boolean isSettled(ExaminedPort port, long now) {
     boolean hasSuspects =

@@ -21,11 +21,14 @@ class DirectRoutesTest {
                 Cidr.parse("10.244.1.0/24"),
                 3,
                 Cidr.parse("fd00::/64"),
-                4));
+                4,
+                Cidr.parse("10.5.0.0/16"),
+                DirectRoutes.ROUTED));
 
     assertThat(routes.attachedTo(IpAddress.parse("10.244.1.9"))).contains(3);
     assertThat(routes.attachedTo(IpAddress.parse("10.244.2.9"))).contains(2);
     assertThat(routes.attachedTo(IpAddress.parse("fd00::9"))).contains(4);
+    assertThat(routes.attachedTo(IpAddress.parse("10.5.0.9"))).isEmpty();
     assertThat(routes.attachedTo(IpAddress.parse("192.0.2.1"))).isEmpty();
   }
 

@@ -2,6 +2,7 @@ package io.herald.health.deadnodes;
 
 import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.meta.ObjectRef;
 import java.util.Optional;
 
@@ -48,7 +49,9 @@ public final class WithdrawnText {
         new Event(
             new ObjectRef("v1", "Node", "", result.node(), result.node()),
             Event.Type.WARNING,
-            result.problem().isEmpty() ? "EndpointsWithdrawn" : "EndpointsNotWithdrawn",
+            result.problem().isEmpty()
+                ? EventReason.ENDPOINTS_WITHDRAWN
+                : EventReason.ENDPOINTS_NOT_WITHDRAWN,
             of(result),
             Event.SPEAKER,
             result.by()));

@@ -104,8 +104,9 @@ final class Findings {
         .filter(route -> route.apiServer() && next.hasLostSpeaker(route.node()))
         .filter(route -> next.result(route.node()) == Result.WORKS)
         .forEach(route -> answeredLinks.add(NodeLink.of(route)));
-    // Forget earlier answers through an interface that now filters the probes. Their silence would
-    // otherwise count against the node when its speaker restarts and has not seen any client yet.
+    // Forget that probes were once answered through an interface that now filters them. Otherwise
+    // the unanswered probes would count as a new failure when that node's speaker restarts and has
+    // not seen a client yet.
     answeredLinks.removeIf(link -> next.filtersProbes(link.node(), link.link()));
   }
 

@@ -49,9 +49,9 @@ final class OwnVerdict {
   private static final Duration FIRST_RESULT = Duration.ofSeconds(8);
 
   /**
-   * How long before the probers agree on a silence a client's SYN may have arrived, and still
-   * contradict them. It is less than the two seconds that they need to report a silence, so an
-   * answer from before the silence never counts.
+   * A client's connection counts against failed probes only if its SYN arrived at most this long
+   * before all probing speakers reported the failure. They need two seconds to report it, so a
+   * connection from before the failure never counts.
    */
   private static final Duration CLIENT_MARGIN = Duration.ofMillis(1500);
 
@@ -157,11 +157,11 @@ final class OwnVerdict {
   }
 
   /**
-   * Returns whether clients contradict the probes of a Service. The API server's Service stands for
-   * the whole node, so any client of its IP family does. For another Service, only its own clients
-   * do, because a different Service may answer from a local pod. The exception is an interface that
-   * evidently filters all probes: those of the API server's Service, and those of a Service whose
-   * clients get answers.
+   * Returns whether clients' successful connections outweigh the failed probes of a Service. For
+   * the API server's Service, any client of the same interface and IP family is enough. For another
+   * Service, the client must have connected to that Service, because a different one may answer
+   * from a local pod. A client of a different Service counts only if the interface filters probes,
+   * and that Service's probes fail too.
    */
   private boolean isOverruled(Subject subject) {
     if (probedSince.containsKey(subject)) {

@@ -3,6 +3,7 @@ package io.herald.health.peers;
 import io.herald.health.heartbeat.HeartbeatService;
 import io.herald.health.heartbeat.PeerView;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +52,7 @@ public final class PeerViews implements Supplier<List<PeerView>> {
         .map(
             peer ->
                 Problem.warning(
-                    "HeartbeatsLost",
+                    ProblemCode.HEARTBEATS_LOST,
                     node,
                     "%d%% of the heartbeats from %s do not reach this node"
                         .formatted(

@@ -97,11 +97,18 @@ public final class ApiConnection implements AutoCloseable {
   private final ApiClient client;
   private final Reachability reachability;
   private final WriteHealth writeHealth;
+  private final LastResponse lastResponse;
   private final Channel requests;
   private final Channel bulk;
 
   private ApiConnection(ApiClient client, Channel requests, Channel bulk) {
     this.client = client;
+    lastResponse =
+        client.getHttpClient().interceptors().stream()
+            .filter(LastResponse.class::isInstance)
+            .map(LastResponse.class::cast)
+            .findFirst()
+            .orElseThrow();
     this.requests = requests;
     this.bulk = bulk;
     this.reachability = new Reachability(client.getBasePath());
@@ -156,8 +163,13 @@ public final class ApiConnection implements AutoCloseable {
     // call, however often the later interceptors retry.
     http.interceptors().add(0, HandshakeLimit.of(HANDSHAKE_TIMEOUT));
     http.interceptors().addAll(List.of(retries));
+    http.addInterceptor(new LastResponse());
     client.setHttpClient(http.build());
     return client;
+  }
+
+  public LastResponse lastResponse() {
+    return lastResponse;
   }
 
   /** Returns the namespace of the kubeconfig's context, or {@code default}. */

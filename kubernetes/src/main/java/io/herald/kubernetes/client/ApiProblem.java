@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfter) {
 
+  static final String UNKNOWN_AUTHORITY =
+      "its certificate is signed by an unknown authority; set certificate-authority in the kubeconfig";
+
   public enum Kind {
     /**
      * There was no response, or the status was 502, 503 or 504, as when a proxy cannot reach the
@@ -103,8 +106,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
       return "its certificate is not valid yet: this machine's clock is behind";
     }
     if (isCausedBy(cause, CertPathBuilderException.class)) {
-      return "its certificate is signed by an unknown authority; set certificate-authority in the"
-          + " kubeconfig";
+      return UNKNOWN_AUTHORITY;
     }
     // Recognize a server that does not use TLS by the message, because the JDK reports that case as
     // a plain SSLException without a cause.
@@ -167,7 +169,7 @@ public record ApiProblem(Kind kind, String message, Optional<Duration> retryAfte
         };
     String text =
         code == 401 && message.equals("Unauthorized")
-            ? "401 Unauthorized: the credentials of the kubeconfig are wrong or have expired"
+            ? "401 Unauthorized: the token or certificate is wrong or has expired"
             : code + " " + message;
     return new ApiProblem(kind, text, retryAfter(headers));
   }

@@ -21,6 +21,7 @@ public final class Reachability {
   private final List<Consumer<Boolean>> listeners = new CopyOnWriteArrayList<>();
   private boolean reachable = true;
   private int failures;
+  private String lastFailure = "";
   private long lastSuccess = System.nanoTime();
 
   Reachability(String server) {
@@ -69,8 +70,17 @@ public final class Reachability {
     listeners.forEach(listener -> listener.accept(true));
   }
 
+  /**
+   * Returns whether the server is unreachable because its certificate is not signed by the known
+   * CA.
+   */
+  public synchronized boolean isUntrusted() {
+    return !reachable && lastFailure.equals(ApiProblem.UNKNOWN_AUTHORITY);
+  }
+
   public void failed(String reason) {
     synchronized (this) {
+      lastFailure = reason;
       if (!reachable || ++failures < FAILURES_IN_A_ROW) {
         return;
       }

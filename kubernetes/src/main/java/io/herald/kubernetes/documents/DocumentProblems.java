@@ -211,6 +211,12 @@ public final class DocumentProblems {
             "metadata." + field,
             "\"" + name + "\" is not a valid object name",
             "use only the letters a to z, digits and -, at most " + (mayHaveDots ? 253 : 63));
+      } else if (field.equals("name") && kind.equals("Service") && name.matches("[0-9].*")) {
+        add(
+            document,
+            "metadata.name",
+            "\"" + name + "\" is not a valid name for a Service",
+            "begin it with a letter");
       }
     }
     checkLabels(document);

@@ -97,7 +97,7 @@ public final class DeadEndpoints implements AutoCloseable {
       if (!pods.isEmpty()) {
         try {
           Set<String> dead = new HashSet<>(silent);
-          dead.addAll(lease.add(Instant.now()));
+          dead.addAll(lease.add(connection.lastResponse().serverTime()));
           pods = endpointSurvey.expendable(dead, announced);
           skippedPods = endpointSurvey.size() - pods.size();
         } catch (ApiException e) {

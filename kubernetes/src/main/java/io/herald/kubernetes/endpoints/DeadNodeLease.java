@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * <p>Before a speaker marks a node's pods as not ready, it adds an annotation for that node to the
  * Lease. The API server applies patches one at a time and returns the whole object. So each speaker
  * receives all earlier entries, even those of speakers that it cannot reach. An entry is valid
- * until its node recovers, and for one minute at most by the speakers' clocks.
+ * until its node recovers, and for one minute at most by the API server's clock, because the nodes'
+ * clocks may differ.
  */
 final class DeadNodeLease {
   static final String NAME = "herald-dead-nodes";
@@ -73,6 +74,7 @@ final class DeadNodeLease {
    * Records in the Lease that the node is dead, and returns all nodes that any speaker has
    * currently recorded there. If the server refuses the write, returns only this instance's node.
    *
+   * @param now the API server's time
    * @throws ApiException if the server is unreachable or busy, so that another attempt may succeed
    */
   Set<String> add(Instant now) throws ApiException {

@@ -194,7 +194,9 @@ final class LeaseSteps {
     return switch (problem.kind()) {
       case UNREACHABLE -> "the API does not answer (" + problem.message() + ")";
       case FORBIDDEN ->
-          problem.message() + "; grant get, create and update on leases in " + namespace;
+          problem.message().startsWith("401")
+              ? problem.message()
+              : problem.message() + "; grant get, create and update on leases in " + namespace;
       default -> problem.message();
     };
   }

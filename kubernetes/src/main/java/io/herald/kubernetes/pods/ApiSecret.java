@@ -4,6 +4,7 @@ import static io.herald.model.json.Json.field;
 import static io.herald.model.json.Json.object;
 
 import com.google.gson.JsonObject;
+import io.herald.kubernetes.client.ServerClock;
 import io.herald.model.json.Json;
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.herald.configuration.Spelling;
 import io.herald.model.json.Json;
 import io.herald.model.snapshot.IneffectiveField;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,49 +13,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Lists the Service annotations that Herald understands, and finds annotations that are misspelled
- * or have no effect. The values of all other annotations are dropped when a Service is read.
+ * Finds Service annotations that are misspelled or have no effect. The values of annotations that
+ * are not a {@link ServiceAnnotation} are dropped when a Service is read.
  */
 public final class ServiceAnnotations {
 
-  /**
-   * The name, without its prefix, of the annotation in which the allocator records the pool of a
-   * Service's address. It is read for every type of Service, because it remains when a Service
-   * stops being a LoadBalancer.
-   */
-  static final String ALLOCATED_FROM = "ip-allocated-from-pool";
-
-  static final String ALLOW_SHARED_IP = "allow-shared-ip";
-
-  /**
-   * The annotation with which a Service of any type asks Herald to announce addresses that Herald
-   * did not allocate, such as those in {@code spec.externalIPs}.
-   */
-  static final String ANNOUNCE_FOREIGN = "herald.io/announce-foreign";
-
-  static final String ADDRESSES = "herald.io/addresses";
-  static final String SPREAD = "herald.io/spread";
-
-  /**
-   * The full names of all Service annotations that Herald understands. Each of MetalLB's
-   * annotations occurs with both of its prefixes, {@code metallb.io} and {@code
-   * metallb.universe.tf}.
-   */
-  public static final List<String> ALL =
-      Stream.concat(
-              Stream.of(
-                  "herald.io/preferred-node",
-                  ADDRESSES,
-                  SPREAD,
-                  "herald.io/virtual-mac",
-                  ANNOUNCE_FOREIGN),
-              Stream.of("address-pool", "loadBalancerIPs", ALLOW_SHARED_IP, ALLOCATED_FROM)
-                  .flatMap(name -> Stream.of("metallb.io/" + name, "metallb.universe.tf/" + name)))
-          .toList();
+  /** The full names of all Service annotations that Herald understands. */
+  public static final List<String> ALL = ServiceAnnotation.allKeys();
 
   private static final List<String> ADDRESS_REQUESTS =
-      ALL.stream()
-          .filter(name -> name.matches(".*/(address-pool|addresses|loadBalancerIPs)"))
+      Stream.of(
+              ServiceAnnotation.ADDRESSES,
+              ServiceAnnotation.ADDRESS_POOL,
+              ServiceAnnotation.LOAD_BALANCER_IPS)
+          .flatMap(annotation -> annotation.keys().stream())
           .toList();
 
   private static final int MAX_REPORTED = 3;
@@ -109,7 +81,7 @@ public final class ServiceAnnotations {
     JsonObject spec = Json.child(service, "spec");
     if (!Set.of("", "ClusterIP", "NodePort").contains(Json.text(spec, "type"))
         || Json.text(spec, "clusterIP").equals("None")
-        || annotations.has(ANNOUNCE_FOREIGN)) {
+        || annotations.has(ServiceAnnotation.ANNOUNCE_FOREIGN.key())) {
       return Map.of();
     }
     return ADDRESS_REQUESTS.stream()

@@ -3,6 +3,7 @@ package io.herald.kubernetes.watch;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.Labels;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
 import java.util.HashMap;
@@ -69,7 +70,8 @@ record ServiceBudget(HeapShares heap) implements Budget<ServiceKey, Service> {
 
   /** Returns how many addresses the Service has or asks for. */
   private static int addresses(Service service) {
-    String count = service.annotations().getOrDefault(ServiceAnnotations.ADDRESSES, "").strip();
+    String count =
+        service.annotations().getOrDefault(ServiceAnnotation.ADDRESSES.key(), "").strip();
     int perFamily =
         count.matches("[0-9]{1,3}") ? Math.min(Integer.parseInt(count), MAX_ADDRESSES) : 1;
     int requested =
@@ -129,8 +131,8 @@ record ServiceBudget(HeapShares heap) implements Budget<ServiceKey, Service> {
   }
 
   private static boolean isKept(String annotation, String value) {
-    return annotation.endsWith("/" + ServiceAnnotations.ALLOW_SHARED_IP)
-        || annotation.endsWith("/" + ServiceAnnotations.ALLOCATED_FROM)
+    return ServiceAnnotation.ALLOW_SHARED_IP.keys().contains(annotation)
+        || ServiceAnnotation.ALLOCATED_FROM.keys().contains(annotation)
         || (annotation.startsWith("herald.io/") && value.length() <= MAX_SHORT_VALUE);
   }
 }

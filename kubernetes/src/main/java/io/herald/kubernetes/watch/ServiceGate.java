@@ -4,6 +4,7 @@ import io.herald.kubernetes.client.ApiProblem;
 import io.herald.kubernetes.client.BackOff;
 import io.herald.kubernetes.client.Timeouts;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.threads.Loop;
 import io.herald.model.threads.Progress;
@@ -61,7 +62,10 @@ final class ServiceGate implements Sink<Stored<ServiceKey, Service>>, AutoClosea
    * does not delay the Service.
    */
   private static final Set<String> WRITTEN_BY_HERALD =
-      Set.of("metallb.io/ip-allocated-from-pool", "metallb.universe.tf/ip-allocated-from-pool");
+      Set.of(
+          ServiceAnnotation.ALLOCATED_FROM.key(),
+          ServiceAnnotation.ALLOCATED_FROM.deprecatedKey(),
+          ServiceAnnotation.LAST_ADDRESSES.key());
 
   /**
    * Checks with the API server whether the cache has the latest pools and contains the given

@@ -3,9 +3,6 @@ package io.herald.kubernetes.watch;
 import static io.herald.kubernetes.watch.ObjectReader.addresses;
 import static io.herald.kubernetes.watch.ObjectReader.metadata;
 import static io.herald.kubernetes.watch.ObjectReader.nonEmpty;
-import static io.herald.kubernetes.watch.ServiceAnnotations.ALLOCATED_FROM;
-import static io.herald.kubernetes.watch.ServiceAnnotations.ALLOW_SHARED_IP;
-import static io.herald.kubernetes.watch.ServiceAnnotations.ANNOUNCE_FOREIGN;
 
 import com.google.gson.JsonObject;
 import io.herald.kubernetes.client.Selection;
@@ -18,6 +15,7 @@ import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.IpFamilyPolicy;
 import io.herald.model.snapshot.Labels;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceCondition;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.snapshot.ServicePort;
@@ -113,7 +111,7 @@ final class ServiceReader {
     boolean relevant = loadBalancer || announcesForeign;
     Map<String, String> annotations = annotations(metadata, relevant);
     boolean shares =
-        annotations.keySet().stream().anyMatch(name -> name.endsWith("/" + ALLOW_SHARED_IP));
+        annotations.keySet().stream().anyMatch(ServiceAnnotation.ALLOW_SHARED_IP.keys()::contains);
     boolean local = "Local".equals(Json.text(spec, "externalTrafficPolicy"));
     ServiceKey key = ObjectReader.key(object);
     return new Service(
@@ -131,7 +129,7 @@ final class ServiceReader {
         policy(Json.text(spec, "ipFamilyPolicy")),
         families(spec),
         addresses(clusterIps(spec)),
-        shares || annotations.containsKey(ServiceAnnotations.SPREAD)
+        shares || annotations.containsKey(ServiceAnnotation.SPREAD.key())
             ? ServicePort.bounded(ports(spec))
             : List.of(),
         shares && local ? Truncation.shorten(Json.map(spec, "selector")) : Map.of(),
@@ -202,7 +200,9 @@ final class ServiceReader {
 
   private static boolean announcesForeign(JsonObject metadata) {
     return "true"
-        .equalsIgnoreCase(Json.text(Json.child(metadata, "annotations"), ANNOUNCE_FOREIGN));
+        .equalsIgnoreCase(
+            Json.text(
+                Json.child(metadata, "annotations"), ServiceAnnotation.ANNOUNCE_FOREIGN.key()));
   }
 
   private static List<IpAddress> externalIps(JsonObject spec) {
@@ -223,8 +223,10 @@ final class ServiceReader {
   private static Map<String, String> annotations(JsonObject metadata, boolean relevant) {
     JsonObject all = Json.child(metadata, "annotations");
     Map<String, String> ours = new HashMap<>();
+    // Read the pool annotation for every type of Service, because it remains when a Service stops
+    // being a LoadBalancer.
     for (String name : ServiceAnnotations.ALL) {
-      if (all.has(name) && (relevant || name.endsWith("/" + ALLOCATED_FROM))) {
+      if (all.has(name) && (relevant || ServiceAnnotation.ALLOCATED_FROM.keys().contains(name))) {
         ours.put(name, Truncation.shorten(Json.text(all, name)));
       }
     }

@@ -9,6 +9,7 @@ import com.google.gson.JsonObject;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.json.Json;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceCondition;
 import java.time.Instant;
 import java.util.Map;
@@ -18,21 +19,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the patch that writes a Service's addresses, its conditions, and the annotation that names
- * its pool. It is a strategic merge patch, so conditions of other types are left alone. It carries
- * the resource version on which the allocator based its decision, so it fails if the Service has
- * changed since. The fields {@code ipMode} and {@code ports} of an ingress entry are never sent:
- * servers before 1.29 lack {@code ipMode}, and newer ones fill in its default.
+ * Builds the patch that writes a Service's addresses, its conditions, and the annotations that
+ * record its pool and its addresses. It is a strategic merge patch, so conditions of other types
+ * are left alone. It carries the resource version on which the allocator based its decision, so it
+ * fails if the Service has changed since. The fields {@code ipMode} and {@code ports} of an ingress
+ * entry are never sent: servers before 1.29 lack {@code ipMode}, and newer ones fill in its
+ * default.
  */
 final class StatusPatch {
 
-  static final String POOL = "metallb.io/ip-allocated-from-pool";
+  static final String POOL = ServiceAnnotation.ALLOCATED_FROM.key();
 
   /**
    * MetalLB's deprecated name for the annotation that records a Service's pool. Every patch removes
    * it, but no patch is sent only for that purpose.
    */
-  static final String DEPRECATED_POOL = "metallb.universe.tf/ip-allocated-from-pool";
+  static final String DEPRECATED_POOL = ServiceAnnotation.ALLOCATED_FROM.deprecatedKey();
 
   private StatusPatch() {}
 
@@ -107,6 +109,9 @@ final class StatusPatch {
     } else if (existing.containsKey(POOL)) {
       annotations.add(POOL, JsonNull.INSTANCE);
     }
+    update
+        .lastAddresses()
+        .ifPresent(text -> annotations.addProperty(ServiceAnnotation.LAST_ADDRESSES.key(), text));
     if (existing.containsKey(DEPRECATED_POOL)) {
       annotations.add(DEPRECATED_POOL, JsonNull.INSTANCE);
     }

@@ -67,7 +67,9 @@ class StatusPatchTest {
             JsonParser.parseString(
                 """
                 {"metadata":{"resourceVersion":"42",
-                   "annotations":{"metallb.io/ip-allocated-from-pool":"p"}},
+                   "annotations":{"metallb.io/ip-allocated-from-pool":"p",
+                     "allocator.herald.io/last-addresses":
+                       "default/nginx=192.168.1.210,2001:db8::1"}},
                  "status":{"loadBalancer":{"ingress":[
                    {"ip":"192.168.1.210"},{"ip":"2001:db8::1"}]}}}
                 """));
@@ -89,7 +91,8 @@ class StatusPatchTest {
                 """
                 {"metadata":{"resourceVersion":"42","annotations":{
                    "metallb.io/ip-allocated-from-pool":null,
-                   "metallb.universe.tf/ip-allocated-from-pool":null}},
+                   "metallb.universe.tf/ip-allocated-from-pool":null,
+                   "allocator.herald.io/last-addresses":"default/nginx=192.168.1.210"}},
                  "status":{"loadBalancer":{"ingress":null}}}
                 """));
   }
@@ -172,7 +175,8 @@ class StatusPatchTest {
             JsonParser.parseString(
                 """
                 {"metadata":{"resourceVersion":"42",
-                   "annotations":{"metallb.io/ip-allocated-from-pool":"p"}},
+                   "annotations":{"metallb.io/ip-allocated-from-pool":"p",
+                     "allocator.herald.io/last-addresses":"default/nginx=192.168.1.210"}},
                  "status":{"conditions":[
                    {"type":"Announced","status":"False","reason":"NoEligibleNode",
                     "message":"why","lastTransitionTime":"2026-11-23T12:00:00Z"}]}}

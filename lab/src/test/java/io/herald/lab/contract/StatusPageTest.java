@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.lab.Checkout;
+import io.herald.model.api.EventReason;
+import io.herald.model.problem.ProblemCode;
+import io.herald.model.snapshot.ServiceAnnotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -69,19 +68,48 @@ class StatusPageTest {
   }
 
   @Test
-  void problem_everyCode_isExplained_withItsSeverity() throws IOException {
-    var created = Pattern.compile("\\bProblem\\.(error|degraded|warning)\\(\\s*\"(\\w+)\"");
-    Map<String, Set<String>> severities = new TreeMap<>();
-    created
-        .matcher(code())
-        .results()
-        .forEach(
-            found ->
-                severities
-                    .computeIfAbsent(found.group(2), unused -> new TreeSet<>())
-                    .add(found.group(1)));
+  void events_areExactlyThoseOfTheCatalogue() throws IOException {
+    var page = Files.readString(Checkout.file("docs/status.md"));
+    var listed =
+        Pattern.compile("(?m)^\\| [^|]+ \\| `([\\w`, ]+)` \\|")
+            .matcher(page.substring(page.indexOf("## Events")))
+            .results()
+            .flatMap(row -> Stream.of(row.group(1).split("`, `")));
 
-    assertThat(severities).hasSizeGreaterThan(30);
-    assertThat(ProblemTable.severities()).containsAllEntriesOf(severities);
+    assertThat(listed)
+        .hasSameElementsAs(Stream.of(EventReason.values()).map(EventReason::label).toList());
+  }
+
+  @Test
+  void problems_areExactlyThoseOfTheCatalogue_withTheSeveritiesInTheCode() throws IOException {
+    var listed = ProblemTable.severities();
+    assertThat(listed.keySet())
+        .hasSameElementsAs(Stream.of(ProblemCode.values()).map(ProblemCode::label).toList());
+
+    var created =
+        Pattern.compile("\\bProblem\\.(error|degraded|warning)\\(\\s*ProblemCode\\.(\\w+)")
+            .matcher(code())
+            .results()
+            .toList();
+    assertThat(created)
+        .hasSizeGreaterThan(30)
+        .allSatisfy(
+            found ->
+                assertThat(listed.get(ProblemCode.valueOf(found.group(2)).label()))
+                    .as(found.group(2))
+                    .contains(found.group(1)));
+  }
+
+  @Test
+  void catalogues_haveNoUnusedName() throws IOException {
+    var code = code();
+    assertThat(ProblemCode.values()).allMatch(name -> code.contains("ProblemCode." + name.name()));
+    assertThat(EventReason.values()).allMatch(name -> code.contains("EventReason." + name.name()));
+  }
+
+  @Test
+  void annotations_areAllInTheManual() throws IOException {
+    var page = Files.readString(Checkout.file("docs/services.md"));
+    assertThat(ServiceAnnotation.values()).allMatch(annotation -> page.contains(annotation.key()));
   }
 }

@@ -6,8 +6,7 @@ import io.herald.model.meta.ObjectRef;
  * A Kubernetes Event that Herald publishes.
  *
  * @param regarding the object that the event is about
- * @param reason a word such as {@code IPAllocated}. Users filter events by it, so it must not
- *     change between releases
+ * @param reason the label of an {@link EventReason}, or the code of a problem
  * @param component the reporting component: {@link #ALLOCATOR} or {@link #SPEAKER}
  * @param node the node that is shown as the event's source
  */
@@ -19,6 +18,16 @@ public record Event(
 
   /** The reporting component of the events about announcing addresses. */
   public static final String SPEAKER = "herald-speaker";
+
+  public Event(
+      ObjectRef regarding,
+      Type type,
+      EventReason reason,
+      String message,
+      String component,
+      String node) {
+    this(regarding, type, reason.label(), message, component, node);
+  }
 
   public enum Type {
     NORMAL,

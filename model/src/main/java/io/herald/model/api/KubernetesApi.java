@@ -73,6 +73,14 @@ public interface KubernetesApi extends AutoCloseable {
   String problem();
 
   /**
+   * Returns whether this connection does not trust the server's certificate. A new connection reads
+   * the CA file again, which may have been replaced in a rotation.
+   */
+  default boolean distrustsServer() {
+    return false;
+  }
+
+  /**
    * Returns the problems with Herald's access to the API server: missing permissions, and writes
    * that are slow or refused.
    */

@@ -1,7 +1,9 @@
 package io.herald.model.api;
 
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.LastAddresses;
 import io.herald.model.snapshot.Service;
+import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceCondition;
 import java.util.List;
 import java.util.Map;
@@ -36,5 +38,23 @@ public record StatusUpdate(
 
   public StatusUpdate withConditions(Map<String, ServiceCondition> others) {
     return new StatusUpdate(service, ingress, pool, others);
+  }
+
+  /**
+   * Returns the value for the annotation from which the Service can get its addresses back, or
+   * empty if the annotation should stay as it is. A write that removes the addresses records the
+   * old ones.
+   */
+  public Optional<String> lastAddresses() {
+    return Optional.of(ingress.isEmpty() ? service.ingress() : ingress)
+        .filter(
+            addresses ->
+                !addresses.isEmpty()
+                    && service.loadBalancer()
+                    && !addresses.equals(LastAddresses.of(service)))
+        .filter(
+            addresses ->
+                pool.isPresent() || ServiceAnnotation.ALLOCATED_FROM.of(service).isPresent())
+        .map(addresses -> LastAddresses.text(service.key(), addresses));
   }
 }

@@ -1,6 +1,7 @@
 package io.herald.model.api;
 
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 
 /**
  * A finding that the API server refuses the allocator's writes, or is slow to complete them.
@@ -43,7 +44,7 @@ public record WriteProblem(Kind kind, String detail) {
    */
   public static Problem problem(boolean refused, String node, String message, String fix) {
     return refused
-        ? Problem.error("WritesRefused", node, message, fix)
-        : Problem.degraded("WritesSlow", node, message, fix);
+        ? Problem.error(ProblemCode.WRITES_REFUSED, node, message, fix)
+        : Problem.degraded(ProblemCode.WRITES_SLOW, node, message, fix);
   }
 }

@@ -8,13 +8,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A problem that Herald reports to operators. The component that detects a problem chooses its
  * code, and docs/troubleshooting.md explains every code. The names of the record's components are
  * the JSON field names.
  *
- * @param code a word that identifies the kind of problem, such as {@code WritesRefused}
+ * @param code the label of a {@link ProblemCode}. It is text, because a speaker of another release
+ *     may know other codes
  * @param subject what has the problem: a node's name, an object with its kind, or {@link #CLUSTER}
  * @param fix what the operator can do; may be empty
  */
@@ -49,16 +51,16 @@ public record Problem(String code, Severity severity, String subject, String mes
     }
   }
 
-  public static Problem error(String code, String subject, String message, String fix) {
-    return new Problem(code, Severity.ERROR, subject, message, fix);
+  public static Problem error(ProblemCode code, String subject, String message, String fix) {
+    return new Problem(code.label(), Severity.ERROR, subject, message, fix);
   }
 
-  public static Problem degraded(String code, String subject, String message, String fix) {
-    return new Problem(code, Severity.DEGRADED, subject, message, fix);
+  public static Problem degraded(ProblemCode code, String subject, String message, String fix) {
+    return new Problem(code.label(), Severity.DEGRADED, subject, message, fix);
   }
 
-  public static Problem warning(String code, String subject, String message, String fix) {
-    return new Problem(code, Severity.WARNING, subject, message, fix);
+  public static Problem warning(ProblemCode code, String subject, String message, String fix) {
+    return new Problem(code.label(), Severity.WARNING, subject, message, fix);
   }
 
   /**
@@ -66,7 +68,12 @@ public record Problem(String code, Severity severity, String subject, String mes
    * this problem.
    */
   public Problem warningIf(boolean expected) {
-    return expected ? warning(code, subject, message, fix) : this;
+    return expected ? new Problem(code, Severity.WARNING, subject, message, fix) : this;
+  }
+
+  /** Returns whether this problem has one of the codes. */
+  public boolean is(ProblemCode... codes) {
+    return Stream.of(codes).map(ProblemCode::label).anyMatch(code::equals);
   }
 
   public boolean isError() {

@@ -24,13 +24,19 @@ public enum DataPlane {
   /** Whether a feature works with a data plane. */
   public enum Support {
     YES,
-    /** The feature is on, but Herald neither promises it nor bases a decision on it. */
+    /**
+     * The feature is on but may not work. Code that needs it to work must check {@link
+     * #guarantees}.
+     */
     MAYBE,
     /** The feature is off. */
     NO
   }
 
-  /** A feature, with its support by each data plane in the order of their declaration. */
+  /**
+   * The features. Each lists its support for every {@link DataPlane}, in the order of that enum's
+   * constants.
+   */
   public enum Feature {
     TCP_SURVIVAL(
         "Keeping TCP connections in a move", Support.YES, Support.YES, Support.NO, Support.MAYBE),
@@ -49,11 +55,7 @@ public enum DataPlane {
     SKIPPING_PODS(
         "Skipping dead and silent pods", Support.YES, Support.NO, Support.NO, Support.MAYBE),
     COUNTING(
-        "Counting connections for drain --wait",
-        Support.YES,
-        Support.NO,
-        Support.NO,
-        Support.MAYBE),
+        "Counting connections for drain --wait", Support.YES, Support.NO, Support.NO, Support.NO),
     NODE_FORWARDING_CHECK(
         "Detecting a node that forwards nothing",
         Support.YES,

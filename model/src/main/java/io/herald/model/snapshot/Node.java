@@ -2,6 +2,7 @@ package io.herald.model.snapshot;
 
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -180,5 +181,19 @@ public record Node(
 
   public boolean isRetiring() {
     return labels.containsKey(RETIRING_LABEL);
+  }
+
+  /**
+   * Returns the name of the node for each address that is in a Node's status or on one of its
+   * interfaces.
+   */
+  public static Map<IpAddress, String> addressesOf(Collection<Node> nodes) {
+    Map<IpAddress, String> owners = new HashMap<>();
+    for (Node node : nodes) {
+      node.addresses.forEach(address -> owners.put(address, node.name));
+      node.links.forEach(
+          link -> link.subnets().forEach(subnet -> owners.put(subnet.address(), node.name)));
+    }
+    return owners;
   }
 }

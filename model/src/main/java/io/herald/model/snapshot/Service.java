@@ -171,8 +171,6 @@ public record Service(
    * none. Services with the same value may share an address.
    */
   public String sharingKey() {
-    return annotations.getOrDefault(
-        "metallb.io/allow-shared-ip",
-        annotations.getOrDefault("metallb.universe.tf/allow-shared-ip", ""));
+    return ServiceAnnotation.ALLOW_SHARED_IP.of(this).orElse("");
   }
 }

@@ -3,6 +3,7 @@ package io.herald.model.state;
 import io.herald.model.noderules.GatewayStatus;
 import io.herald.model.noderules.SilentPod;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.RingReport;
 import io.herald.model.state.StateDocument.Rings;
 import io.herald.model.state.StateDocument.Rules;
@@ -25,7 +26,9 @@ public final class NodeProblems {
 
   public static List<Problem> ofInterfaces(String node, List<WireFault> faults) {
     return faults.stream()
-        .map(fault -> Problem.error("InterfaceProblem", node, fault.message(), fault.fix()))
+        .map(
+            fault ->
+                Problem.error(ProblemCode.INTERFACE_PROBLEM, node, fault.message(), fault.fix()))
         .toList();
   }
 
@@ -40,7 +43,7 @@ public final class NodeProblems {
         .map(
             ring ->
                 Problem.warning(
-                    "NodeRulesBlocked",
+                    ProblemCode.NODE_RULES_BLOCKED,
                     node,
                     "the %s probes that this node sends on %s come back from no other node, so an address that moves to this node loses its open connections"
                         .formatted(ring.family(), ring.link()),
@@ -63,7 +66,7 @@ public final class NodeProblems {
     if (!spreadProblem.isEmpty()) {
       problems.add(
           Problem.warning(
-              "RulesFailed",
+              ProblemCode.RULES_FAILED,
               node,
               "it cannot spread addresses: " + spreadProblem,
               "remove that cause on the node (docs/spreading.md has the requirements), or turn spreading off"));
@@ -75,7 +78,7 @@ public final class NodeProblems {
               failure ->
                   problems.add(
                       Problem.warning(
-                          "RulesFailed",
+                          ProblemCode.RULES_FAILED,
                           node,
                           "it cannot " + failure.purpose() + ": " + failure.error(),
                           "give the node the kernel version and the modules that docs/failover.md#the-node-rules lists")));
@@ -84,7 +87,7 @@ public final class NodeProblems {
       if (!gateway.problem().isEmpty()) {
         problems.add(
             Problem.warning(
-                "GatewayProblem",
+                ProblemCode.GATEWAY_PROBLEM,
                 node,
                 "the gateway "
                     + gateway.gateway()
@@ -105,7 +108,7 @@ public final class NodeProblems {
     }
     return List.of(
         Problem.degraded(
-            "PodsSilent",
+            ProblemCode.PODS_SILENT,
             node,
             "new connections to %s skip the ready pods that do not answer through this node: %s; %s"
                 .formatted(
@@ -149,7 +152,7 @@ public final class NodeProblems {
         ? List.of()
         : List.of(
             Problem.warning(
-                "NodeRulesBlocked",
+                ProblemCode.NODE_RULES_BLOCKED,
                 node,
                 "its firewall has dropped packets for %s that it passed to another node, so their connections were reset"
                     .formatted(names(destinations.stream())),
@@ -165,7 +168,7 @@ public final class NodeProblems {
         .map(
             link ->
                 Problem.warning(
-                    "ProbesFiltered",
+                    ProblemCode.PROBES_FILTERED,
                     node,
                     "its clients on %s get answers, but the forwarding check's probes do not, so the check cannot detect a failure of this node; a firewall probably drops the probes"
                         .formatted(link),

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * A {@link SpeakerReport} as the speaker's HTTP endpoint {@code /state} shows it. The components'
  * names are the JSON field names.
  *
- * @param memberId the speaker's ID as a cluster member
+ * @param lane the speaker's ID as a cluster member
  * @param forwarding the result of the forwarding check
  */
 public record ReportEntry(

@@ -5,8 +5,10 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.herald.allocator.AllocatorHealth;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.speaker.http.StateRegistry;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -48,7 +50,7 @@ final class AllocatorAlarm {
                 .map(
                     text ->
                         Problem.error(
-                            "AllocatorFailed",
+                            ProblemCode.ALLOCATOR_FAILED,
                             settings.node().name(),
                             text,
                             "read the error in the log of the speaker's pod on that node, and delete the pod to restart it"))
@@ -100,7 +102,7 @@ final class AllocatorAlarm {
             settings.allocator().leaseName(),
             ""),
         Event.Type.WARNING,
-        "AllocatorFailed",
+        EventReason.ALLOCATOR_FAILED,
         "on node "
             + settings.node().name()
             + ": "

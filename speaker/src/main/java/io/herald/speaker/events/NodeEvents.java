@@ -3,6 +3,7 @@ package io.herald.speaker.events;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.kubernetes.KubernetesConnection;
 import io.herald.model.api.Event;
+import io.herald.model.api.EventReason;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.threads.Threads;
 import io.herald.speaker.allocation.AllocatorWiring;
@@ -15,7 +16,7 @@ public final class NodeEvents {
    * Publishes a warning event on this speaker's Node, on a new thread. Does nothing if the
    * Kubernetes API is disabled.
    */
-  public static void warn(Settings settings, String reason, String message) {
+  public static void warn(Settings settings, EventReason reason, String message) {
     if (settings.kubernetes().enabled()) {
       String node = settings.node().name();
       // Use the node's name as its UID, as the kubelet's events do, because "kubectl describe node"

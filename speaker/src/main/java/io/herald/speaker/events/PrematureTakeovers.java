@@ -6,6 +6,7 @@ import io.herald.model.net.IpFamily;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.state.ClusterState;
 import java.time.Duration;
 import java.util.HashMap;
@@ -88,7 +89,7 @@ public final class PrematureTakeovers implements AnnouncerListener {
       count++;
       Problem problem =
           Problem.warning(
-              "PrematureTakeover",
+              ProblemCode.PREMATURE_TAKEOVER,
               node,
               "%s was back %d ms after another node took over %s, which reset the open connections"
                   .formatted(node, Duration.ofNanos(now - last.at()).toMillis(), last.address()),

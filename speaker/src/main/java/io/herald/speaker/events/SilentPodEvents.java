@@ -4,7 +4,6 @@ import io.herald.model.noderules.SilentPod;
 import io.herald.model.state.NodeProblems;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -17,15 +16,13 @@ public final class SilentPodEvents implements Consumer<List<SilentPod>> {
   static final Duration MIN_INTERVAL = Duration.ofMinutes(1);
 
   private final String node;
-  private final BiConsumer<String, String> publish;
+  private final Consumer<String> publish;
   private final LongSupplier clock;
   private List<SilentPod> previous = List.of();
   private long publishedAt;
 
-  /**
-   * Creates an instance that passes the reason and the message of each event to {@code publish}.
-   */
-  public SilentPodEvents(String node, BiConsumer<String, String> publish, LongSupplier clock) {
+  /** Creates an instance that passes the message of each event to {@code publish}. */
+  public SilentPodEvents(String node, Consumer<String> publish, LongSupplier clock) {
     this.node = node;
     this.publish = publish;
     this.clock = clock;
@@ -36,8 +33,7 @@ public final class SilentPodEvents implements Consumer<List<SilentPod>> {
   public void accept(List<SilentPod> pods) {
     if (!previous.containsAll(pods) && clock.getAsLong() - publishedAt >= MIN_INTERVAL.toNanos()) {
       publishedAt = clock.getAsLong();
-      NodeProblems.ofSilentPods(node, pods)
-          .forEach(problem -> publish.accept(problem.code(), problem.line()));
+      NodeProblems.ofSilentPods(node, pods).forEach(problem -> publish.accept(problem.line()));
     }
     previous = pods;
   }

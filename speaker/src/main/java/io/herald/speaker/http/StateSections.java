@@ -158,8 +158,8 @@ public final class StateSections {
   }
 
   /**
-   * Registers the sections {@code ringStatus} and {@code rules}, which describe the node rules, and
-   * the problems that follow from them.
+   * Registers the sections {@code rings} and {@code rules}, which describe the node rules, and the
+   * problems that follow from them.
    *
    * @param spreadProblem returns why this node cannot spread addresses, or an empty string
    */

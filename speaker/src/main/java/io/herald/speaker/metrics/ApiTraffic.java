@@ -118,6 +118,11 @@ public final class ApiTraffic {
     }
 
     @Override
+    public boolean distrustsServer() {
+      return api.distrustsServer();
+    }
+
+    @Override
     public String problem() {
       return api.problem();
     }

@@ -6,6 +6,7 @@ import io.herald.kubernetes.access.Tree;
 import io.herald.kubernetes.pods.PodList;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.state.ClusterState;
 import io.herald.model.state.StateDocument;
 import io.herald.speaker.status.ClusterProblems;
@@ -36,7 +37,7 @@ public final class ProblemMetrics {
    * in {@code herald_speaker_missing}.
    */
   private static final Map<String, String> CAUSES =
-      Map.of("NodeDown", "node", "SpeakerDown", "speaker");
+      Map.of(ProblemCode.NODE_DOWN.label(), "node", ProblemCode.SPEAKER_DOWN.label(), "speaker");
 
   private final String node;
   private final Supplier<List<Problem>> componentProblems;

@@ -7,6 +7,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.state.ClusterState;
 import java.time.Duration;
@@ -166,7 +167,7 @@ public final class SpeakerState implements AnnouncerListener {
 
   public static Problem conflict(String node, String address, String mac) {
     return Problem.error(
-        "AddressConflict",
+        ProblemCode.ADDRESS_CONFLICT,
         node,
         "another host, with MAC %s, answers for %s as well".formatted(mac, address),
         "look up that MAC address in your switch or DHCP server, and give the host another address, or remove this one from spec.addresses of its IPAddressPool. This error ends 150 s after the host's last answer");

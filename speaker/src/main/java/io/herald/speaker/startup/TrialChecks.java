@@ -11,6 +11,7 @@ import io.herald.kubernetes.pods.PodList.Pod;
 import io.herald.kubernetes.pods.PodUpdate;
 import io.herald.model.net.Hosts;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.routing.RouterReport;
 import io.herald.model.routing.RouterReport.SessionState;
 import io.herald.model.state.StateDocument;
@@ -50,7 +51,10 @@ final class TrialChecks {
   private static final String FRR = "FRR";
   private static final String ALLOCATOR = "the allocator";
   private static final Set<String> ALLOCATOR_FAULTS =
-      Set.of("AllocatorFailed", "PermissionMissing");
+      Set.of(
+          ProblemCode.ALLOCATOR_FAILED.label(),
+          ProblemCode.PERMISSION_MISSING.label(),
+          ProblemCode.TOKEN_REJECTED.label());
 
   private static final int TIMEOUT_MILLIS = 3000;
   private static final int MAX_RESPONSE_BYTES = 256 * 1024;

@@ -8,6 +8,7 @@ import io.herald.kubernetes.pods.PodUpdate;
 import io.herald.kubernetes.pods.ServiceAccountClient;
 import io.herald.kubernetes.pods.SpeakerPods;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.threads.Threads;
 import io.herald.speaker.http.StateRegistry;
 import java.io.IOException;
@@ -37,9 +38,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class UpdateTrial {
   private static final Logger log = LoggerFactory.getLogger(UpdateTrial.class);
-
-  /** The code of the problem that an update has stopped. */
-  public static final String STOPPED = "UpdateStopped";
 
   private static final String NAME = "update";
   private static final int ROUND_MILLIS = 250;
@@ -208,7 +206,7 @@ public final class UpdateTrial {
   /** Returns the problem that a rolling update has stopped at a node, with how to undo it. */
   public static Problem stopped(String node, String cause) {
     return Problem.error(
-        STOPPED,
+        ProblemCode.UPDATE_STOPPED,
         node,
         "the update has stopped at this node, because " + cause,
         "correct the cause, or run kubectl herald undo. Do so before any node or kubelet restarts,"
@@ -224,7 +222,7 @@ public final class UpdateTrial {
     }
     return Optional.of(
         Problem.error(
-            "InvalidSetting",
+            ProblemCode.INVALID_SETTING,
             node,
             "the update stops at this node, because its speaker has resources.limits.memory %s and needs about 200Mi"
                 .formatted(limit),

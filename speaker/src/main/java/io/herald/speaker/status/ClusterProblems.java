@@ -1,8 +1,10 @@
 package io.herald.speaker.status;
 
+import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.state.FailedNode;
 import java.util.ArrayList;
@@ -28,7 +30,12 @@ public final class ClusterProblems {
    * dropped for a node that has the problem {@code NodeAddressChanged}, which names the cause.
    */
   private static final Set<String> SYMPTOMS =
-      Set.of("NodeDown", "SpeakerDown", "SpeakerUnknown", "NodeCheckFailed", "PortBlocked");
+      Set.of(
+          ProblemCode.NODE_DOWN.label(),
+          ProblemCode.SPEAKER_DOWN.label(),
+          ProblemCode.SPEAKER_UNKNOWN.label(),
+          ProblemCode.NODE_CHECK_FAILED.label(),
+          ProblemCode.PORT_BLOCKED.label());
 
   private static final String DESCRIBE_DAEMON_SET =
       "kubectl describe daemonset -A -l app.kubernetes.io/name=herald";
@@ -67,7 +74,7 @@ public final class ClusterProblems {
             .toList();
     Set<String> explained =
         found.stream()
-            .filter(problem -> problem.code().equals("NodeAddressChanged"))
+            .filter(problem -> problem.is(ProblemCode.NODE_ADDRESS_CHANGED))
             .map(Problem::subject)
             .collect(Collectors.toSet());
     return found.stream()
@@ -101,17 +108,22 @@ public final class ClusterProblems {
 
   private void nodes() {
     Map<String, String> down = new TreeMap<>(speakers.deadNodes());
+    down.keySet().removeIf(statuses::isStarting);
     down.putAll(statuses.down());
     down.forEach(
         (node, message) ->
-            findings.add(Problem.error("NodeDown", node, message, FailedNode.CHECK_NODE)));
+            findings.add(
+                Problem.error(ProblemCode.NODE_DOWN, node, message, FailedNode.CHECK_NODE)));
     speakers.failedNodes().values().stream()
         .filter(failed -> !statuses.down().containsKey(failed.node()))
         .forEach(
             failed ->
                 findings.add(
                     Problem.error(
-                        "NodeCheckFailed", failed.node(), failed.message(), failed.fix())));
+                        ProblemCode.NODE_CHECK_FAILED,
+                        failed.node(),
+                        failed.message(),
+                        failed.fix())));
   }
 
   private void absentSpeakers() {
@@ -119,10 +131,12 @@ public final class ClusterProblems {
     absent.keySet().removeIf(this::isBack);
     for (SpeakerView view : speakers.all()) {
       if (statuses.status(view) == SpeakerStatuses.Status.SILENT) {
+        String running =
+            statuses.isStarting(view.node())
+                ? "its speaker has started, but still waits for something, such as the API server or a correct clock: "
+                : "its speaker does not answer: ";
         String what =
-            view.pod().notRunningReason().isEmpty()
-                ? "its speaker does not answer: "
-                : "its speaker is not running: ";
+            view.pod().notRunningReason().isEmpty() ? running : "its speaker is not running: ";
         absent.merge(
             view.node(),
             what + view.error(),
@@ -133,9 +147,53 @@ public final class ClusterProblems {
             view.node(), describeKill(view.pod()), (absence, kill) -> kill + "; " + absence);
       }
     }
-    absent.forEach(
-        (node, message) ->
-            findings.add(Problem.error("SpeakerDown", node, message, fixForSpeaker(node))));
+    absent.forEach((node, message) -> findings.add(speakerDown(node, message)));
+  }
+
+  /**
+   * Returns a node's InternalIP if only that network seems to have failed. This is assumed if the
+   * speaker's pod is ready but cannot be reached, while the node still answers other speakers on
+   * another network.
+   */
+  private Optional<IpAddress> lostInternalIp(String node) {
+    boolean onlyUnreachable =
+        speakers.standIns().containsKey(node)
+            && speakers
+                .on(node)
+                .filter(view -> !view.answers() && view.pod().ready() && view.pod().isKnown())
+                .isPresent();
+    return speakers
+        .allReports()
+        .filter(report -> onlyUnreachable && report.node().equals(node))
+        .findFirst()
+        .flatMap(
+            report ->
+                IpAddress.tryParse(report.memberId().host())
+                    .filter(
+                        host ->
+                            report.links().stream()
+                                .anyMatch(
+                                    link ->
+                                        link.carrier()
+                                            && !link.isOnLink(host)
+                                            && link.subnets().stream()
+                                                .anyMatch(
+                                                    subnet -> !subnet.address().isLinkLocal()))));
+  }
+
+  private Problem speakerDown(String node, String absence) {
+    return lostInternalIp(node)
+        .map(
+            host ->
+                Problem.error(
+                    ProblemCode.SPEAKER_DOWN,
+                    node,
+                    "it answers on the LAN and its speaker's pod runs, but nothing answers at its InternalIP %s, so %s"
+                        .formatted(host, absence),
+                    "repair the network of that address, such as a VPN or a second interface; if it works, "
+                        + fixForSpeaker(node)))
+        .orElseGet(
+            () -> Problem.error(ProblemCode.SPEAKER_DOWN, node, absence, fixForSpeaker(node)));
   }
 
   /**
@@ -181,7 +239,7 @@ public final class ClusterProblems {
         if (view.missesHeartbeatsFrom(other.node()) && !rollout.mayAffect(other.node())) {
           findings.add(
               Problem.error(
-                  "PortBlocked",
+                  ProblemCode.PORT_BLOCKED,
                   view.node(),
                   (other.missesHeartbeatsFrom(view.node())
                           ? "it receives no heartbeats from %1$s, and %1$s receives none from it"
@@ -212,7 +270,7 @@ public final class ClusterProblems {
         (node, others) ->
             findings.add(
                 Problem.error(
-                    "PortBlocked",
+                    ProblemCode.PORT_BLOCKED,
                     node,
                     "the speakers' cluster cannot reach it, according to "
                         + String.join(", ", others),
@@ -224,7 +282,7 @@ public final class ClusterProblems {
     if (speakers.all().isEmpty()) {
       findings.add(
           Problem.error(
-              "SpeakerDown",
+              ProblemCode.SPEAKER_DOWN,
               Problem.CLUSTER,
               "no speaker is running",
               "install Herald, or check the nodeSelector, the tolerations and the events of its DaemonSet: "
@@ -232,7 +290,7 @@ public final class ClusterProblems {
     } else if (statuses.lacksAllocator()) {
       findings.add(
           Problem.error(
-              "NoAllocator",
+              ProblemCode.NO_ALLOCATOR,
               Problem.CLUSTER,
               "no speaker allocates: new Services get no address",
               "if that lasts longer than 20 s, read in the speakers' logs why they cannot write their Lease to the API server"));
@@ -250,7 +308,7 @@ public final class ClusterProblems {
     if (clusters.size() > 1) {
       findings.add(
           Problem.error(
-              "ClusterSplit",
+              ProblemCode.CLUSTER_SPLIT,
               Problem.CLUSTER,
               "the speakers have formed "
                   + clusters.size()
@@ -292,7 +350,7 @@ public final class ClusterProblems {
           if (nodes.size() > 1) {
             findings.add(
                 Problem.error(
-                    "DuplicateMAC",
+                    ProblemCode.DUPLICATE_MAC,
                     String.join(", ", nodes),
                     "they have the same hardware address " + mac + ", as cloned machines do",
                     "give each of these interfaces its own MAC address, because switches send the traffic of one node to the other"));

@@ -5,6 +5,7 @@ import io.herald.bgp.node.RouterProblems;
 import io.herald.model.api.WriteProblem;
 import io.herald.model.json.Records;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.state.AllocatorSection;
 import io.herald.model.state.NetworkStateJson;
 import io.herald.model.state.NodeProblems;
@@ -39,16 +40,21 @@ final class LegacyProblems {
           (problem.field().isEmpty() ? "" : problem.field() + ": ") + problem.message();
       all.add(
           Set.of("error", "refused").contains(problem.severity())
-              ? Problem.error("InvalidConfiguration", problem.object(), message, problem.fix())
-              : Problem.warning("ConfigurationWarning", problem.object(), message, problem.fix()));
+              ? Problem.error(
+                  ProblemCode.INVALID_CONFIGURATION, problem.object(), message, problem.fix())
+              : Problem.warning(
+                  ProblemCode.CONFIGURATION_WARNING, problem.object(), message, problem.fix()));
     }
     for (var entry : allocator.unassigned()) {
       all.add(
           Problem.error(
-              "NoAddress", "Service " + entry.service(), "no address: " + entry.reason(), ""));
+              ProblemCode.NO_ADDRESS,
+              "Service " + entry.service(),
+              "no address: " + entry.reason(),
+              ""));
     }
     for (var entry : allocator.unannounced()) {
-      all.add(Problem.error("NotAnnounced", entry.address(), entry.reason(), ""));
+      all.add(Problem.error(ProblemCode.NOT_ANNOUNCED, entry.address(), entry.reason(), ""));
     }
     for (var pool : allocator.pools()) {
       // Convert the leases through JSON, because only NetworkStateJson validates their fields.

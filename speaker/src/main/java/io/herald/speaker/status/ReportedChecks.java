@@ -1,6 +1,7 @@
 package io.herald.speaker.status;
 
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.CheckReport.KubeProxy;
 import io.herald.model.report.CheckReport.Result;
@@ -78,7 +79,7 @@ public final class ReportedChecks {
     String proxy =
         reports.get(node).dataPlane() == DataPlane.CALICO_EBPF ? "calico-node" : "kube-proxy";
     return Problem.degraded(
-        "KubeProxyDown",
+        ProblemCode.KUBE_PROXY_DOWN,
         node,
         "its %s is not healthy, so it gets no new addresses".formatted(proxy),
         "read the logs of %s on that node, and check that it serves /healthz on TCP port 10256"

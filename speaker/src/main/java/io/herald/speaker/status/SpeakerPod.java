@@ -33,9 +33,11 @@ public record SpeakerPod(
    * @param outOfMemory whether the kernel has killed the speaker for lack of memory in the last 10
    *     minutes
    * @param memoryLimit the memory limit of the speaker's container; empty if it has none
+   * @param starting whether the kubelet reports that the container runs, but is not ready
    */
-  public record History(Instant created, boolean outOfMemory, String memoryLimit) {
-    static final History UNKNOWN = new History(Instant.EPOCH, false, "");
+  public record History(
+      Instant created, boolean outOfMemory, String memoryLimit, boolean starting) {
+    static final History UNKNOWN = new History(Instant.EPOCH, false, "", false);
   }
 
   /** The label selector that matches the speakers' pods. */
@@ -122,7 +124,11 @@ public record SpeakerPod(
                 && running.number("restartCount") == 0
                 && !outOfMemory
                 && isWithin(created, START_TIME)),
-        new History(created, outOfMemory, container.at("resources", "limits").text("memory")));
+        new History(
+            created,
+            outOfMemory,
+            container.at("resources", "limits").text("memory"),
+            running.at("state").has("running") && running.text("ready").equals("false")));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.herald.speaker.status;
 
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.state.StateDocument;
 import java.util.Collections;
@@ -90,9 +91,19 @@ public final class SpeakerStatuses {
   }
 
   private void markDown(String node, String evidence) {
-    if (!running.contains(node)) {
+    if (!running.contains(node) && !isStarting(node)) {
       down.put(node, "the node is down; " + evidence);
     }
+  }
+
+  /**
+   * Returns whether a node is Ready, and its speaker runs but is not ready. Such a node is not
+   * reported as down, although the other speakers consider it down from a reboot until its
+   * heartbeats resume.
+   */
+  boolean isStarting(String node) {
+    return "True".equals(speakers.nodeReadiness().get(node))
+        && speakers.on(node).filter(view -> view.pod().history().starting()).isPresent();
   }
 
   /**
@@ -159,7 +170,7 @@ public final class SpeakerStatuses {
       SpeakerView first = unknown().get(0);
       return List.of(
           Problem.warning(
-              "SpeakerUnknown",
+              ProblemCode.SPEAKER_UNKNOWN,
               "cluster",
               "the state of the speakers is unknown: none can be reached (%s: %s)"
                   .formatted(first.node(), first.error()),
@@ -169,7 +180,7 @@ public final class SpeakerStatuses {
         .map(
             view ->
                 Problem.warning(
-                    "SpeakerUnknown",
+                    ProblemCode.SPEAKER_UNKNOWN,
                     view.node(),
                     "the state of its speaker is unknown%s: %s"
                         .formatted(

@@ -1,6 +1,7 @@
 package io.herald.speaker.status;
 
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -21,12 +22,18 @@ public final class SpeakerUpdate {
 
   /** The codes of the problems that every replacement of a speaker causes for a moment. */
   private static final Set<String> SYMPTOMS =
-      Set.of("SpeakerDown", "SpeakerUnknown", "NoAllocator", "ClusterSplit", "PortBlocked");
+      Set.of(
+          ProblemCode.SPEAKER_DOWN.label(),
+          ProblemCode.SPEAKER_UNKNOWN.label(),
+          ProblemCode.NO_ALLOCATOR.label(),
+          ProblemCode.CLUSTER_SPLIT.label(),
+          ProblemCode.PORT_BLOCKED.label());
 
   /**
    * The codes of the BGP problems that a speaker reports while the FRR in its pod starts or stops.
    */
-  private static final Set<String> ROUTER_SYMPTOMS = Set.of("SessionDown", "RouterFailed");
+  private static final Set<String> ROUTER_SYMPTOMS =
+      Set.of(ProblemCode.SESSION_DOWN.label(), ProblemCode.ROUTER_FAILED.label());
 
   /** The nodes whose speaker is being replaced, with no sign of trouble. */
   private final SortedSet<String> updating = new TreeSet<>();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonParser;
 import io.herald.bootstrap.testing.Loopback;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.speaker.SpeakerThread;
 import io.herald.speaker.http.StateRegistry;
 import java.nio.file.Path;
@@ -109,12 +110,12 @@ class PageTest {
             () ->
                 List.of(
                     Problem.error(
-                        "NoAddress",
+                        ProblemCode.NO_ADDRESS,
                         "Service default/wish",
                         "no address: no available IPs",
                         "add addresses"),
                     Problem.error(
-                        "NotAnnounced",
+                        ProblemCode.NOT_ANNOUNCED,
                         "Service default/web",
                         "no node may announce it",
                         "make one eligible")));

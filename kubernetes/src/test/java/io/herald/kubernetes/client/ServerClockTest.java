@@ -1,4 +1,4 @@
-package io.herald.kubernetes.pods;
+package io.herald.kubernetes.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.herald.kubernetes.pods;
+package io.herald.kubernetes.client;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * Estimates the API server's time from its last response and the time elapsed since. The local
  * clock may be wrong or may jump, so it is used only until the first response. Thread-safe.
  */
-final class ServerClock {
+public final class ServerClock {
   private final InstantSource localClock;
   private final LongSupplier nanos;
   private volatile @Nullable Sample sample;
 
   private record Sample(Instant time, long at) {}
 
-  ServerClock() {
+  public ServerClock() {
     this(InstantSource.system(), System::nanoTime);
   }
 
@@ -32,11 +32,11 @@ final class ServerClock {
   }
 
   /** Records the time that the server has just reported. */
-  void set(Instant time) {
+  public void set(Instant time) {
     sample = new Sample(time, nanos.getAsLong());
   }
 
-  Instant now() {
+  public Instant now() {
     var last = sample;
     return last == null
         ? localClock.instant()
