@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintains the nftables rules that pass packets between nodes. These rules divide the traffic of
  * spread addresses among the nodes, and they keep the TCP connections of every layer 2 address
- * alive after the address has moved to another node.
+ * alive after the address has moved to another node. A <i>spread address</i> is a Service address
+ * whose connections are served by several nodes, rather than only by the node that announces it.
  *
  * <p>An instance lives as long as the process. It collects the inputs, and runs a {@link
  * Reconciler} on its own thread. The rules stay in the kernel when the process exits, so that

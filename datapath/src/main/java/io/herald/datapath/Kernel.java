@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tests whether this node's kernel supports the node rules, and reads the kernel settings and
- * network interfaces on which the rules depend.
+ * Tests whether this node's kernel supports the node rules, which are Herald's nftables rules. It
+ * also reads the kernel settings and network interfaces on which the rules depend.
  */
 public final class Kernel {
   private static final Path TCP_LOOSE = Path.of("/proc/sys/net/netfilter/nf_conntrack_tcp_loose");

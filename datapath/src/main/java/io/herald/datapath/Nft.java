@@ -160,7 +160,7 @@ public final class Nft {
 
   /**
    * Reads the nftables set {@code probes}, in which the kernel records how far this node's test
-   * packets for spread addresses got during the last 4 s.
+   * packets for spread addresses got during the last {@link ObservedProbe#LIFETIME}.
    */
   Set<ObservedProbe> observedProbes(String table, IpFamily family)
       throws IOException, InterruptedException {

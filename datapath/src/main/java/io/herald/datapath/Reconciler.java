@@ -339,8 +339,8 @@ final class Reconciler {
 
   /**
    * Returns the inputs, with an empty table of spread addresses if the allocator's table has not
-   * arrived within 5 s of the first plan. The allocator writes no table if no address has ever been
-   * spread.
+   * arrived within {@link #TABLE_TIMEOUT} of the first plan. The allocator writes no table if no
+   * address has ever been spread.
    */
   private Inputs withTable(Inputs next, long now) {
     if (firstPlanAt.isEmpty() && !next.plan().version().equals(PlanVersion.NONE)) {

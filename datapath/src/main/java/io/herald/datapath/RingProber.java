@@ -39,11 +39,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds out to which other nodes this node can pass the packets of a layer 2 address that has
  * moved. The nodes of one network segment form a {@link Ring}. The prober sends a round of probes
- * to them twice a second, and a {@link RingVerifier} for each ring evaluates which probes came
- * back.
+ * to them once per {@link #INTERVAL}, and a {@link RingVerifier} for each ring evaluates which
+ * probes came back.
  *
- * <p>The results are read by netlink, because starting {@code nft} twice a second would cost an
- * idle speaker too much CPU time. Not thread-safe.
+ * <p>The results are read by netlink, because starting {@code nft} that often would cost an idle
+ * speaker too much CPU time. Not thread-safe.
  */
 final class RingProber {
 
@@ -146,7 +146,11 @@ final class RingProber {
     return reports(verifier -> true, RingVerifier::verifiedNodes);
   }
 
-  /** Like {@link #reports()}, but for the speaker's status report, which may lag behind. */
+  /**
+   * Returns the nodes that have recently returned this node's probes, for the status report that is
+   * sent to all speakers. On a large network segment, the result is refreshed less often than
+   * {@link #reports()}, to limit the number of those reports.
+   */
   List<RingReport> replicatedReports() {
     return reports(verifier -> true, RingVerifier::reportedNodes);
   }

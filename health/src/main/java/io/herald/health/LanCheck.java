@@ -16,9 +16,10 @@ import java.util.function.Consumer;
  * Checks whether this node still has a network after the heartbeats of all other speakers have
  * stopped. If it has none, it must not take their addresses over.
  *
- * <p>The check probes the router by ARP or NDP, and {@link NodeFailureDetector} repeats it twice a
- * second. The router may have failed together with the other nodes, so any captured frame, such as
- * a client's ARP request, and any heartbeat also count as success. Thread-safe.
+ * <p>The check probes the router by ARP or NDP, and {@link NodeFailureDetector} repeats it once per
+ * {@link HealthTracker#TICK}. The router may have failed together with the other nodes, so any
+ * captured frame, such as a client's ARP request, and any heartbeat also count as success.
+ * Thread-safe.
  *
  * @param silent a node whose heartbeats have stopped. The check uses the interfaces that lead to it
  * @param since when the loss of the heartbeats was noticed, as {@link System#nanoTime}

@@ -34,17 +34,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The actor that runs the {@link ForwardingCheck} and polls the health port of this node's
- * kube-proxy every 3 s. Each speaker runs one.
+ * kube-proxy once per {@link #KUBE_PROXY_INTERVAL}. Each speaker runs one.
  */
 public final class NodeChecks {
 
   private static final Logger log = LoggerFactory.getLogger(NodeChecks.class);
   private static final Duration KUBE_PROXY_INTERVAL = Duration.ofSeconds(3);
 
+  /** A message to the {@link NodeChecks} actor. */
   public sealed interface Command {}
 
+  /** Delivers the allocator's new plan, which lists the Services to probe. */
   public record PlanChanged(Plan plan) implements Command {}
 
+  /** Delivers the latest report that each speaker has published about itself, by node name. */
   public record ReportsChanged(Map<String, SpeakerReport> reports) implements Command {}
 
   private record NodesChanged(NodeView nodes) implements Command {}

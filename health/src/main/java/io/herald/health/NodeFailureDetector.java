@@ -51,18 +51,20 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>{@link PeerDirectory} selects the speakers to watch, such as the owners of the addresses
- *       for which this node is a standby.
+ *       for which this node is a standby. The owner announces an address, and a standby takes it
+ *       over if the owner fails.
  *   <li>The heartbeat service, on its own thread, reports an {@link Observation} when a watched
  *       speaker stops sending heartbeats. The observation also says whether the node's kernel still
  *       answers. If it does not, the node is down and a standby takes over. If it does, only the
- *       speaker is down, and the other speakers stand in for it.
+ *       speaker is down, and the other speakers stand in for it: they answer ARP and NDP on its
+ *       behalf.
  *   <li>If the heartbeats of all speakers stop together, this node may be the one that is cut off.
  *       Takeovers then wait until a {@link LanCheck} shows that this node still has a network.
  *   <li>A node that runs without its speaker may fail later. The results of ARP, kubelet and
  *       forwarding probes therefore arrive as {@link NodeEvidence}.
- *   <li>A speaker that is not watched sends slow heartbeats, one every 2 s. It counts as
- *       unreachable when they stop. If no heartbeat has ever arrived from a node, Akka's failure
- *       detector decides.
+ *   <li>A speaker that is not watched sends slow heartbeats, one per {@code
+ *       HeartbeatSettings.IDLE_INTERVAL}. It counts as unreachable when they stop. If no heartbeat
+ *       has ever arrived from a node, Akka's failure detector decides.
  * </ol>
  *
  * <p>This class only connects these sources. It passes all evidence to {@link HealthTracker}, and
@@ -71,6 +73,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeFailureDetector {
   private static final Logger log = LoggerFactory.getLogger(NodeFailureDetector.class);
 
+  /** A message to the {@link NodeFailureDetector} actor. */
   public sealed interface Command {}
 
   /**
@@ -102,11 +105,16 @@ public final class NodeFailureDetector {
   /** Delivers a probe result or another fact that bears on the health of other nodes. */
   public record Evidence(NodeEvidence evidence) implements Command {}
 
+  /** Delivers the latest report that each speaker has published about itself, by node name. */
   public record ReportsChanged(Map<String, SpeakerReport> reports) implements Command {}
 
+  /** Delivers the allocator's new plan, which names the owner and the standbys of each address. */
   public record PlanChanged(Plan plan) implements Command {}
 
-  /** Delivers the allocator's new table of spread addresses. */
+  /**
+   * Delivers the allocator's new table of spread addresses. The owner of such an address
+   * distributes its connections over several nodes.
+   */
   public record SpreadChanged(List<SpreadAddress> table) implements Command {}
 
   /**

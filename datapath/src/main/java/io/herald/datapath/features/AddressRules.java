@@ -72,7 +72,7 @@ public final class AddressRules implements AutoCloseable {
    * The settings of the features that this class maintains.
    *
    * @param silentNodeTimeout how long a node must have been dead before the TCP connections to its
-   *     pods are reset. A value below 20 s counts as 20 s
+   *     pods are reset. The wait is never shorter than {@code DeadPodResets.MIN_WAIT}
    */
   public record Options(
       boolean skipDeadPods, boolean answerPing, boolean virtualMacs, Duration silentNodeTimeout) {}

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
  * through a pool's gateway. The kernel routes such a reply to the default router, and must resolve
  * that router's MAC address before an nftables rule can redirect the reply to the gateway.
  *
- * <p>Each router is probed with ARP or NDP every 10 s, and is reported after three unanswered
- * probes, so within about 30 s. Not thread-safe.
+ * <p>Each router is probed with ARP or NDP once per {@link Gateways#RETRY_INTERVAL}, and is
+ * reported after {@link Gateways#ATTEMPTS} unanswered probes in a row. Not thread-safe.
  */
 final class DefaultRouters {
   private record Router(IpAddress address, String link) {}

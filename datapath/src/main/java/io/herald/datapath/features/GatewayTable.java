@@ -30,7 +30,8 @@ final class GatewayTable {
 
   /**
    * How long the gateway rules keep working after the speaker has stopped. They must last as long
-   * as stand-ins may keep attracting traffic to this node.
+   * as other speakers may answer ARP and NDP on this node's behalf, because traffic keeps arriving
+   * during that time.
    */
   private static final Duration LEASE = Duration.ofMinutes(10);
 

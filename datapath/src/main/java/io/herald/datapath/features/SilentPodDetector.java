@@ -35,25 +35,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether this node's clients get answers. In each round it reads the SYNs that {@link
- * SampleRules} has recorded, looks them up in conntrack, and sends the probes that {@link
- * SilentPods} asks for. {@link AddressRules} then skips the silent pods. The detector has its own
- * thread, so that a failover never waits for it. Thread-safe.
+ * Finds the <i>silent</i> pods, which are ready but do not answer the clients that connect through
+ * this node. In each round, the detector reads the SYNs that {@link SampleRules} has recorded,
+ * looks them up in conntrack, and sends the probes that {@link SilentPods} asks for. {@link
+ * AddressRules} then sends new connections to other pods. The detector has its own thread, so that
+ * a failover never waits for it. Thread-safe.
  */
 public final class SilentPodDetector implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(SilentPodDetector.class);
 
-  /** The pause between rounds while clients connect, or while a pod is a suspect. */
+  /**
+   * The pause between rounds while clients connect, or while a pod is suspected of not answering.
+   */
   private static final Duration BUSY_INTERVAL = Duration.ofMillis(200);
 
   /** The pause between rounds without clients. It is shorter than {@link SampleRules#LIFETIME}. */
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
 
-  /** How long after the last client the rounds slow down. */
+  /**
+   * The time without a sampled client SYN after which the pause between rounds grows to {@link
+   * #IDLE_INTERVAL}.
+   */
   private static final Duration IDLE_AFTER = Duration.ofSeconds(30);
 
-  /** The age from which a client's unanswered SYN makes its pod a suspect. */
+  /** The age from which a client's unanswered SYN causes probes of the pod that it was sent to. */
   private static final Duration OVERDUE = Duration.ofMillis(100);
 
   /** The age from which a SYN counts as unanswered. */
@@ -74,7 +80,7 @@ public final class SilentPodDetector implements AutoCloseable {
   }
 
   /**
-   * What {@link AddressRules} has last passed to {@link #update}.
+   * The arguments of the latest call of {@link #update}.
    *
    * @param links the interfaces on which external clients reach this node
    */
@@ -154,8 +160,9 @@ public final class SilentPodDetector implements AutoCloseable {
   }
 
   /**
-   * Returns at most 100 pods that have been silent for a few seconds, without those on dead nodes.
-   * A pod stays listed while it is given clients for a trial.
+   * Returns up to {@link #MAX_REPORTED} pods that have been silent for {@code
+   * SilentPods.REPORT_DELAY}, except those on dead nodes. A pod stays listed while it gets new
+   * connections again as a test of whether it has recovered.
    */
   public List<SilentPod> report() {
     return report;
@@ -351,8 +358,8 @@ public final class SilentPodDetector implements AutoCloseable {
   }
 
   /**
-   * Stops the thread and deletes the nftables table. If the thread does not end within two seconds,
-   * the table stays.
+   * Stops the thread and deletes the nftables table. If the thread does not end within {@link
+   * #IDLE_INTERVAL}, the table stays.
    */
   void stopAndDelete() throws IOException, InterruptedException {
     close();

@@ -31,11 +31,12 @@ import org.slf4j.LoggerFactory;
  * Makes this node receive the frames for the virtual MAC addresses of the IP addresses that it
  * announces.
  *
- * <p>The node broadcasts a frame, called a beacon, from each of these MAC addresses every 2 s, and
- * the nftables rules of the other nodes send it back ({@link MacRules}). ARP and NDP replies name a
- * virtual MAC address only after the beacons have shown that the network delivers such frames.
- * Until an interface has a test result, it accepts frames for the virtual MAC addresses, but does
- * not send from them. Not thread-safe.
+ * <p>A virtual MAC address belongs to one Service address and moves with it from node to node. The
+ * node broadcasts a frame, called a beacon, from each of these MAC addresses at least once per
+ * {@link #MAX_PAUSE}, and the nftables rules of the other nodes send it back ({@link MacRules}).
+ * ARP and NDP replies name a virtual MAC address only after the beacons have shown that the network
+ * delivers such frames. Until an interface has a test result, it accepts frames for the virtual MAC
+ * addresses, but does not send from them. Not thread-safe.
  */
 final class VirtualMacs {
   private static final Logger log = LoggerFactory.getLogger(VirtualMacs.class);

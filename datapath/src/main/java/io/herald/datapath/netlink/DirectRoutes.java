@@ -16,9 +16,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Tells to which interface a host is directly attached. It is a copy of the main and the local
- * routing table, read once through netlink, so that looking up many hosts costs no system calls.
- * The numeric constants come from linux/rtnetlink.h.
+ * Looks up the interface through which a host is reached without a router. An instance is a copy of
+ * the main and the local routing table, read once through netlink, so that looking up many hosts
+ * costs no system calls. The numeric constants come from linux/rtnetlink.h.
  */
 public final class DirectRoutes {
 

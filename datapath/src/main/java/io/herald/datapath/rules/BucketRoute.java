@@ -16,15 +16,16 @@ import java.util.stream.Stream;
 
 /**
  * The ordered list of nodes that may receive the packets of a bucket. The connections of a spread
- * address are hashed into 128 buckets, and the allocator gives each bucket an owner, which is the
- * node that gets the bucket's new connections. Many buckets share one route, so the death of a node
- * changes a few nftables set elements instead of one for each of its buckets.
+ * address are hashed into {@link SpreadAddress#BUCKETS} buckets, and the allocator gives each
+ * bucket an owner, which is the node that gets the bucket's new connections. Many buckets share one
+ * route, so the death of a node changes a few nftables set elements instead of one for each of its
+ * buckets.
  *
  * <p>A packet whose connection this node does not know is passed from node to node until one knows
  * it. The <em>narrow</em> form of this search asks the nodes that the bucket lists, and at least
- * three. The <em>wide</em> form asks up to ten nodes, and is used while a listed node is
- * unreachable or the allocator requests it. A node that is not on the list passes the packet on
- * too, so a node with outdated rules does no harm.
+ * {@link #MIN_NARROW_RING}. The <em>wide</em> form asks up to {@link #MAX_RING} nodes, and is used
+ * while a listed node is unreachable or the allocator requests it. A node that is not on the list
+ * passes the packet on too, so a node with outdated rules does no harm.
  *
  * @param active whether new connections are passed to the bucket's owner
  * @param failed whether the allocator has found that this node's probes for the address fail
@@ -67,7 +68,8 @@ record BucketRoute(
    *
    * @param owner the node to which packets from clients are forwarded; empty if they stay on this
    *     node
-   * @param tcp the search for an unknown TCP connection among up to ten nodes
+   * @param tcp the search for an unknown TCP connection among up to {@link BucketRoute#MAX_RING}
+   *     nodes
    * @param narrow the shorter search among only the first few nodes, which suffices while all nodes
    *     agree on the buckets' owners
    * @param udp the search for an unknown UDP flow among the current and former owners
@@ -85,8 +87,8 @@ record BucketRoute(
   }
 
   /**
-   * Returns the route for each of the 128 hash buckets of a spread address, indexed by bucket.
-   * Buckets with the same nodes share one object.
+   * Returns the route for each hash bucket of a spread address, indexed by bucket. Buckets with the
+   * same nodes share one object.
    */
   static List<BucketRoute> of(SpreadAddress entry, Backend self) {
     record Key(List<String> nodes, int rotation) {}

@@ -126,8 +126,8 @@ public final class DeadPodResets {
 
   /**
    * Records the pods that have left their Service since the last call. Such a pod is dropped from
-   * the record when another pod of the Service gets its IP address, or after ten minutes unless its
-   * node is dead.
+   * the record when another pod of the Service gets its IP address, or after {@link
+   * #REMEMBERED_FOR} unless its node is dead.
    */
   private void trackRemovedPods(List<NodeRulesAddress> table, long now) {
     Map<IpAddress, NodeRulesAddress> next = new HashMap<>();
@@ -154,8 +154,9 @@ public final class DeadPodResets {
   }
 
   /**
-   * Forgets the oldest pods of the addresses that have most, until both limits hold. A Service that
-   * changes all the time therefore does not displace the pods of ordinary Services.
+   * Drops the oldest records of removed pods until both {@link #MAX_REMEMBERED} and {@link
+   * #MAX_REMEMBERED_PER_ADDRESS} are met. The addresses with the most records lose theirs first, so
+   * that a Service whose pods change all the time does not displace the records of other Services.
    */
   private void forgetSurplus() {
     int limit = MAX_REMEMBERED_PER_ADDRESS;

@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
  * Generates the nftables rules that divide the traffic of spread addresses among the nodes. They
  * run in the netdev ingress hook, before conntrack.
  *
- * <p>The rules hash each packet into one of 128 buckets, and look up the bucket's {@link
- * BucketRoute}. If the frame comes from outside the cluster and another node owns the bucket,
- * {@code fwd} sends the packet there, unchanged except for its TTL.
+ * <p>The rules hash each packet into one of {@link SpreadAddress#BUCKETS} buckets, and look up the
+ * bucket's {@link BucketRoute}. If the frame comes from outside the cluster and another node owns
+ * the bucket, {@code fwd} sends the packet there, unchanged except for its TTL.
  *
  * <p>TCP is hashed by the client's address and port. UDP, TCP fragments, and TCP with session
  * affinity are hashed by the client's address alone. An ICMP error is hashed like the packet that
@@ -105,8 +105,9 @@ final class IngressRules {
 
   /**
    * The rules for TCP fragments, which are hashed without their port and so land in another bucket
-   * than their connection. Lowering the TTL selects the search among up to ten nodes ({@link
-   * SearchRules}). That is expensive, so fragments beyond 2,000 a second are dropped.
+   * than their connection. Lowering the TTL selects the wide search ({@link SearchRules}), in which
+   * up to {@link BucketRoute#MAX_RING} nodes are asked for the connection. That is expensive, so
+   * fragments over the rate limit are dropped.
    */
   private static final String FRAGMENT =
       """
@@ -116,10 +117,12 @@ final class IngressRules {
           .formatted(SearchRules.WIDE_START);
 
   /**
-   * The rules for a client's packet that arrives with a TTL from 17 to 36. Nodes count hops in that
-   * range when they pass a packet to each other ({@link SearchRules}), so the packet would look as
-   * if it had visited some nodes already. Up to 4,000 such packets or 6 MB a second get the search
-   * among up to ten nodes. The rest get a TTL of 16, which allows no search.
+   * The rules for a client's packet whose TTL is above {@link SearchRules#WIDE_END} and at most one
+   * above {@link SearchRules#NARROW_START}. Nodes count hops in that range when they pass a packet
+   * to each other, so the packet would look as if it had visited some nodes already. Within the
+   * rate limits, such a packet gets the wide search, which asks up to {@link BucketRoute#MAX_RING}
+   * nodes for its connection. Over the limits, its TTL is set to {@link SearchRules#WIDE_END},
+   * which allows no search.
    */
   private static final String LOW_TTL =
       """

@@ -36,7 +36,8 @@ public final class MacRules {
 
   /**
    * How long a node keeps accepting frames for a virtual MAC address after its speaker last renewed
-   * the address. This is longer than any stand-in answers for a node whose speaker is down.
+   * the address. This is longer than other speakers answer ARP and NDP on behalf of a node whose
+   * speaker is down.
    */
   public static final Duration ACCEPTANCE = Duration.ofMinutes(10);
 

@@ -24,10 +24,11 @@ import java.util.stream.Stream;
  * those connections. A connection stays on the node that accepted it, and its packets are passed
  * from node to node until they reach that node ({@link Ring}).
  *
- * <p>Each speaker derives this from the plan and the speakers' status reports. The owner and its
- * standbys are in an address's ring before it moves, so a move waits neither for an nftables change
- * nor for the allocator. Every node has the rules for every address in advance, because a packet
- * that arrived before its rule would reset the connection.
+ * <p>Each speaker derives this from the plan and the speakers' status reports. The node that
+ * announces an address, and the standbys that would take it over, are in an address's ring before
+ * it moves, so a move waits neither for an nftables change nor for the allocator. Every node has
+ * the rules for every address in advance, because a packet that arrived before its rule would reset
+ * the connection.
  *
  * @param segments the other nodes behind each interface of this node, for those network segments on
  *     which some node may announce one of the addresses

@@ -126,9 +126,9 @@ public record PathProbePlan(
   }
 
   /**
-   * Returns the MAC addresses of up to three other nodes that can send back a probe for a spread
-   * address. Nodes whose own probes work come first. Otherwise the order is that of the node names,
-   * starting after this node.
+   * Returns the MAC addresses of up to {@link #PEERS} other nodes that can send back a probe for a
+   * spread address. Nodes whose own probes work come first. Otherwise the order is that of the node
+   * names, starting after this node.
    */
   private static List<MacAddress> peers(
       SpreadAddress entry, Backend self, Map<String, SpeakerReport> reports, LocalView view) {

@@ -22,12 +22,13 @@ import java.util.stream.Collectors;
 /**
  * Decides whether traffic for spread addresses can reach this node, for each combination of
  * interface, IP family and port. It compares the {@link PathProbe} packets that were sent with
- * those that the kernel has recorded. A result changes only if a probe has arrived, or if three in
- * a row should have arrived within 4 s. It therefore stays the same while no probes are sent.
+ * those that the kernel has recorded. A result changes only if a probe has arrived, or if {@link
+ * #MIN_ROUNDS} probes within {@link ObservedProbe#LIFETIME} were all lost. It therefore stays the
+ * same while no probes are sent.
  *
  * <p>The replies of pods also test the pod network. Their TTL distinguishes a pod on this node from
- * a pod on another node, and a {@link ReachHistory} classifies the last ten results. Not
- * thread-safe; times are those of {@link System#nanoTime}.
+ * a pod on another node, and a {@link ReachHistory} classifies the recent results. Not thread-safe;
+ * times are those of {@link System#nanoTime}.
  */
 public final class PathVerifier {
   /**
@@ -148,7 +149,8 @@ public final class PathVerifier {
 
   /**
    * Records for each probed address whether a pod has answered the latest probe. The kernel lists a
-   * reply for 4 s, so only a record that was absent at the previous reading counts.
+   * reply for {@link ObservedProbe#LIFETIME}, so only a record that was absent at the previous
+   * reading counts.
    */
   private void countPodReplies(PathProbePlan plan, Set<ObservedProbe> seen) {
     for (PathProbe probe : rounds.isEmpty() ? List.<PathProbe>of() : rounds.getLast().pods()) {

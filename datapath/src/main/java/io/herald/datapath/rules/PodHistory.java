@@ -4,8 +4,12 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * What became of the recent SYNs to one pod of one Service port, whether clients or this node sent
- * them. Not thread-safe; times are those of {@link System#nanoTime}.
+ * The results of the recent SYNs to one pod of one Service port, both those of clients and this
+ * node's own probes. A <i>miss</i> is a SYN that got no answer. Not thread-safe; times are those of
+ * {@link System#nanoTime}.
+ *
+ * <p>A pod is a <i>suspect</i>, and is probed, after a client's SYN has gone unanswered. It is
+ * <i>silent</i> once the probes have confirmed that it does not answer.
  */
 final class PodHistory {
 
@@ -18,7 +22,10 @@ final class PodHistory {
   /** The interval between the probes of a pod that is known to be silent. */
   private static final Duration SLOW_INTERVAL = Duration.ofSeconds(1);
 
-  /** One bit for each recent SYN, with the latest in the lowest bit. A set bit means no answer. */
+  /**
+   * The results of the last {@link #WINDOW} SYNs, one bit each, with the latest in the lowest bit.
+   * A set bit is a SYN that got no answer.
+   */
   private int misses;
 
   private int count;
@@ -57,11 +64,14 @@ final class PodHistory {
     add(answered);
     if (answered) {
       acceptsProbes = reply == SilentPods.Reply.ACCEPTED;
+      // The trailing zeros count the latest SYNs that were answered in a row.
       if (!silent || Integer.numberOfTrailingZeros(misses) >= ANSWERS_TO_RETURN) {
         clear();
       }
     } else {
       missedProbesInARow++;
+      // The trailing ones, which are the trailing zeros of the complement, count the latest misses
+      // in a row. If they are all the set bits, the window holds no earlier miss.
       boolean missedInOneRun = Integer.bitCount(misses) == Integer.numberOfTrailingZeros(~misses);
       silent |=
           clientMissedAt.isPresent() && missedProbesInARow >= requiredMisses && missedInOneRun;
@@ -106,7 +116,7 @@ final class PodHistory {
 
   /**
    * Returns whether a suspect should get a probe now. It gets one in every round while its state
-   * may be about to change, and once a second while it stays silent.
+   * may be about to change, and once per {@link #SLOW_INTERVAL} while it stays silent.
    */
   boolean needsProbe(long now) {
     return suspected

@@ -254,7 +254,8 @@ public final class RingVerifier {
 
   /**
    * Returns whether a packet filter seems to drop this node's probes: no peer returns them,
-   * although at least one peer has had a running speaker with the node rules for 15 s.
+   * although at least one peer has had a running speaker with the node rules for {@link
+   * #LOADING_TIME}.
    */
   public boolean isBlocked() {
     return verifiedNodes().isEmpty()
@@ -262,8 +263,8 @@ public final class RingVerifier {
   }
 
   /**
-   * Returns the names of the nodes that have not missed their probes for 2 s and take part in
-   * passing packets, beginning with the node to which this node passes them.
+   * Returns the names of the ring's members that have returned a probe and have not been silent for
+   * {@link #VERIFIED_FOR} since. The list begins with the node that follows this one in the ring.
    */
   public List<String> verifiedNodes() {
     return select(tracked -> tracked.member && tracked.verified).stream()

@@ -40,8 +40,9 @@ import java.util.stream.Stream;
 public final class Ruleset {
   /**
    * The maximum number of spread addresses that one nftables transaction changes. nft needs about a
-   * kilobyte of memory for each set element, and an address has more than 128. A small transaction
-   * also limits how long an urgent change, such as skipping a dead node, has to wait.
+   * kilobyte of memory for each set element, and an address has more than {@link
+   * SpreadAddress#BUCKETS} elements. A small transaction also limits how long an urgent change,
+   * such as skipping a dead node, has to wait.
    */
   static final int MAX_BATCH = 50;
 
@@ -325,9 +326,10 @@ public final class Ruleset {
   }
 
   /**
-   * Adds the changes to the nftables set {@code movableAddresses}, which lists the layer 2
-   * addresses whose connections survive a move. Such an address is one set element, while a spread
-   * address has 128, so 128 times as many fit into one transaction.
+   * Adds the changes to the nftables set {@code ordinary}, which lists the layer 2 addresses whose
+   * connections survive a move. Such an address is one set element, while a spread address has one
+   * for each of its hash buckets. The batch size is therefore {@link #MAX_BATCH} times {@link
+   * SpreadAddress#BUCKETS}.
    */
   private void loadMovableAddresses(Elements elements, Set<IpAddress> wanted) {
     List<IpAddress> changed =
@@ -424,7 +426,7 @@ public final class Ruleset {
 
   /**
    * Returns the nftables set elements that describe a spread address, its ports and its options.
-   * The map entries for its 128 hash buckets are not included.
+   * The map entries for its hash buckets are not included.
    */
   private Set<Elements.Member> members(LoadedAddress loaded) {
     SpreadAddress entry = loaded.entry();
@@ -463,9 +465,9 @@ public final class Ruleset {
   }
 
   /**
-   * Adjusts the reference count of the {@link BucketRoute} of each of an address's 128 hash
-   * buckets, and creates the routes that do not exist yet. Returns the route ID for each bucket, or
-   * 128 empty values if {@code loaded} is empty.
+   * Adjusts the reference count of the {@link BucketRoute} of each of an address's hash buckets,
+   * and creates the routes that do not exist yet. Returns the route ID for each bucket, or an empty
+   * value for each if {@code loaded} is empty.
    *
    * @param change 1 if the address is added, or -1 if it is removed
    */

@@ -46,7 +46,7 @@ public record Schema(
   /**
    * How long the rules for spread addresses keep working after the speaker last renewed them. A
    * rollback or a killed speaker therefore leaves no outdated rules in effect. The time is longer
-   * than any stand-in answers for a node whose speaker is down.
+   * than other speakers answer ARP and NDP on behalf of a node whose speaker is down.
    */
   private static final Duration RULES_LEASE = Duration.ofMinutes(10);
 
@@ -167,8 +167,8 @@ public record Schema(
   }
 
   /**
-   * Returns how often the nftables rules must be renewed so that they do not expire: every 15 s if
-   * an address is spread, and otherwise every minute.
+   * Returns how often the nftables rules must be renewed so that they do not expire: four times per
+   * {@link #BALANCING_LEASE} if an address is spread, and otherwise every minute.
    */
   public Duration renewalInterval() {
     return spreads ? BALANCING_LEASE.dividedBy(4) : Duration.ofMinutes(1);

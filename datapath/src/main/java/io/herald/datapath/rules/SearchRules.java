@@ -16,9 +16,10 @@ import java.util.stream.IntStream;
  *
  * <p>The packet's TTL counts the remaining hops. It only ever falls, so no packet can loop, even if
  * the nodes have different rules. A spread address has two kinds of search. The <em>narrow</em>
- * search asks only the likely nodes, and counts down to 28. The <em>wide</em> search asks up to ten
- * nodes, and counts from at most 27 down to 16. Any node on the way can therefore turn a narrow
- * search into a wide one by lowering the TTL, as release 0.1.0 always does.
+ * search asks only the likely nodes, and counts down to {@link #NARROW_END}. The <em>wide</em>
+ * search asks up to {@link BucketRoute#MAX_RING} nodes, and counts from at most {@link #WIDE_START}
+ * down to {@link #WIDE_END}. Any node on the way can therefore turn a narrow search into a wide one
+ * by lowering the TTL. A node that runs release 0.1.0 always does so.
  *
  * <p>For a layer 2 address that is not spread, TCP packets and ICMP errors go around a {@link
  * Ring}.

@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 /**
  * Decides which ready pods do not answer through this node, as when the tunnel to their node is
  * down. A client's unanswered SYN makes a pod a suspect, and probes confirm or end the suspicion. A
- * silent pod is skipped only while another pod of the same Service port answers steadily.
+ * <i>silent</i> pod is one for which the suspicion is confirmed. It is <i>skipped</i>, which means
+ * that it gets no new connections, only while another pod of the same Service port answers
+ * steadily.
  *
  * <p>Each Service port is judged on its own evidence, so one tenant's pods never affect another's.
  * Not thread-safe; times are those of {@link System#nanoTime}.
@@ -128,7 +130,12 @@ public final class SilentPods {
   private final Map<Key, ExaminedPort> examined = new LinkedHashMap<>();
   private Map<Key, NodeRulesAddress.Port> ports = Map.of();
 
-  /** Creates an instance for the node with this name. */
+  /**
+   * Creates an instance.
+   *
+   * @param node the name of this speaker's node, whose own pods are preferred when other pods are
+   *     probed for comparison
+   */
   public SilentPods(String node) {
     this.node = node;
   }
@@ -233,7 +240,10 @@ public final class SilentPods {
     return Stream.concat(suspects.stream(), references).toList();
   }
 
-  /** Draws the conclusions from the recorded results, and returns the pods to skip. */
+  /**
+   * Decides from the recorded SYN results which pods are silent, and returns those that should get
+   * no new connections.
+   */
   public Set<Destination> evaluate(long now) {
     examined.values().removeIf(port -> isSettled(port, now));
     Set<Destination> skipped = new HashSet<>();
@@ -247,9 +257,10 @@ public final class SilentPods {
   }
 
   /**
-   * Returns whether the examination of a Service port can end. It ends {@link #HOLD_DOWN} after the
-   * last overdue SYN of a client, or much later if suspects remain. It never ends during a
-   * hold-down.
+   * Returns whether the records of a Service port can be dropped. That is the case {@link
+   * #HOLD_DOWN} after a client's SYN was last overdue, or twice {@link #CLIENT_EVIDENCE} after it
+   * if a pod is still suspected or silent. The records are always kept for {@link #HOLD_DOWN} after
+   * a skipped pod has got clients again.
    */
   private static boolean isSettled(ExaminedPort port, long now) {
     boolean hasSuspects =

@@ -41,9 +41,9 @@ class KernelProber {
   private static final Duration TIMEOUT = Duration.ofMillis(250);
 
   /**
-   * After a node has answered only ARP or NDP, it counts as alive without a further such probe for
-   * this time multiplied by the number of speakers. All speakers together then cause about two
-   * replies a second.
+   * The pause between ARP or NDP probes of a node that answers only those, per speaker in the
+   * cluster. The node counts as alive during the pause. The pause grows with the cluster, so that
+   * all speakers together cause about one reply in this time.
    */
   private static final Duration COOLDOWN_PER_NODE = Duration.ofMillis(500);
 
@@ -85,8 +85,8 @@ class KernelProber {
   }
 
   /**
-   * Returns whether the node's kernel answers TCP within 50 ms or, failing that, ARP or NDP within
-   * another 50 ms.
+   * Returns whether the node's kernel answers TCP or, failing that, ARP or NDP. Each of the two
+   * probes waits for {@link #QUICK_TIMEOUT}.
    */
   CompletionStage<Boolean> respondsQuickly(SilentNode node) {
     return connect(node, QUICK_TIMEOUT)
@@ -98,8 +98,8 @@ class KernelProber {
   }
 
   /**
-   * Probes the node's kernel for a vote, for up to 250 ms. The probe starts with TCP, and adds ARP
-   * or NDP if there is no answer after 50 ms.
+   * Probes the node's kernel for a vote, for up to {@link #TIMEOUT}. The probe starts with TCP, and
+   * adds ARP or NDP if there is no answer after {@link #QUICK_TIMEOUT}.
    */
   CompletionStage<Result> probe(SilentNode node) {
     CompletionStage<Boolean> byTcp = connect(node, TIMEOUT);

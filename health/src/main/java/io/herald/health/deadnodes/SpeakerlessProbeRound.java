@@ -16,9 +16,9 @@ import java.util.function.Function;
  */
 final class SpeakerlessProbeRound {
   /**
-   * The number of rounds (about 5 s) for which a node is not probed after it has accepted a
-   * connection on the speakers' port. Such a node has a speaker that is about to join, and each
-   * connection would cost that speaker CPU time.
+   * The number of rounds for which a node is not probed after it has accepted a connection on the
+   * speakers' port. Such a node has a speaker that is about to join, and each connection would cost
+   * that speaker CPU time.
    */
   private static final int SKIPPED_ROUNDS = 12;
 

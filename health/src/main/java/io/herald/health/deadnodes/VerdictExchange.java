@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 
 /**
  * Exchanges the names of the nodes that have been declared dead with the other speakers, so that
- * the node rules on every node stop sending traffic to a dead node's pods. All methods run on the
- * thread of the {@link DeadNodes} actor.
+ * Herald's nftables rules on every node stop sending traffic to a dead node's pods. All methods run
+ * on the thread of the {@link DeadNodes} actor.
  */
 final class VerdictExchange {
   private final String self;

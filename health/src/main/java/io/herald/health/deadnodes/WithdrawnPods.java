@@ -55,8 +55,8 @@ public final class WithdrawnPods {
 
   /**
    * Replaces this speaker's knowledge of the cluster. Before that, it drops the records of the
-   * nodes that were deleted according to the previous facts, and the records older than 15 s of the
-   * nodes that were alive.
+   * nodes that were deleted according to the previous facts, and the records older than {@link
+   * #UNCONFIRMED_LIFETIME} of the nodes that were alive.
    */
   synchronized void update(Facts next) {
     long now = nanoTime.getAsLong();

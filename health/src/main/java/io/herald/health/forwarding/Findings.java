@@ -24,16 +24,18 @@ import java.util.stream.Stream;
  * a Service has stopped answering. Not thread-safe.
  *
  * <p>Each {@link ProbeRoute}, one Service probed through one node, has its own {@link
- * ProbeHistory}. A route's silence is a <i>regression</i> if the route has answered before. A
- * silence of the API server's Service is no regression if the node forwards another Service of the
- * same IP family meanwhile. A <i>reference</i> is another node through which the same Service keeps
- * answering, which shows that the Service itself works.
+ * ProbeHistory}. A route is <i>silent</i> while its probes go unanswered. That is a
+ * <i>regression</i> if the route has answered before. A silence of the API server's Service is not
+ * a regression if the node forwards another Service of the same IP family meanwhile. A
+ * <i>reference</i> is another node through which the same Service keeps answering, which shows that
+ * the Service itself works.
  */
 final class Findings {
 
   /**
    * How long the probes of the API server's Service through a node must go unanswered before that
-   * is reported. With the last probe's timeout of 500 ms, this makes two seconds.
+   * is reported. The report follows when the last of these probes has timed out, after {@link
+   * Prober#TIMEOUT}.
    */
   private static final Duration NODE_SILENCE = Duration.ofMillis(1500);
 
@@ -207,9 +209,9 @@ final class Findings {
   }
 
   /**
-   * Returns the Service ports whose pods have answered the probes only with resets for 15 s, which
-   * raises the warning {@code WrongTargetPort}. If an address has an owner, only the probes through
-   * that node count, because clients reach no other node.
+   * Returns the Service ports whose pods have answered the probes only with resets for {@link
+   * #SERVICE_SILENCE}, which raises the warning {@code WrongTargetPort}. If an address has an
+   * owner, only the probes through that node count, because clients reach no other node.
    */
   List<ProbeTarget> refused() {
     return routes()
@@ -289,10 +291,10 @@ final class Findings {
    * Returns the nodes through which the Service at {@code address} has answered this speaker
    * steadily since {@code since}, for comparison with a silence that another speaker reports.
    *
-   * <p>Two speakers probe any Service but the API server's at different times, so this one may have
-   * missed an outage of the Service on all nodes. If it had no answer from the Service for 10 s,
-   * its answers therefore count only 10 s after they resume. By then the other speaker has probed
-   * the Service again.
+   * <p>Services other than the API server's are probed in turn, so the other speaker may have seen
+   * an outage of the Service on all nodes that this one missed. After a long gap between answers, a
+   * route is therefore left out while {@link ProbeHistory#hasJustResumed} is true. By the end of
+   * that time, the other speaker has probed the Service again.
    */
   Stream<String> referencesForReport(String ownLink, IpAddress address, long since, long now) {
     return references(ownLink, address, since, now)
@@ -303,8 +305,8 @@ final class Findings {
   /**
    * Returns whether the route with this history shows that a Service has worked since {@code
    * silentSince}, when it went silent on another route. A route that began or resumed answering
-   * only after that time counts only 90 s later, because both routes may have been silent for the
-   * same reason.
+   * only after that time counts only after {@link #STAGGERED_RECOVERY}, because both routes may
+   * have been silent for the same reason.
    */
   private static boolean isReference(ProbeHistory history, long silentSince, long now) {
     return history.isSteady()

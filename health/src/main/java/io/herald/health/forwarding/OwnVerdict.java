@@ -20,19 +20,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides from the other speakers' reports whether this speaker's own node has stopped forwarding a
- * Service. Not thread-safe.
+ * Decides whether this speaker's own node has stopped forwarding a Service. Other speakers probe
+ * the node by sending TCP SYNs for Services to it, and report which probes go unanswered. Not
+ * thread-safe.
  *
- * <p>A verdict against the node needs two things. All speakers that probe the node must report a
- * regression, which means that the Service used to answer through the node and has stopped. And the
- * same Service must still answer through another node. In any other case nothing moves.
+ * <p>A <i>verdict</i> is the decision that one Service does not work through one interface of this
+ * node. It has two conditions. First, all speakers that probe the interface report a
+ * <i>regression</i>: the Service used to answer there and has stopped. Second, the Service still
+ * answers through another node, the <i>reference</i>, which shows that the Service itself works.
  *
- * <p>Only the API server's Service, {@code default/kubernetes}, can fail the whole node, because no
- * user of the cluster controls it. For any other Service, at most its own address moves, and the
- * allocator moves it only once. A verdict ends with the first answers, or 6 s after its evidence.
+ * <p>Only a verdict on the API server's Service, {@code default/kubernetes}, can fail the whole
+ * node, because no user of the cluster controls that Service. A verdict on any other Service can
+ * move only that Service's address to another node, and the allocator moves it only once.
  *
- * <p>A client that gets an answer is better evidence than a probe that gets none, so it overrules
- * the probes that it contradicts.
+ * <p>A verdict ends when no speaker reports the regression any more, or when its conditions have
+ * not held for {@link #GRACE}. It also ends if real clients complete connections through the
+ * interface, because a firewall may be dropping only the probes. See {@link #isOverruled}.
  */
 final class OwnVerdict {
 
@@ -49,9 +52,9 @@ final class OwnVerdict {
   private static final Duration FIRST_RESULT = Duration.ofSeconds(8);
 
   /**
-   * A client's connection counts against failed probes only if its SYN arrived at most this long
-   * before all probing speakers reported the failure. They need two seconds to report it, so a
-   * connection from before the failure never counts.
+   * A client's connection overrules failed probes only if its SYN arrived at most this long before
+   * all probing speakers reported the failure. The speakers take longer than this to report a
+   * failure, so a connection from before the failure never counts.
    */
   private static final Duration CLIENT_MARGIN = Duration.ofMillis(1500);
 
@@ -65,18 +68,29 @@ final class OwnVerdict {
     }
   }
 
+  /**
+   * The decision that a Service does not work through an interface of this node.
+   *
+   * @param confirmedAt when the conditions for the verdict last held
+   * @param reference another node through which the Service answers
+   * @param servedFamilies the IP families in which the interface still forwards other traffic
+   */
   private record Verdict(long confirmedAt, String reference, Set<IpFamily> servedFamilies) {}
 
   private final Findings ownProbes;
   private final Supplier<List<ClientAnswer>> clientAnswers;
 
   /**
-   * For each silence, the Service addresses at which clients have got answers on the same interface
-   * since it began. One answer counts for the rest of the silence, because clients may connect
-   * rarely.
+   * The Service addresses to which clients have connected through an interface while the probes of
+   * a {@link Subject} on that interface go unanswered. An address is kept until those probes are
+   * answered again, because clients may connect rarely.
    */
   private final Map<Subject, Set<IpAddress>> answeredClients = new HashMap<>();
 
+  /**
+   * The time since which all probing speakers have reported that a Service has stopped answering
+   * through an interface of this node.
+   */
   private final Map<Subject, Long> unanimousSince = new HashMap<>();
   private final Map<Subject, Verdict> verdicts = new HashMap<>();
 
@@ -157,11 +171,15 @@ final class OwnVerdict {
   }
 
   /**
-   * Returns whether clients' successful connections outweigh the failed probes of a Service. For
-   * the API server's Service, any client of the same interface and IP family is enough. For another
-   * Service, the client must have connected to that Service, because a different one may answer
-   * from a local pod. A client of a different Service counts only if the interface filters probes,
-   * and that Service's probes fail too.
+   * Returns whether successful client connections show that a Service works through an interface,
+   * although its probes go unanswered. Only connections through that interface count.
+   *
+   * <p>For the API server's Service, a connection to any Service of the same IP family is enough.
+   *
+   * <p>For any other Service, a client must normally have connected to that same Service, because a
+   * different one may answer from a local pod while the pod network is broken. The exception is an
+   * interface in {@link #filteredLinks}. There, it is enough that clients reach some other Service
+   * whose probes also go unanswered, because that shows that only probes are dropped.
    */
   private boolean isOverruled(Subject subject) {
     if (probedSince.containsKey(subject)) {
@@ -201,9 +219,10 @@ final class OwnVerdict {
   }
 
   /**
-   * Returns the only speaker that probes this node, if the Service answers this speaker's own
-   * probes through that speaker's node. In a cluster of two there is no third node to compare with,
-   * so these probes show instead that the Service and the other node's network port work.
+   * Returns the node to compare this one with if only one speaker probes this node, as in a cluster
+   * of two. That speaker has no third node to compare with, so this speaker's own probes are used
+   * instead. If the Service answers them through that speaker's node, both the Service and that
+   * node's network interface work, and that node is returned.
    */
   private Optional<String> onlyProberAsReference(Subject subject, long since, long now) {
     List<String> probers = probers(subject);

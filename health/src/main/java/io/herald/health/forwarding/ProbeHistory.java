@@ -46,11 +46,12 @@ final class ProbeHistory {
   private final ReachHistory pods = new ReachHistory();
 
   /**
-   * The results of the last 32 probes, one bit each, with the latest in the lowest bit. A set bit
-   * is a probe that got no answer.
+   * The results of the last {@link Integer#SIZE} probes, one bit each, with the latest in the
+   * lowest bit. A set bit is a probe that got no answer.
    */
   private int outcomes;
 
+  /** The number of bits in {@link #outcomes} that hold a result. */
   private int count;
   private int missesInARow;
   private boolean erratic;
@@ -77,8 +78,14 @@ final class ProbeHistory {
   void answered(long at, boolean forwarded, boolean remote) {
     pods.answered(remote);
     add(0);
+    // Count the separate runs of misses. The left shift moves each result onto the next older one,
+    // so the expression keeps a miss only if the probe after it was answered. That leaves one bit
+    // for each run: 0110_1110 becomes 0010_0010, which is two runs.
     int gaps = Integer.bitCount(outcomes & ~(outcomes << 1));
 
+    // The route becomes erratic when at least half of the recorded probes were missed, in at least
+    // MANY_GAPS runs. It stays erratic until at most one of the last WINDOW probes is a miss, so
+    // that the state does not flap.
     erratic =
         (erratic && recentMisses() > 1)
             || (gaps >= MANY_GAPS && count >= WINDOW && 2 * Integer.bitCount(outcomes) >= count);
@@ -114,13 +121,17 @@ final class ProbeHistory {
     pods.missed();
     add(1);
     // Count the miss toward a silence only if no newer probe has been answered. A probe times out
-    // after 500 ms, by which time the answers to later probes may have arrived.
+    // after Prober.TIMEOUT, by which time the answers to later probes may have arrived.
     if (!wasAnsweredAfter(at)) {
       silentSince = missesInARow++ == 0 ? at : silentSince;
       missedAt = at;
     }
   }
 
+  /**
+   * Shifts a result into the lowest bit of {@link #outcomes}: 1 for a miss, or 0 for an answer. The
+   * oldest result drops out of the highest bit.
+   */
   private void add(int outcome) {
     outcomes = outcomes << 1 | outcome;
     count = Math.min(count + 1, Integer.SIZE);
@@ -154,17 +165,23 @@ final class ProbeHistory {
     return silentSince;
   }
 
+  /** Returns how many of the last {@link #WINDOW} probes got no answer. */
   int recentMisses() {
+    // The mask selects the lowest WINDOW bits, which hold the latest results.
     return Integer.bitCount(outcomes & ((1 << WINDOW) - 1));
   }
 
+  /**
+   * Returns whether at least {@link #MANY_MISSES} of the last {@link #WINDOW} probes got no answer.
+   */
   boolean isLossy() {
     return recentMisses() >= MANY_MISSES;
   }
 
   /**
-   * Returns whether at least 10 of the last 12 probes were answered. Only such a route can show
-   * that a Service works while it is silent through another node.
+   * Returns whether fewer than {@link #MANY_MISSES} of the last {@link #WINDOW} probes lack an
+   * answer. If fewer probes have a result so far, the rest count as unanswered. Only a steady route
+   * can show that a Service works while it is silent through another node.
    */
   boolean isSteady() {
     return Math.min(count, WINDOW) - recentMisses() > WINDOW - MANY_MISSES;
@@ -192,8 +209,8 @@ final class ProbeHistory {
   }
 
   /**
-   * Returns whether the answers resumed less than 10 s ago, after more than 10 s without an answer.
-   * It does not matter whether any probes were sent during that gap.
+   * Returns whether the answers resumed less than {@link #MAX_GAP} ago, after a gap of at least
+   * that length. It does not matter whether any probes were sent during that gap.
    */
   boolean hasJustResumed(long now) {
     return now - answeringSince < MAX_GAP.toNanos();
@@ -209,8 +226,8 @@ final class ProbeHistory {
   }
 
   /**
-   * Returns when the route last resumed answering after three or more unanswered probes in a row,
-   * if that was after {@code time}.
+   * Returns when the route last resumed answering after at least {@link #MANY_MISSES} unanswered
+   * probes in a row, if that was after {@code time}.
    */
   Optional<Long> recoveryAfter(long time) {
     return recoveredAt.filter(at -> at - time > 0);

@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
  * which are answered. Not thread-safe.
  *
  * <p>Each second, every probed node gets one probe of the API server's Service, and one probe of
- * another Service for each IP family. The rate rises to ten a second when the API server's Service
- * misses a probe, or when a node's speaker has just gone down. Misses of other Services never raise
- * it, so no user of the cluster can.
+ * another Service for each IP family. The interval drops to {@link #FAST_INTERVAL} when the API
+ * server's Service misses a probe, or when a node's speaker has just gone down. Misses of other
+ * Services never shorten it, so that no user of the cluster can increase the probe traffic.
  */
 final class Prober {
 
@@ -117,8 +117,8 @@ final class Prober {
                         || hasJustLostSpeaker(topology, route.node(), now))
             .map(ProbeRoute::node)
             .collect(Collectors.toSet());
-    // Send the regular probes once a second. They may be up to 90 ms early, because the timer may
-    // fire slightly early.
+    // Send the regular probes once per INTERVAL. They may be early by most of a FAST_INTERVAL,
+    // because the timer may fire slightly early.
     boolean round = now - nextRound > -FAST_INTERVAL.toNanos() * 9 / 10;
     if (round) {
       nextRound = now + INTERVAL.toNanos();
@@ -181,7 +181,7 @@ final class Prober {
   /**
    * Probes one Service other than the API server's through each of these nodes, a different one at
    * each call. A single forwarded answer keeps a node from failing the check, so every Service
-   * should be tried before the node's two seconds are up.
+   * should be tried before the node is reported as failing.
    */
   private void probeServicesThrough(Set<String> nodes, long now) {
     fastTicks++;

@@ -116,9 +116,9 @@ public record Topology(
   }
 
   /**
-   * Returns the speakers that probe an interface of {@code node}. These are the next two after the
-   * node, in the order of their names, that are up, run the forwarding check and share a subnet
-   * with the interface.
+   * Returns the speakers that probe an interface of {@code node}. A speaker qualifies if it is up,
+   * runs the forwarding check and shares a subnet with the interface. The first {@link #PROBERS}
+   * such speakers that follow the node in the order of their names are chosen.
    */
   List<String> probers(String node, Link link, IpFamily family) {
     return after(node)
@@ -156,9 +156,10 @@ public record Topology(
   }
 
   /**
-   * Returns whether this speaker probes an interface of another node. Normally only the node's two
+   * Returns whether this speaker probes an interface of another node. Normally only the node's
    * {@link #probers} do. While the node's speaker is down and its kernel answers, every speaker
-   * that watches the node probes it, because each may have to take over or stand in.
+   * that watches the node probes it, because each may have to take over the node's addresses, or
+   * answer ARP and NDP on its behalf.
    */
   private boolean probes(String node, String link, IpFamily family) {
     NodeView.Entry entry = nodes.entry(node);
@@ -166,8 +167,7 @@ public record Topology(
       return entry.kernelAnswered() && nodes.watched().contains(node);
     }
     // Test this node's own path first. For a link that no node shares, such as a private bridge,
-    // the
-    // search for its probers would visit every node.
+    // the search for its probers would visit every node.
     SpeakerReport report = reports.get(self);
     return entry.status().hasHeartbeat()
         && report != null
@@ -255,8 +255,9 @@ public record Topology(
   /**
    * Returns whether a reply from the MAC address {@code from} counts as an answer through the
    * probed node. A reply from another node normally does not, because a node without kube-proxy's
-   * rules routes the probe on to the address's owner, which then replies. The owner itself cannot
-   * do that, so if it is the probed node, another sender is a backend with direct server return.
+   * rules routes the probe on to the address's owner, which then replies. If the probed node is the
+   * owner, a reply from any sender counts, because it can then only come from a backend that uses
+   * direct server return.
    */
   boolean isAnswer(ProbeRoute route, MacAddress from) {
     return hasMac(route.node(), from)

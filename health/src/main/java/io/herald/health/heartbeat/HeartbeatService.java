@@ -53,7 +53,8 @@ public final class HeartbeatService implements AutoCloseable {
 
   /**
    * The time without progress after which the heartbeat thread counts as stuck. This is far longer
-   * than an iteration of its I/O loop, which waits for at most one heartbeat interval of up to 5 s.
+   * than an iteration of its I/O loop, which waits for at most one heartbeat interval of up to
+   * {@link HeartbeatSettings#MAX_INTERVAL}.
    */
   private static final Duration STUCK_TIMEOUT = Duration.ofSeconds(30);
 
@@ -501,7 +502,8 @@ public final class HeartbeatService implements AutoCloseable {
 
     @Override
     public void observed(Observation observation) {
-      // A paused process stays trusted for a while, because pauses are common under overload.
+      // Stop trusting the address of a suspected peer at once, unless its process is only paused.
+      // Pauses are common under overload, so that trust is left to expire.
       if (observation instanceof Observation.Suspected suspected
           && suspected.reason() != Suspicion.STALLED) {
         updateTrust(suspected.peer(), false);

@@ -76,7 +76,7 @@ record HostProbe(long firstAt, long lastAt, long answeredAt) {
    *   <li>Before the first TCP probe, this is the time to send that probe, because waiting for the
    *       next regular tick would delay the detection.
    *   <li>If no probe has been answered, it is the time to suspect the peer: the deadline, but at
-   *       least two intervals after the first probe.
+   *       least {@link #ANSWER_INTERVALS} intervals after the first probe.
    *   <li>While the node answers, the suspicion is postponed, at most until the longer deadline for
    *       a stalled process.
    * </ul>

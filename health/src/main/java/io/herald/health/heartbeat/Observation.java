@@ -28,8 +28,9 @@ public sealed interface Observation {
   record Leaving(InetSocketAddress peer, long incarnation) implements Observation {}
 
   /**
-   * Reports that no heartbeat has arrived for about 6 s from a peer that this speaker does not
-   * watch. The peer may be dead, but its node has not been probed, so its status is unknown again.
+   * Reports that no heartbeat has arrived for three times {@code HeartbeatSettings.IDLE_INTERVAL}
+   * from a peer that this speaker does not watch. The peer may be dead, but its node has not been
+   * probed, so its status is unknown again.
    */
   record Expired(InetSocketAddress peer) implements Observation {}
 

@@ -11,7 +11,7 @@ import java.util.TreeSet;
  * The other speakers with which one speaker exchanges heartbeats.
  *
  * @param listed all other known speakers, whether they are cluster members or only discovered. Each
- *     gets a heartbeat at least every 2 s
+ *     gets a heartbeat at least once per {@code HeartbeatSettings.IDLE_INTERVAL}
  * @param watched the peers that this speaker suspects when their heartbeats miss the deadline. They
  *     are also listed
  */

@@ -22,7 +22,7 @@ import java.util.OptionalLong;
  *   <li><b>A new incarnation.</b> Heartbeats from a new process show that the old one is dead.
  *   <li><b>A closed port.</b> An ICMP error or a refused connection arrives. Neither is
  *       authenticated, so another heartbeat is sent at once. The peer is suspected after a second
- *       error, or after 20 ms without a reply.
+ *       error, or after {@link HeartbeatSettings#CONFIRM_TIMEOUT} without a reply.
  *   <li><b>Silence.</b> After about 100 ms without a heartbeat, the peer's node is probed by TCP.
  *       If neither the peer nor its kernel answers by 208 ms, the node has lost its power or its
  *       link.
@@ -35,9 +35,9 @@ import java.util.OptionalLong;
  *
  * <p>A replayed heartbeat cannot keep a dead peer alive. Each heartbeat must echo this process's
  * incarnation and have a higher sequence number than the last. A new incarnation is <i>verified</i>
- * only when it also echoes a sequence number that this process sent within the last second, and the
- * incarnation that it replaces is never accepted again. An attacker who can hold datagrams back can
- * deliver them late, but controls the network anyway.
+ * only when it also echoes a sequence number that this process sent within {@link #FRESH_MICROS},
+ * and the incarnation that it replaces is never accepted again. An attacker who can hold datagrams
+ * back can deliver them late, but controls the network anyway.
  *
  * @param listed whether the peer is in this speaker's {@link PeerSet}, rather than an unknown
  *     sender that has the key
@@ -246,7 +246,8 @@ record PeerState(
 
   /**
    * Returns whether this speaker watches the peer or the peer watches this speaker. In both cases
-   * the peer gets a heartbeat in every interval rather than every 2 s.
+   * the peer gets a heartbeat in every interval rather than once per {@link
+   * HeartbeatSettings#IDLE_INTERVAL}.
    */
   boolean linked(long now) {
     return watched || sender.subscribedUntil() > now;
@@ -333,8 +334,9 @@ record PeerState(
   }
 
   /**
-   * Returns whether the heartbeat echoes a sequence number that this process sent within the last
-   * second. Only a running peer can do that, so such a heartbeat is not an old one replayed.
+   * Returns whether the heartbeat echoes a sequence number that this process sent within {@link
+   * #FRESH_MICROS}. Only a running peer can do that, so such a heartbeat is not an old one
+   * replayed.
    */
   private static boolean isFresh(Heartbeat heartbeat, long now) {
     long age = now / 1000 - heartbeat.echoSequence();
@@ -352,7 +354,8 @@ record PeerState(
 
   /**
    * Starts or stops checking the peer's deadline. The deadline starts from now when watching
-   * begins, because an unwatched peer may have sent heartbeats only every 2 s.
+   * begins, because an unwatched peer may have sent heartbeats only once per {@link
+   * HeartbeatSettings#IDLE_INTERVAL}.
    */
   private Step watch(boolean watch, long now) {
     Silence next =

@@ -54,8 +54,8 @@ public final class PeerTable {
   private long heardAt = PeerState.NEVER;
 
   /**
-   * One peer's state, with the time of the next slow heartbeat, which the peer gets every 2 s if
-   * neither side watches the other.
+   * One peer's state, with the time of the next slow heartbeat, which the peer gets once per {@link
+   * HeartbeatSettings#IDLE_INTERVAL} if neither side watches the other.
    */
   private static final class Entry {
     PeerState state;

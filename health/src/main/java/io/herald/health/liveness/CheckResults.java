@@ -19,9 +19,10 @@ import java.util.Optional;
  * </pre>
  *
  * <p>The last row separates a node that has lost the pods' network from one that has lost only a
- * management network. The former may still answer ARP on the LAN while it receives no messages from
- * the other speakers. Its standby therefore ignores those answers, and the node gives an address up
- * when it has been isolated for 1.5 s and sees another node announce the address.
+ * management network. A node that has lost the pods' network may still answer ARP on the LAN while
+ * it receives no messages from the other speakers. Its standby, the node that is next in line for
+ * its addresses, therefore ignores those answers. The failed node gives an address up when it has
+ * been isolated for 1.5 s and sees another node announce the address.
  *
  * @param kubelet the result of the latest kubelet probe
  * @param kubeletDownFor for how many nanoseconds no kubelet probe has been answered
@@ -48,7 +49,8 @@ record CheckResults(
 
   /**
    * How long a node's kubelet may accept connections without answering before the node fails. This
-   * is longer than the 2 to 5 s for a closed port, because an overloaded node answers late.
+   * is longer than {@link #CONFIRMED_TIMEOUT} and {@link #UNCONFIRMED_TIMEOUT}, which apply to a
+   * closed port, because an overloaded node answers late.
    */
   private static final Duration HANG_TIMEOUT = Duration.ofSeconds(7);
 

@@ -6,8 +6,9 @@ import java.time.Duration;
 
 /**
  * The state of one other node, from which this speaker decides whether to stand in for the node or
- * to treat it as down. Each transition returns a new state. Times are those of {@link
- * System#nanoTime}.
+ * to treat it as down. To <i>stand in</i> is to answer ARP and NDP for the addresses of a node that
+ * still forwards traffic while its speaker is down. Each transition returns a new state. Times are
+ * those of {@link System#nanoTime}.
  *
  * <p>A node that has just booted looks like one whose speaker is down: its kernel answers, but it
  * forwards nothing yet. So this speaker stands in only for a node that it knows to have run without
@@ -161,7 +162,8 @@ public record NodeState(
   /**
    * Returns whether this speaker should answer ARP and NDP for the node's addresses. So that no
    * request goes unanswered, it begins while the node's speaker is still shutting down, and
-   * continues until 10 s after that speaker is back or until another node announces the addresses.
+   * continues until {@link #RETURN} after that speaker is back or until another node announces the
+   * addresses.
    */
   public boolean standsIn(long now) {
     boolean down = isSpeakerDown() || heartbeat == HeartbeatStatus.LEAVING;

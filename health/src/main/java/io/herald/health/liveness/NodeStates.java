@@ -84,8 +84,8 @@ public final class NodeStates {
   /**
    * Creates the node states for the speaker on the node {@code self}.
    *
-   * @param canStandIn whether this speaker can act as a stand-in. If not, a node whose speaker is
-   *     down counts as down itself
+   * @param canStandIn whether this speaker can answer ARP and NDP on behalf of a node whose speaker
+   *     is down. If not, a node whose speaker is down counts as down itself
    * @param takeoverDelay how long a node keeps its addresses after it has gone down or failed a
    *     check
    */

@@ -10,8 +10,8 @@ import java.util.OptionalLong;
  *
  * <p>When the last heartbeats stop, takeovers wait for a check of the LAN. If the first check
  * reaches any host, or finds no host to ask, the other nodes really have failed. Otherwise
- * takeovers wait until a host is reached, and then for as long again as the outage lasted, up to 5
- * s.
+ * takeovers wait until a host is reached, and then for as long again as the outage lasted, up to
+ * {@link #GRACE}.
  *
  * <p>Not thread-safe. Times are those of {@link System#nanoTime}.
  */

@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 
 /**
  * Tracks whether the nodes that run no speaker are alive, and selects which of them to probe in
- * each round of TCP probes. Such nodes send no heartbeats, so three speakers probe each of them
- * every 400 ms, and two misses in a row start a vote on whether the node is dead.
+ * each round of TCP probes. Such nodes send no heartbeats, so {@code Voters.WATCHERS} speakers
+ * probe each of them once per {@link #INTERVAL}, and two misses in a row start a vote on whether
+ * the node is dead.
  *
  * <p>The other speakers probe a node only until it has answered once. They need that one answer
  * because a speaker that has never reached a node neither starts nor joins a vote on it.
@@ -102,7 +103,7 @@ public final class SpeakerlessNodes {
    * @param found the result of {@link #find}
    * @param hadSpeaker tests whether a stopped speaker's report still exists for a node, which
    *     delays the node's first probe
-   * @param watches tests whether this speaker is one of the three that keep probing a node
+   * @param watches tests whether this speaker is one of those that keep probing a node
    * @param rank this speaker's position among all speakers, which staggers their first probes
    */
   public void update(

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 
 /**
  * Supplies the status of all heartbeat peers for metrics and {@code /state}. The heartbeat
- * service's thread usually answers within a millisecond. If it does not answer within 100 ms, the
- * previous answer is returned. Thread-safe.
+ * service's thread usually answers within a millisecond. If it does not answer within {@link
+ * #QUERY_TIMEOUT_MILLIS}, the previous answer is returned. Thread-safe.
  */
 public final class PeerViews implements Supplier<List<PeerView>> {
   private static final long QUERY_TIMEOUT_MILLIS = 100;
@@ -41,7 +41,8 @@ public final class PeerViews implements Supplier<List<PeerView>> {
   }
 
   /**
-   * Returns a warning for each peer from which at least 3% of the heartbeats are lost.
+   * Returns a warning for each peer from which at least {@link #MIN_LOSS_PERCENT} percent of the
+   * heartbeats are lost.
    *
    * @param node the name of this speaker's node
    * @param names maps a peer's IP address to its node name

@@ -29,6 +29,7 @@ public final class SecretAgreement {
   private static final int SECRET_BYTES = 32;
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
+  /** A message to the {@link SecretAgreement} actor. */
   public sealed interface Command {}
 
   private record Changed(Optional<MeshKey> secret) implements Command {}

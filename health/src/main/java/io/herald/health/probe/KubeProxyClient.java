@@ -32,7 +32,7 @@ public final class KubeProxyClient {
 
   /**
    * Returns whether kube-proxy on {@code host} sends a Service's traffic to a ready pod on its own
-   * node. The stage fails after 500 ms without a result.
+   * node. The stage fails after {@link #TIMEOUT} without a result.
    *
    * @param port the Service's healthCheckNodePort
    */

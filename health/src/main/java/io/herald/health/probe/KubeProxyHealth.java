@@ -87,7 +87,7 @@ public final class KubeProxyHealth {
     }
     if (!hasInterface.test(CILIUM_INTERFACE)) {
       // Report that kube-proxy is not healthy, rather than replaced. Calico's eBPF data plane never
-      // counts as a replacement, because most of the node rules work with it.
+      // counts as a replacement, because most of Herald's nftables rules work with it.
       return calico ? ProxyAnswer.CALICO_NOT_HEALTHY : ProxyAnswer.NONE;
     }
     // Find out whether kube-proxy runs beside Cilium by trying both its health port and its metrics

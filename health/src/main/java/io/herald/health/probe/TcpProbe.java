@@ -81,8 +81,8 @@ public final class TcpProbe implements PendingProbe {
   }
 
   /**
-   * Returns the targets whose TCP port accepts a connection. The call blocks for at most half a
-   * second, plus the time of any DNS lookups in {@code port}.
+   * Returns the targets whose TCP port accepts a connection. The call blocks for at most {@link
+   * #LISTEN_TIMEOUT}, plus the time of any DNS lookups in {@code port}.
    */
   public static <T> Set<T> listening(Collection<T> targets, Function<T, InetSocketAddress> port) {
     Map<T, InetSocketAddress> ports = new HashMap<>();

@@ -10,8 +10,8 @@ public enum Reboot {
    */
   RULED_OUT,
   /**
-   * The node runs no speaker and was silent for less than 15 s. It has not rebooted if its kubelet
-   * answers, because a kubelet starts long after the kernel.
+   * The node runs no speaker and was silent for less than {@code SpeakerlessNodes.BRIEF_SILENCE}.
+   * It has not rebooted if its kubelet answers, because a kubelet starts long after the kernel.
    */
   RULED_OUT_IF_KUBELET_ANSWERS,
   POSSIBLE

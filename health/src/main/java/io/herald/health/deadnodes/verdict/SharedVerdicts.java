@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The nodes that other speakers have declared dead. Each speaker repeats its list every 2 s, and a
- * list that is not repeated for 5 s expires. Not thread-safe.
+ * The nodes that other speakers have declared dead. Each speaker repeats its list once per {@link
+ * #REPEAT_INTERVAL}, and a list that is not repeated within {@link #LIFETIME} expires. Not
+ * thread-safe.
  */
 public final class SharedVerdicts {
   public static final Duration REPEAT_INTERVAL = Duration.ofSeconds(2);

@@ -43,7 +43,7 @@ import java.util.Set;
  * kernel too. If the node fails the kubelet check, it asks them to probe the kubelet instead.
  *
  * <p>The state also becomes {@code Closed} when another speaker has handled the node, or when the
- * votes have been {@code UNSURE} for a minute.
+ * votes have been {@code UNSURE} for {@link Voters#MAX_SILENCE}.
  */
 final class Suspect {
   /**
@@ -60,8 +60,8 @@ final class Suspect {
   private static final Duration KUBELET_VOTE_TIMEOUT = Duration.ofMillis(1600);
 
   /**
-   * How long to wait for the other speakers' votes on a node's kernel. They vote within 250 ms,
-   * unless they are unreachable too.
+   * How long to wait for the other speakers' votes on a node's kernel. They vote within {@code
+   * KernelProber.TIMEOUT}, unless they are unreachable too.
    */
   private static final Duration VOTE_TIMEOUT = Duration.ofMillis(400);
 
@@ -81,7 +81,7 @@ final class Suspect {
 
   /**
    * After a vote without a majority, the next attempt waits for the time that the node has been
-   * silent divided by this number, but for at least a second.
+   * silent divided by this number, but for at least {@link #PROBE_INTERVAL}.
    */
   private static final int PAUSE_DIVISOR = 5;
 
@@ -109,7 +109,7 @@ final class Suspect {
 
   /**
    * This speaker does nothing more about the node. Either some speaker has handled its pods, or the
-   * votes failed for a minute and the node is left to Kubernetes.
+   * votes failed for {@link Voters#MAX_SILENCE} and the node is left to Kubernetes.
    */
   private record Closed() implements State {}
 
@@ -165,8 +165,8 @@ final class Suspect {
   }
 
   /**
-   * Schedules this speaker's next probe of the node, with a delay of 2 s for each speaker whose
-   * turn to probe comes first. Does nothing during a vote or after a verdict.
+   * Schedules this speaker's next probe of the node, with a delay of {@link #TURN} for each speaker
+   * whose turn to probe comes first. Does nothing during a vote or after a verdict.
    */
   void awaitTurn(Transition step) {
     if (state instanceof Waiting || state instanceof Probing) {
@@ -306,8 +306,8 @@ final class Suspect {
   }
 
   /**
-   * Records that the node is alive, and probes it again in a second. Only its speaker is down, but
-   * the node may still fail before the speaker returns.
+   * Records that the node is alive, and probes it again after {@link #PROBE_INTERVAL}. Only its
+   * speaker is down, but the node may still fail before the speaker returns.
    */
   private void keepProbing(Transition step) {
     latestFinding = VoteResult.ALIVE;

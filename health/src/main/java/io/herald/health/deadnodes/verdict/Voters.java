@@ -28,7 +28,7 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
 
   /**
    * The most speakers that count in one vote, including the silent node's speaker and the one that
-   * starts the vote. In a larger cluster, 9 of these 16 must agree.
+   * starts the vote. In a larger cluster, more than half of this number must agree.
    */
   static final int MAX_VOTERS = 16;
 
@@ -144,8 +144,8 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
   }
 
   /**
-   * Returns whether this speaker is one of the three that keep probing {@code node}, which runs no
-   * speaker.
+   * Returns whether this speaker is one of the {@link #WATCHERS} speakers that keep probing {@code
+   * node}, which runs no speaker.
    */
   public boolean watches(String node) {
     return turnWithoutSpeaker(node) < WATCHERS;
