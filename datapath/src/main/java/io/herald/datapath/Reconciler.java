@@ -157,9 +157,10 @@ final class Reconciler {
       Inputs inputs, HostState host, Netfilter netfilter, LocalView view, Set<IpAddress> held) {}
 
   /**
-   * The desired nftables state, either before or after the probes that test it have been chosen.
-   * The probes are chosen only after the rules are loaded, so that this work never delays the rules
-   * that stop sending packets to a dead node.
+   * The desired nftables state. A goal starts as {@link Unprobed}, which has only the state. It
+   * becomes {@link Probed} when the reconciler has chosen the probes that test the rules. The
+   * reconciler chooses them only after it has loaded the rules, so that this work never delays the
+   * rules that stop sending packets to a dead node.
    */
   private sealed interface Goal {
     Target target();

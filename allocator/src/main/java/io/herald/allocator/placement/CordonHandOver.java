@@ -14,11 +14,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides to which nodes a cordoned node may hand over an address that it has owned since it was
- * cordoned. A cordon is not always followed by a reboot, so the address moves only if no client
- * notices. The same test applies to a node that {@code drain --wait} has labelled as retiring,
- * which keeps its other addresses for their existing clients. An instance is valid for one run of
- * {@link Placement}.
+ * Decides to which nodes a cordoned node may hand over an address. Only the addresses that the node
+ * has owned ever since it was cordoned can move. A cordon is not always followed by a reboot, so an
+ * address moves only if no client notices.
+ *
+ * <p>The same condition applies to a retiring node, which {@code herald drain --wait} has given the
+ * label {@code herald.io/retiring}. Such a node keeps the addresses that cannot move unnoticed, and
+ * serves their existing clients. An instance is valid for one run of {@link Placement}.
  */
 final class CordonHandOver {
 
@@ -32,8 +34,9 @@ final class CordonHandOver {
 
   /**
    * Returns the nodes to which {@code owner} may hand over the address because it is cordoned or
-   * retiring. The move to them is harmless, and they were not cordoned at the same time. The list
-   * is empty if the address must stay, for example because the owner is not cordoned.
+   * retiring. No client notices a move to these nodes. If the owner is cordoned and not retiring,
+   * nodes that have been cordoned at any time during its cordon are left out. The list is empty if
+   * the address must stay, for example because the owner is not cordoned.
    */
   List<EligibleNode> targets(EvaluatedAddress evaluated, String owner) {
     if (evaluated.retiring(owner).isPresent()) {

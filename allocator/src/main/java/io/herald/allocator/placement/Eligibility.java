@@ -340,9 +340,9 @@ final class Eligibility {
   }
 
   /**
-   * Returns an {@code announceFailed} event for each Service, saying that the interfaces that the
-   * L2Advertisement names do not exist on a node. The message begins with MetalLB's text, because
-   * users' alerts match on it.
+   * Returns an {@code announceFailed} event for each Service. The event says that a node has none
+   * of the interfaces that the L2Advertisement names. The message begins with MetalLB's text,
+   * because users' alerts match on it.
    */
   private List<Event> interfaceWarnings(
       IpAddress address, List<AddressUser> users, List<String> nodes, String advice) {

@@ -10,9 +10,10 @@ import java.util.Optional;
  *
  * @param users the Services that use the address, sorted by name
  * @param eligibleNodes the nodes that may announce the address, by rank
- * @param reason why no node may announce the address, if that is so. Otherwise only its message is
- *     used, as a remark in the explanation of the owner: it says why some Services at the address
- *     are left out, or is empty
+ * @param reason why no node may announce the address, if {@code eligibleNodes} is empty. If there
+ *     are eligible nodes, only the message is used: it says why some Services at the address are
+ *     not announced, and is empty if all of them are. Operators see it after the explanation of why
+ *     the owner was chosen
  * @param warnings the warning events to publish on the Services
  */
 record EvaluatedAddress(
@@ -31,17 +32,20 @@ record EvaluatedAddress(
   }
 
   /**
-   * Returns the entry of the named node if it has the label {@code herald.io/retiring} and may keep
-   * this address for its existing clients, while the first standby answers new ones. Returns empty
-   * for a spread address, which can move without breaking connections.
+   * Returns the named node's entry in {@code eligibleNodes} if the node is retiring and may keep
+   * this address, and otherwise empty. A retiring node has the label {@code herald.io/retiring}. It
+   * keeps serving the address's existing clients, while the first standby answers new clients. The
+   * result is always empty if {@link #isSpread} is true, because such an address can move without
+   * breaking connections.
    */
   Optional<EligibleNode> retiring(String node) {
     return eligibleNodes.retiring(node).filter(eligible -> !isSpread());
   }
 
   /**
-   * Returns whether a Service at the address has {@code trafficDistribution: PreferSameNode} with
-   * {@code externalTrafficPolicy: Cluster}, so that the address moves to a node with its pods.
+   * Returns whether the address moves to a node that runs its Service's pods. It does if one of its
+   * Services has both {@code trafficDistribution: PreferSameNode} and {@code externalTrafficPolicy:
+   * Cluster}.
    */
   boolean followsPods() {
     return users.stream()

@@ -31,8 +31,9 @@ final class HarmlessMoves {
   }
 
   /**
-   * Returns the nodes of the highest rank that pass their health checks, and to which a move has no
-   * {@link #effects}.
+   * Returns the nodes to which the address can move from {@code owner} without any client noticing;
+   * see {@link #effects}. Only nodes that have the highest rank and pass their health checks are
+   * included.
    */
   List<EligibleNode> targets(EvaluatedAddress evaluated, String owner) {
     return evaluated.eligibleNodes().best().stream()

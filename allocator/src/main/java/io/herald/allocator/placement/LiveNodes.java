@@ -26,16 +26,23 @@ import java.util.stream.Collectors;
  * Decides which of the nodes with a live speaker may announce an address. {@link Refusal} lists the
  * reasons for which a node is ruled out.
  *
- * <p>An address that several Services share has a single owner, which must serve as many of them as
- * any comparable node can.
+ * <p>An address that several Services share has a single owner. A node is therefore ruled out if it
+ * can serve fewer of those Services than another node; see {@link #servingMost}.
  *
- * <p>Thousands of addresses have the same eligible nodes, so results are cached. A result depends
- * only on the Services' requirements, the IP family, the subnets that contain the address, the
- * nodes that have it on an interface, the nodes other than its owner whose kube-proxy is down, and
- * an owner that the other nodes may not reach. Not thread-safe.
+ * <p>Thousands of addresses have the same eligible nodes, so results are cached by {@link
+ * CacheKey}. Not thread-safe.
  */
 final class LiveNodes {
 
+  /**
+   * Everything about an address that affects which nodes may announce it.
+   *
+   * @param subnets the nodes' subnets that contain the address
+   * @param holders the nodes that have the address configured on an interface
+   * @param frozen the nodes whose kube-proxy is down, except for the address's owner
+   * @param unreachedOwner the address's owner if the other nodes may never have reached it; see
+   *     {@link UnreachedLinks}
+   */
   private record CacheKey(
       List<Requirements> requirements,
       IpFamily family,
@@ -176,10 +183,15 @@ final class LiveNodes {
   }
 
   /**
-   * Returns the nodes with {@code hasBetterAlternative} set on each one that lacks something, such
-   * as a default route, that a node with a reachable speaker has; see {@link IpConnectivity}. Nodes
-   * with unreachable speakers set no standard, because their reports may be outdated. It is also
-   * set on a node that the others have never reached; see {@link UnreachedLinks}.
+   * Returns the given nodes, and sets {@code hasBetterAlternative} on those that rank lower because
+   * of their connectivity. A node ranks lower in two cases:
+   *
+   * <ul>
+   *   <li>It lacks something that another of the nodes has, such as a default route; see {@link
+   *       IpConnectivity}. It is compared only with nodes whose speakers are reachable, because the
+   *       reports of the others may be outdated.
+   *   <li>The other nodes have never reached it; see {@link UnreachedLinks}.
+   * </ul>
    */
   private List<EligibleNode> compareConnectivity(
       List<EligibleNode> eligibleNodes, IpAddress address) {
@@ -302,8 +314,8 @@ final class LiveNodes {
   }
 
   /**
-   * Returns the interfaces that the L2Advertisements which select the node allow together. An
-   * advertisement that names no interfaces allows all of them.
+   * Returns the interfaces that at least one L2Advertisement allows, of the advertisements that
+   * select the node. An advertisement that names no interfaces allows all of them.
    */
   private static LinkSelection allowedLinks(String node, List<Requirements> requirements) {
     TreeSet<String> names = new TreeSet<>();
@@ -322,9 +334,9 @@ final class LiveNodes {
 
   /**
    * Removes the nodes that can serve fewer of the Services at a shared address than another node
-   * can, and passes them to {@code refused}. The number to reach is set only by nodes that are as
-   * available and as Ready as the best-ranked node, so that a node that is shutting down, for
-   * example, rules out no other.
+   * can, and passes them to {@code refused}. A node is compared only with the nodes that have the
+   * same availability and readiness as the best-ranked node. A node that is shutting down, for
+   * example, therefore cannot rule out a healthy one.
    */
   private static List<EligibleNode> servingMost(
       List<EligibleNode> eligibleNodes, BiConsumer<String, Refusal> refused) {

@@ -16,10 +16,11 @@ import java.util.stream.Collectors;
  * and over BGP. There are three kinds of trouble:
  *
  * <ul>
- *   <li>A node fails the forwarding check or the kubelet check for an IP family. While another node
- *       passes, it is not eligible for addresses of that family, even if it has taken one over. It
- *       is never a standby. If no node passes, the owner stays as a last resort, and the Service's
- *       condition {@code Announced} becomes {@code False}.
+ *   <li>A node fails a health check for an IP family: the forwarding check, which tests whether it
+ *       forwards the traffic of Services, or the kubelet check. While another node passes, the
+ *       failing node is not eligible for addresses of that family, even if it has taken one over.
+ *       It is never a standby. If no node passes, the owner stays as a last resort, and the
+ *       Service's condition {@code Announced} becomes {@code False}.
  *   <li>A Node's condition {@code Ready} is {@code Unknown}. The node then ranks lower, which is
  *       the backstop for failures that no check detects.
  *   <li>A node's kube-proxy is down. The node keeps its addresses, but ranks lower for others.
@@ -70,8 +71,8 @@ public final class NodeHealth {
   }
 
   /**
-   * Returns the nodes that cannot forward traffic for the address because their kube-proxy went
-   * down before a Service got it, and so has written no rules for it.
+   * Returns the nodes that have no kube-proxy rules for the address, and so cannot forward its
+   * traffic. Their kube-proxy went down before a Service got the address.
    */
   public Set<String> withoutRulesFor(IpAddress address) {
     return frozenRules.keySet().stream()

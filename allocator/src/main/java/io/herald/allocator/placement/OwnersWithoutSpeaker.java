@@ -19,12 +19,14 @@ import java.util.stream.Stream;
  * Corrects a plan for nodes that are alive while their speakers are down, as during an update of
  * Herald. It is applied after {@link UnreachableOwners}, which leaves the addresses on these nodes.
  *
- * <p>Stand-ins answer ARP and NDP for such a node, so its addresses count as announced. No standby
- * takes over from a live node, so the plan itself must move an address that the node should no
- * longer have, for example because the Service's last pod there is gone or the Node is not Ready.
+ * <p>Other speakers answer ARP and NDP on behalf of such a node, so its addresses count as
+ * announced. No standby takes over from a live node, so the plan itself must move an address that
+ * the node should no longer have, for example because the Service's last pod there is gone or the
+ * Node is not Ready.
  *
- * <p>The first standby of a retiring owner also keeps its place while its speaker is down, because
- * it already serves the address's new clients.
+ * <p>An owner with the label {@code herald.io/retiring} leaves the address's new clients to its
+ * first standby. That node remains the first standby while its speaker is down, because it already
+ * serves those clients.
  *
  * @param result the final plan, and the reasons for unannounced addresses
  * @param observedPlan the allocator's best guess at which nodes really announce. Unlike the final
@@ -34,8 +36,9 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
 
   /**
    * Returns the final plan, in which a live node whose speaker is down keeps exactly those
-   * addresses that it would keep with a running speaker. Spread addresses are the exception, and
-   * move to a node with a speaker. An address that no other node may announce stays in any case.
+   * addresses that it would keep with a running speaker. An address whose connections are spread
+   * over several nodes is the exception, and moves to a node with a speaker. An address that no
+   * other node may announce stays in any case.
    *
    * @param placed the result of {@link Placement}, which treats nodes with missing speakers as dead
    * @param withUnreachableOwners the result of applying {@link UnreachableOwners} to {@code placed}

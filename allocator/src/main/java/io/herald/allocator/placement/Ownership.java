@@ -23,24 +23,33 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the owner and the epoch of every address. This is the second step of {@link Placement}.
- * The owner is the first of the following that exists and ranks high enough:
+ * The owner is the node that announces the address. The epoch is a number that rises when the owner
+ * changes, so that the newer owner wins if two nodes announce the address.
+ *
+ * <p>The first of the following rules that yields a node decides. A rule yields only a node of the
+ * highest rank ({@link RankedNodes}), unless it says otherwise.
  *
  * <ol>
- *   <li>A node that reports that it announces the address with a higher epoch than the plan's. It
- *       has taken over, and the plan follows.
- *   <li>The node that the Service's annotation {@code herald.io/preferred-node} names. This does
- *       move an address, since a hand-over leaves no gap in which nobody answers.
- *   <li>A node through which the Service answers, if the forwarding check shows that it does not
- *       answer through the owner.
- *   <li>The current owner although it is outranked, if it is retiring or {@link PodLocality} delays
- *       the move.
- *   <li>The first of the current owner and its standbys that has the highest rank.
- *   <li>Of the nodes with the highest rank, the one that owns the fewest addresses.
+ *   <li>A node that has taken the address over becomes the owner. Such a node reports that it
+ *       announces the address with a higher epoch than the previous plan has. The node may rank
+ *       lower if {@link PodLocality} delays the move to a node with the Service's pods.
+ *   <li>The node named in the Service's annotation {@code herald.io/preferred-node} becomes the
+ *       owner, even if only {@code preferredNodeSelectors} or {@code PreferSameNode} would favor
+ *       another node. The annotation also moves an address that has an owner, because some node
+ *       answers for the address throughout a planned move.
+ *   <li>If the Service does not answer probes through the current owner, a node through which it
+ *       does answer becomes the owner. The speakers' forwarding check sends these probes.
+ *   <li>The current owner keeps the address despite a lower rank in two cases: it has the label
+ *       {@code herald.io/retiring} and still serves its existing clients, or {@link PodLocality}
+ *       delays the move to a node with the Service's pods.
+ *   <li>The current owner keeps the address if it has the highest rank. Otherwise the earliest of
+ *       its standbys that has the highest rank becomes the owner.
+ *   <li>The node that owns the fewest addresses becomes the owner.
  * </ol>
  *
- * <p>If the chosen node is cordoned or retiring, {@link CordonHandOver} may move the address on. So
- * may {@link StartupBalance}, once after a cold start. An instance is used for one plan. Not
- * thread-safe.
+ * <p>Two later steps can replace the chosen node. {@link CordonHandOver} moves addresses away from
+ * cordoned and retiring nodes, and {@link StartupBalance} evens out the addresses once after a cold
+ * start. An instance is used for one plan. Not thread-safe.
  */
 final class Ownership {
 
@@ -120,7 +129,10 @@ final class Ownership {
         .toList();
   }
 
-  /** Replaces the owners that {@link StartupBalance} allows to be replaced. */
+  /**
+   * Moves addresses away from nodes that got too many because their speakers started first. {@link
+   * StartupBalance} decides which addresses may move, and to which nodes.
+   */
   private void rebalance(List<EvaluatedAddress> addresses, Map<IpAddress, Choice> choices) {
     int moves = 0;
     for (EvaluatedAddress evaluated : addresses) {
@@ -146,8 +158,8 @@ final class Ownership {
   }
 
   /**
-   * Returns the events about cordons: for the addresses that {@link #place} has moved away from a
-   * cordoned node, and for those of {@code all} that stay on one.
+   * Returns the Kubernetes events for the addresses that {@link #place} has moved away from a
+   * cordoned node, and for the addresses in {@code all} whose owner is still cordoned.
    */
   Stream<Event> cordonEvents(List<PlacedAddress> all, String allocatorNode) {
     return Stream.concat(
@@ -226,10 +238,11 @@ final class Ownership {
   }
 
   /**
-   * Chooses the node that the annotation {@code herald.io/preferred-node} names, for a Service's
-   * first address of each IP family. The annotation overrides {@code preferredNodeSelectors} and
-   * {@code PreferSameNode}, but no other part of the rank. A node whose speaker is unreachable is
-   * chosen only if it owns the address already.
+   * Chooses the node that the annotation {@code herald.io/preferred-node} names. If a Service has
+   * several addresses of one IP family, the annotation applies only to the first. It overrides
+   * {@code preferredNodeSelectors} and {@code PreferSameNode}, but is ignored if the node ranks
+   * lower for any other reason. A node whose speaker is unreachable is chosen only if it owns the
+   * address already.
    */
   private Optional<Choice> preferred(EvaluatedAddress evaluated, Optional<Assignment> before) {
     return evaluated.users().stream()
@@ -249,10 +262,11 @@ final class Ownership {
   }
 
   /**
-   * Chooses a new owner if the forwarding check has found that the address's Service answers
-   * through that node but not through the current owner. An address that several Services share
-   * does not move, for the sake of the other Services. Neither does a spread address, whose
-   * connections do not depend on the owner's kube-proxy.
+   * Chooses a new owner if the address's Service does not answer probes through the current owner.
+   * The new owner is a node through which the Service does answer. An address that several Services
+   * share does not move, because that could break the other Services' connections. An address whose
+   * connections are spread over several nodes does not move either, because they do not depend on
+   * the owner's kube-proxy.
    */
   private Optional<Choice> afterFailedForwarding(
       EvaluatedAddress evaluated, Optional<Assignment> before) {
@@ -274,8 +288,8 @@ final class Ownership {
   }
 
   /**
-   * Returns the explanation, for operators, of why {@code node} is the owner, for the case that the
-   * node has reported that it already announces the address.
+   * Returns the message that tells operators why {@code node} is the owner. It applies to a node
+   * that was chosen because it has reported that it already announces the address.
    */
   private String explainClaim(
       String node, Optional<Assignment> before, EvaluatedAddress evaluated) {
@@ -321,9 +335,11 @@ final class Ownership {
   }
 
   /**
-   * Returns the nodes' claims to announce the address whose epochs are higher than the plan's, or
-   * all claims if the plan has no owner. The highest epoch comes first. Among equal epochs, the
-   * claim of the plan's owner comes first, and the others follow by node name.
+   * Returns the claims for the address that are newer than the previous plan. A claim is a node's
+   * report that it announces the address, and it is newer if its epoch is higher than the plan's.
+   * If the plan has no owner for the address, all claims are returned. The highest epoch comes
+   * first. Among equal epochs, the claim of the plan's owner comes first, and the others follow by
+   * node name.
    */
   private List<Claim> claimsAbove(IpAddress address, Optional<Assignment> before) {
     boolean owned = before.flatMap(Assignment::owner).isPresent();
@@ -401,10 +417,11 @@ final class Ownership {
   }
 
   /**
-   * Returns those of the nodes whose speakers are reachable, or all of them if none is. Without
-   * this filter, a node that has just died would get new addresses: it looks least loaded, since
-   * others have taken over what it had. A standby would then take the new address over as if it
-   * were in use, and would not leave it to another host on the LAN that already has it.
+   * Returns those of the nodes whose speakers are reachable, or all of them if none is. A node that
+   * has just died would otherwise get new addresses, because others have taken over its addresses
+   * and it owns the fewest. A standby would then take over such a new address. A takeover assumes
+   * that the address was already in use, so the standby would announce it even if another host on
+   * the LAN has it.
    */
   private List<EligibleNode> preferReachable(List<EligibleNode> nodes) {
     List<EligibleNode> reached =
@@ -428,8 +445,9 @@ final class Ownership {
    * rises when the owner changes. If the owner took the address over by itself, its reported epoch
    * is adopted.
    *
-   * <p>The first epoch means that an address is new to the LAN. An address that was in use before
-   * any plan contained it, for example under MetalLB, therefore starts with the second.
+   * <p>{@link Assignment#FIRST_EPOCH} means that an address is new to the LAN. An address that was
+   * in use before any plan contained it, for example under MetalLB, therefore starts one epoch
+   * higher.
    */
   private long epoch(IpAddress address, Optional<EligibleNode> owner, Optional<Assignment> before) {
     long unplanned = inUse.contains(address) ? Assignment.FIRST_EPOCH : 0;

@@ -21,10 +21,10 @@ import java.util.Set;
  * @param inUse the addresses of Services that are not in a plan yet but were announced before, by
  *     MetalLB or by a Herald whose plan was lost
  * @param stablePodNodes for each address that waits to move to its Service's pods ({@code
- *     trafficDistribution: PreferSameNode}), the nodes that have had such pods for ten seconds; see
- *     {@link PlacementResult#nodesWithLocalPods}
- * @param unserved the addresses whose Service fails the forwarding check through their owner, each
- *     with a node through which the Service does answer
+ *     trafficDistribution: PreferSameNode}), the nodes that have had such pods for {@code
+ *     StablePods.STABILIZATION_TIMEOUT}; see {@link PlacementResult#nodesWithLocalPods}
+ * @param unserved the addresses whose Service does not answer the forwarding check's probes through
+ *     their owner, each with a node through which the Service does answer
  * @param placedEarly the addresses that got their owners while the speakers were still starting,
  *     and may move once for balance
  */

@@ -17,9 +17,9 @@ import java.util.SortedMap;
  * @param unannouncedServices the reason for each Service that is not announced or not served at one
  *     of its addresses
  * @param nodesWithLocalPods for each address whose owner has no ready pod of a Service with {@code
- *     trafficDistribution: PreferSameNode}, the nodes that have one. The caller times this state,
- *     and lists a node in {@link PlacementInput#stablePodNodes} after ten seconds, so that the
- *     address moves there
+ *     trafficDistribution: PreferSameNode}, the nodes that have one. The caller lists a node in
+ *     {@link PlacementInput#stablePodNodes} once it has been in this map for {@code
+ *     StablePods.STABILIZATION_TIMEOUT}, and the address can then move there
  * @param events the Kubernetes events to publish. A warning is included for as long as its cause
  *     lasts, so the caller must skip those that it has already published
  */

@@ -15,8 +15,8 @@ public record PlacementSettings(
     boolean ignoreExcludeLabel, boolean honourExcludeStrictly, int maxCandidates, String node) {
 
   /**
-   * By default the plan lists an owner and five standbys for each address, so that the address
-   * survives the simultaneous failure of several nodes.
+   * The default number of nodes that the plan lists for an address, including the owner. It allows
+   * for several standbys, so that the address survives the simultaneous failure of several nodes.
    */
   public static final int DEFAULT_MAX_CANDIDATES = 6;
 

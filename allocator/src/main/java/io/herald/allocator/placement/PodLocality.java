@@ -12,9 +12,10 @@ import java.util.stream.Collectors;
  * trafficDistribution: PreferSameNode}, from an owner that has none.
  *
  * <p>There is no hurry, because the owner can forward traffic to pods on any node, and a move
- * breaks connections. So the address moves only after the other node has had the pods for ten
- * seconds. It does not move while pods restart, while they are terminating on the owner, or to a
- * node that has just died and whose pods Kubernetes still reports as ready. Not thread-safe.
+ * breaks connections. So the address moves only after the other node has had the pods for {@code
+ * StablePods.STABILIZATION_TIMEOUT}. It does not move while pods restart, while they are
+ * terminating on the owner, or to a node that has just died and whose pods Kubernetes still reports
+ * as ready. Not thread-safe.
  */
 final class PodLocality {
 
@@ -28,10 +29,19 @@ final class PodLocality {
   }
 
   /**
-   * Returns the entry of {@code node} if that node keeps the address although other nodes outrank
-   * it by having the Service's pods. That is the case while its own pods are terminating, while its
-   * speaker is unreachable, and until a reachable node has had the pods for ten seconds. As a side
-   * effect, the nodes with the pods are recorded for {@link #nodesWithLocalPods}.
+   * Returns the entry of {@code node} if it keeps the address for now, although it has no ready pod
+   * of the Service and other nodes have one. Returns empty otherwise. The node keeps the address
+   * while any of the following is true:
+   *
+   * <ul>
+   *   <li>Its own pods are terminating.
+   *   <li>Its speaker is unreachable.
+   *   <li>No reachable node of the highest rank has had the pods for long enough to be in {@link
+   *       PlacementInput#stablePodNodes}.
+   * </ul>
+   *
+   * <p>Unless the node's pods are terminating, keeping the address also records the other nodes for
+   * {@link #nodesWithLocalPods}.
    */
   Optional<EligibleNode> keptUntilPodsAreStable(EvaluatedAddress evaluated, String node) {
     Optional<EligibleNode> ownerWithoutPods = evaluated.eligibleNodes().lackingPods(node);
@@ -54,7 +64,7 @@ final class PodLocality {
   /**
    * Returns whether the address may move from {@code owner} to {@code next}, a node of the highest
    * rank. If {@code next} ranks higher only by having the Service's pods, it must be reachable and
-   * have had them for ten seconds.
+   * have had them for long enough to be in {@link PlacementInput#stablePodNodes}.
    */
   boolean mayFollow(EvaluatedAddress evaluated, String owner, EligibleNode next) {
     return evaluated.eligibleNodes().lackingPods(owner).isEmpty()

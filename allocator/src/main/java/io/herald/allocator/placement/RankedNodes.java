@@ -138,8 +138,8 @@ final class RankedNodes {
 
   /**
    * Explains why a node is not among the best nodes for the address. The result is a clause that
-   * follows the node's name in a message, such as "which is leaving". The boolean argument tells
-   * whether the node has a live speaker.
+   * follows the node's name in a message, such as "which is leaving". {@code hasLiveSpeaker}
+   * matters only for a node that may not announce the address at all.
    */
   String whyOutranked(String node, boolean hasLiveSpeaker) {
     Optional<EligibleNode> found =

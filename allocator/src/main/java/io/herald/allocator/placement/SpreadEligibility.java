@@ -24,9 +24,9 @@ public final class SpreadEligibility {
    * A node that may receive connections to a spread address.
    *
    * @param links the interfaces on which the node would announce the address
-   * @param preferred whether the node should get new connections. This is true if no node ranks
-   *     higher when {@code preferredNodeSelectors} and {@code PreferSameNode} are ignored, and the
-   *     node is not being avoided because it is cordoned
+   * @param preferred whether the node should get new connections. It should if it has the highest
+   *     rank when {@code preferredNodeSelectors} and {@code PreferSameNode} are ignored. A cordoned
+   *     node should not, if other nodes can take its share without affecting the Service
    */
   public record Target(LinkSelection links, boolean preferred) {}
 
@@ -71,10 +71,11 @@ public final class SpreadEligibility {
   }
 
   /**
-   * Returns whether a cordoned node may be denied new connections. With {@code
-   * externalTrafficPolicy: Local} or {@code trafficDistribution: PreferSameNode}, its pods would be
-   * idle until they are evicted. With session affinity, its clients would get another pod, because
-   * each node remembers the pods of its own clients only.
+   * Returns whether a cordoned node may be denied new connections. It may not if a Service has
+   * {@code externalTrafficPolicy: Local} or {@code trafficDistribution: PreferSameNode}, because
+   * the node's pods would be idle until they are evicted. It also may not if a Service has session
+   * affinity. The node's clients would get another pod, because each node remembers the pods of its
+   * own clients only.
    */
   private boolean mayAvoidCordons(Set<ServiceKey> services) {
     return services.stream()

@@ -223,9 +223,10 @@ final class Standbys {
   }
 
   /**
-   * Replaces the address's first standby if another suitable node is the first standby of at least
-   * two addresses fewer in {@code counts}, and returns whether it did. Every replacement makes the
-   * counts more even, so repeated calls eventually return false.
+   * Replaces the address's first standby with the least used suitable node, and returns whether it
+   * did. {@code counts} has the number of addresses for which each node is the first standby. The
+   * standby is replaced only if its count exceeds the other node's by at least two. Every
+   * replacement makes the counts more even, so repeated calls eventually return false.
    */
   private boolean improve(AddressStandbys row, AddressCounts counts) {
     String present = row.first.orElseThrow().node();

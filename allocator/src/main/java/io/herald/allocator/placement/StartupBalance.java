@@ -26,9 +26,9 @@ final class StartupBalance {
 
   /**
    * Returns the nodes that own less than an even share of the addresses, and to which the address
-   * can move harmlessly. The list is empty unless {@code owner} has more than an even share. Nodes
-   * become possible targets at different times, and the earliest would otherwise get too many
-   * addresses.
+   * can move harmlessly. The list is empty unless {@code owner} has more than an even share. A
+   * target is limited to an even share because nodes become possible targets at different times,
+   * and the earliest would otherwise get too many addresses.
    */
   List<EligibleNode> targets(EvaluatedAddress evaluated, String owner, AddressCounts owned) {
     if (!placedEarly.contains(evaluated.address())

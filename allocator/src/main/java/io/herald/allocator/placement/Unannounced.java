@@ -37,7 +37,9 @@ public record Unannounced(Cause cause, String message, String fix) {
     this(cause, message, cause.fix);
   }
 
-  /** Joins names with commas. Names after the tenth are only counted, as in "and 3 more". */
+  /**
+   * Joins names with commas. Names beyond {@link #MAX_NAMES} are only counted, as in "and 3 more".
+   */
   public static String names(List<String> names) {
     return names.size() <= MAX_NAMES
         ? String.join(", ", names)

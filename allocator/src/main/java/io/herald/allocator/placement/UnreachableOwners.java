@@ -45,8 +45,9 @@ import java.util.stream.Stream;
  * allocator runs wherever the API server is, which may be the smaller side, and its plan is the
  * newest when the partition heals. If that plan left out the missing speakers, its higher epochs
  * would move every address to the allocator's side, and addresses that this side may not announce
- * would have no owner. What that side does take after the ten minutes stays there. In a cluster of
- * two nodes, each ends up with the addresses that it took over from the other.
+ * would have no owner. Once the missing speakers count as dead, the allocator's side does take
+ * their addresses, and it keeps them when the partition heals. In a cluster of two nodes, each ends
+ * up with the addresses that it took over from the other.
  */
 public final class UnreachableOwners {
 

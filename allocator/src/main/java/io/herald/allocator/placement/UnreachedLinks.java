@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 final class UnreachedLinks {
 
   /**
-   * The number of nodes that must agree. A single node cannot tell whether the fault is its own.
+   * The number of nodes whose probes must go unanswered before an interface counts as unreached. A
+   * single node cannot tell whether the fault is its own.
    */
   private static final int WITNESSES = 2;
 
@@ -30,8 +31,8 @@ final class UnreachedLinks {
   private final Map<NodeLink, Set<String>> unanswered = new HashMap<>();
 
   /**
-   * The nodes whose forwarding check is inconclusive, and which have not seen a client get an
-   * answer instead.
+   * The reports of the nodes for which the forwarding check cannot tell whether they forward
+   * traffic. A node that has seen its clients get answers is left out, because it evidently does.
    */
   private final Map<String, SpeakerReport> inconclusive = new HashMap<>();
 
@@ -60,8 +61,10 @@ final class UnreachedLinks {
 
   /**
    * Returns whether a node should rank last, because the other nodes have never reached it on these
-   * interfaces. A firewall that drops only the forwarding check's probes looks the same. So if the
-   * node already owns the address ({@code owner}), the probes of its node rules must fail too.
+   * interfaces. That finding comes from the probes of the forwarding check, so a firewall that
+   * drops only those probes has the same effect. A node that already owns the address ({@code
+   * owner}) therefore ranks last only with further evidence: Herald's nftables rules must also be
+   * unable to pass packets between it and the other nodes.
    */
   boolean isUnreached(String node, LinkSelection links, boolean owner) {
     SpeakerReport report = inconclusive.get(node);

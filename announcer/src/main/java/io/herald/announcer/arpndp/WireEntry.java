@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.LongAdder;
 public final class WireEntry {
 
   /**
-   * The minimum time between two conflict reports for the address, and also between two of the
-   * requests that show a conflicting speaker that this node is alive.
+   * The minimum time between two conflict reports for the address. The same interval applies
+   * separately to liveness signals; see {@link #allowsLivenessSignalAt}.
    */
   private static final long CONFLICT_INTERVAL_NANOS = 1_000_000_000;
 
@@ -146,9 +146,10 @@ public final class WireEntry {
   }
 
   /**
-   * Returns whether a conflicting speaker may be sent a request at {@code now} that shows that this
-   * node is alive and has the address. After it has returned true, this method returns false for a
-   * second.
+   * Returns whether this node may send a liveness signal at {@code now}. The signal is a unicast
+   * ARP or NDP request to another speaker that uses the same address. It tells that speaker that
+   * this node is alive and has the address. After this method has returned true, it returns false
+   * for {@link #CONFLICT_INTERVAL_NANOS}.
    */
   boolean allowsLivenessSignalAt(long now) {
     return isDue(nextLivenessSignal, now);

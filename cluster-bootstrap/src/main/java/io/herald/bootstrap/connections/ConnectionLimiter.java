@@ -12,10 +12,10 @@ import java.util.function.Consumer;
  * Limits the number of inbound connections on one port, so that clients that connect and send
  * nothing cannot lock others out. Thread-safe.
  *
- * <p>A connection that sends nothing is closed after 5 s. One that has sent data has 60 s in all to
- * complete its TLS handshake. When the limit is reached, the connection that has been idle longest
- * is closed. A new connection is therefore always accepted, and a flood of idle connections only
- * displaces other idle ones.
+ * <p>A connection that sends nothing is closed after {@link #GRACE_PERIOD}. One that has sent data
+ * gets up to {@link #MAX_EXTENSIONS} further periods to complete its TLS handshake. When the limit
+ * is reached, the connection that has been idle longest is closed. A new connection is therefore
+ * always accepted, and a flood of idle connections only displaces other idle ones.
  */
 public final class ConnectionLimiter {
 
@@ -26,9 +26,9 @@ public final class ConnectionLimiter {
   public static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
   /**
-   * How often the grace period of 5 s is renewed for a connection that has sent data but is still
-   * in its TLS handshake, which gives it 60 s in all. Concurrent handshakes on an overloaded node
-   * can take longer than 5 s, and closing them would only make them start over.
+   * The number of times that {@link #GRACE_PERIOD} is renewed for a connection that has sent data
+   * but is still in its TLS handshake. Concurrent handshakes on an overloaded node can take longer
+   * than one period, and closing them would only make them start over.
    */
   private static final int MAX_EXTENSIONS = 11;
 

@@ -12,18 +12,21 @@ import java.util.function.Predicate;
  * Limits the CPU time that failing TLS handshakes on the remoting port can take from Akka's
  * heartbeats, which run on the same threads. Thread-safe.
  *
- * <p>Only handshakes that fail or are unfinished count toward the limit. Once hundreds have failed
- * or were abandoned, each known speaker's address may open only a few connections a second, and all
- * other addresses share one such allowance. A flood from one address therefore does not lock out
- * the other speakers.
+ * <p>Only handshakes that fail or are unfinished count toward the limit. Once there are about
+ * {@link #MAX_UNFINISHED} of them, each known speaker's address may open only {@link #PER_SECOND}
+ * connections a second, and all other addresses share one such allowance. A flood from one address
+ * therefore does not lock out the other speakers.
  */
 public final class HandshakeRate extends Setup {
   /**
-   * The unfinished handshakes that are tolerated at once. It exceeds those of a cluster's start.
+   * The number of failed or unfinished handshakes at which new connections start to be limited. It
+   * is higher than the number of handshakes that are in progress while a cluster starts.
    */
   static final int MAX_UNFINISHED = 512;
 
-  /** The connections a second that an address may open while connections are limited. */
+  /**
+   * The number of connections per second that an address may open while connections are limited.
+   */
   static final int PER_SECOND = 2;
 
   static final int BURST = 16;

@@ -8,7 +8,8 @@ import jdk.net.ExtendedSocketOptions;
 
 /**
  * The socket option that turns on TCP keepalive with short timers. The kernel then probes an idle
- * connection, and closes it if the peer has rebooted or has not answered for 30 s.
+ * connection, and closes it if the peer has rebooted or has not answered {@link #PROBES} probes in
+ * a row.
  *
  * <p>The kernel of a hung node still accepts connections and acknowledges data. If that node is
  * then reset, a connection that waits for its answer has nothing to send, and would never detect
@@ -27,9 +28,10 @@ public final class KeepAlive extends Inet.AbstractSocketOption {
   private static final int INTERVAL_SECONDS = 5;
 
   /**
-   * The number of unanswered keepalive probes after which the kernel closes a connection. With 10 s
-   * of idle time and 5 s between probes, that takes 30 s. Connections survive a shorter network
-   * partition, which saves new TLS handshakes.
+   * The number of unanswered keepalive probes after which the kernel closes a connection. The first
+   * probe is sent after {@link #IDLE_SECONDS}, and the others follow every {@link
+   * #INTERVAL_SECONDS}. Connections survive a network partition that ends before the last probe,
+   * which saves new TLS handshakes.
    */
   private static final int PROBES = 4;
 

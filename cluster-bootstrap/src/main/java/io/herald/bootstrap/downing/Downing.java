@@ -33,8 +33,9 @@ final class Downing {
 
   /**
    * If two polls of the cluster state are further apart than this, the speaker's own process counts
-   * as having been paused. Polls are normally at most 1 s apart, and a pause needs about 3 s to
-   * make Akka mark other members unreachable.
+   * as having been paused. A paused process sees other members as unreachable although they are
+   * healthy. Polls are normally at most 1 s apart, and a pause needs about 3 s to make Akka mark
+   * other members unreachable.
    */
   private static final Duration STALL_THRESHOLD = Duration.ofSeconds(2);
 

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>It blocks another member. While any member is unreachable, Akka lets no other one join,
  *       leave or replace its previous process. A new member may also be waiting for its announcer
- *       shard, which the oldest member assigns.
+ *       shard, without which it cannot announce addresses. The oldest member assigns the shards, so
+ *       the wait does not end while that member is lost.
  *   <li>It has marked a live member unreachable. It can no longer retract that mark, so only its
  *       removal clears it.
  * </ul>
@@ -50,16 +51,16 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>If both sides do remove each other, they merge when the partition heals. A full member never
- * removes itself. A speaker that has been stuck joining or leaving for 120 s does, which ends its
- * actor system. It too waits longer while many members are lost.
+ * removes itself. A speaker that has been stuck joining or leaving for 120 s does remove itself,
+ * which ends its actor system. That timeout is also longer while many members are lost.
  *
  * @param <M> identifies a member; a speaker that restarts or rejoins is a different member
  */
 public final class DowningRule<M> {
   /**
-   * How long a lost member whose UDP heartbeats have stopped may keep a live member marked
-   * unreachable, before it is removed to clear that mark. If only the link between the two is down,
-   * gossip through a third member shows well within this time that both are alive.
+   * The time after which a lost member is removed if its UDP heartbeats have stopped and it has
+   * marked a live member unreachable. Only the removal clears that mark. If only the link between
+   * the two is down, gossip through a third member shows well within this time that both are alive.
    */
   private static final Duration STALE_REPORT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -78,8 +79,8 @@ public final class DowningRule<M> {
 
   /**
    * The cluster counts as overloaded if this many unreachable members have recently become
-   * reachable again. That shows that speakers are slow and not dead, so the short removal timeout
-   * is suspended.
+   * reachable again. That shows that speakers are slow and not dead, so {@link Timeouts#silent()}
+   * does not apply.
    */
   private static final int OVERLOAD_RETURNS = 3;
 
@@ -119,8 +120,9 @@ public final class DowningRule<M> {
     /**
      * Returns the timeout while more than {@link HeartbeatTrust#FEW_MEMBERS} members are lost. The
      * timeout is longer than usual, because each removed member would have to rejoin and repeat its
-     * TLS handshakes with all others. With the default settings, it still expires well before the
-     * other speakers stop standing in for a speaker that cannot join.
+     * TLS handshakes with all others. While a speaker cannot join, other speakers answer ARP and
+     * NDP for its node for a limited time. With the default settings, this timeout expires well
+     * before they stop.
      */
     Duration manyLost() {
       return unreachable.multipliedBy(6);
@@ -160,8 +162,8 @@ public final class DowningRule<M> {
    *
    * @param id identifies the member; a speaker that restarts or rejoins gets a new ID
    * @param self whether the member is this speaker
-   * @param reachable whether no member has marked it unreachable, or its heartbeats overrule the
-   *     mark
+   * @param reachable whether the member counts as reachable. It does if no member has marked it
+   *     unreachable, or if its UDP heartbeats overrule the mark; see {@link HeartbeatTrust}
    * @param silent whether its UDP heartbeats have stopped
    * @param seenGossip whether it has seen the latest version of Akka's membership gossip, and is
    *     therefore alive and connected
@@ -289,9 +291,11 @@ public final class DowningRule<M> {
   }
 
   /**
-   * Returns whether this speaker is the one that may remove lost members: it runs the active
-   * allocator or, if none has been active for a while, it leads the majority or has waited long
-   * enough in a minority.
+   * Returns whether this speaker is the one that may remove lost members. Normally that is the
+   * speaker that runs the active allocator. If no allocator has been active for {@link
+   * Timeouts#unreachable()}, it is the oldest live speaker of the majority. Any other speaker may
+   * then remove members too, but only after a longer wait that grows with the number of older live
+   * speakers.
    */
   private boolean isDecider(List<MemberView<M>> members, Allocator allocator, Duration now) {
     if (!hasLasted(noAllocatorSince, timeouts.unreachable(), now)) {

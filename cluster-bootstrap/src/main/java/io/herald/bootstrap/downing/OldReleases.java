@@ -28,10 +28,7 @@ public final class OldReleases {
     this.cluster = cluster;
   }
 
-  /**
-   * Marks the members that run a release before 0.0.2 as down, but only those that joined after
-   * this speaker.
-   */
+  /** Marks a member as down if it runs a release before 0.0.2 and joined after this speaker. */
   public void removeFrom(CurrentClusterState state) {
     Members.byAge(state).stream().filter(this::isTooOld).forEach(this::refuse);
   }

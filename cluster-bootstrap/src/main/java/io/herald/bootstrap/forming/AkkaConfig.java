@@ -31,9 +31,9 @@ public final class AkkaConfig {
   private static final String ENCRYPTS = "encrypts";
 
   /**
-   * The average time from a member's failure until its next Akka heartbeat is due, which is half
-   * the interval of 2 s. Akka's timeout starts only then, so this is subtracted from the setting
-   * {@code unreachable-after}.
+   * The average time from a member's failure until its next Akka heartbeat is due, which is half of
+   * Akka's heartbeat interval. Akka's timeout starts only then, so this is subtracted from the
+   * setting {@code unreachable-after}.
    */
   private static final Duration MEAN_HEARTBEAT_DELAY = Duration.ofSeconds(1);
 

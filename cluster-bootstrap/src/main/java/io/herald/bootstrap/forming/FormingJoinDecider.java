@@ -141,8 +141,8 @@ public final class FormingJoinDecider implements JoinDecider {
   }
 
   /**
-   * Computes a decision that blocks on a thread of its own. Decisions cannot overlap, because
-   * Cluster Bootstrap waits for each one before it requests the next.
+   * Computes a decision on a separate thread, because the computation blocks. Decisions cannot
+   * overlap, because Cluster Bootstrap waits for each one before it requests the next.
    */
   private static Future<JoinDecision> inBackground(Supplier<JoinDecision> decision) {
     return FutureConverters.asScala(

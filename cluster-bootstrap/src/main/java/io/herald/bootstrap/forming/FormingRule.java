@@ -25,8 +25,8 @@ import java.util.SortedSet;
  *   <li>If a present speaker has never answered, the wait is one <i>turn</i>, which is three times
  *       {@code missingNodeGrace} (24 s), because that speaker may already be in a cluster.
  *   <li>In case the speaker with the lowest address is stuck, the second forms the cluster after
- *       two turns, the third after three, and so on. They count from when they first saw that
- *       speaker.
+ *       two turns, the third after three, and so on. Each of them starts counting when it first
+ *       sees the speaker with the lowest address.
  * </ul>
  *
  * <p>A speaker that discovery does not list never forms a cluster, because the other speakers would

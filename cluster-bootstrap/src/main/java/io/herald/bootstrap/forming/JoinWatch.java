@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Monitors a speaker from its join request until it is a full member, and logs what it is waiting
- * for. If all seed nodes (the members that it asked) have died, it shuts down the actor system, so
- * that the speaker looks for a cluster again. Seed nodes that are only slow get Akka's own timeout
- * of 75 s.
+ * for. The seed nodes are the members to which the speaker has sent that request. If all of them
+ * have died, this class shuts down the actor system, so that the speaker looks for a cluster again.
+ * Seed nodes that are only slow get Akka's own timeout of 75 s.
  */
 public final class JoinWatch {
   private static final Logger log = LoggerFactory.getLogger(JoinWatch.class);

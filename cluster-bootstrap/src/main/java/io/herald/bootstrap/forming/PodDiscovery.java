@@ -34,8 +34,9 @@ import scala.jdk.javaapi.FutureConverters;
  * still rejoin. It replaces Akka's own Kubernetes method, which reads the service account token
  * only once and fails after an hour.
  *
- * <p>Only one lookup runs at a time, on a thread of its own. A result is cached for 100 ms per
- * listed pod, so that all speakers together send about ten requests a second at any cluster size.
+ * <p>Only one lookup runs at a time, on a thread of its own. A result is cached for {@link
+ * #CACHE_TIME_PER_POD} times the number of listed pods, so that all speakers together send requests
+ * at the same rate at any cluster size.
  */
 public final class PodDiscovery extends ServiceDiscovery {
   private static final Logger log = LoggerFactory.getLogger(PodDiscovery.class);

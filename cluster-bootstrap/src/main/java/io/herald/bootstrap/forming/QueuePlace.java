@@ -43,11 +43,11 @@ public final class QueuePlace {
   }
 
   /**
-   * Returns the state to report to the speakers that wait for this one to join. It is {@code
-   * SETTLED}, which ends their wait, if this speaker could act as a standby, or if 120 s have
-   * passed since its first turn in the queue. That time starts again when a former member has to
-   * rejoin. A speaker that can never join thus delays the others once, and not at each of their
-   * restarts.
+   * Returns the state to report to the speakers that wait for this one to join. The state {@code
+   * SETTLED} ends their wait. This speaker reports it once it could take over an address, or once
+   * {@link QueueRule#JOIN_TIMEOUT} has passed since it first left the queue. That timeout starts
+   * again only when a former member has to rejoin. A speaker that can never join thus delays the
+   * others once, and not at each of their restarts.
    *
    * @param standby whether this speaker has everything that it needs to take over an address
    */

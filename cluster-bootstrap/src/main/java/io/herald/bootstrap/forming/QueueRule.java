@@ -11,13 +11,13 @@ import java.util.regex.Pattern;
  *
  * <p>Joining costs TLS handshakes with every member. If dozens of speakers on slow nodes join at
  * once, the handshakes and heartbeats time out, and the retries keep the nodes overloaded. So the
- * speakers form a queue in address order. The first four start at once. Each of the others waits
- * until its <i>predecessor</i>, a speaker a few places before it, has joined and could take over an
- * address. The cluster then grows at the pace that its nodes allow.
+ * speakers form a queue in address order. The first {@link #MIN_DISTANCE} speakers start at once.
+ * Each of the others waits until its <i>predecessor</i>, a speaker a few places before it, has
+ * joined and could take over an address. The cluster then grows at the pace that its nodes allow.
  *
  * <p>A predecessor that has failed must not block the queue. The wait also ends if the predecessor
- * has accepted no connection for {@code missingNodeGrace}, has not answered for 24 s, or has been
- * trying to join for 120 s.
+ * has accepted no connection for {@code missingNodeGrace}, has not answered for {@link
+ * #ANSWER_TIMEOUT}, or has been trying to join for {@link #JOIN_TIMEOUT}.
  */
 public final class QueueRule {
 
@@ -65,7 +65,7 @@ public final class QueueRule {
     QUEUED,
     /**
      * The predecessor need not be waited for: it has joined and could take over an address, or it
-     * has already tried for 120 s.
+     * has already tried for {@link QueueRule#JOIN_TIMEOUT}.
      */
     SETTLED
   }
@@ -90,7 +90,7 @@ public final class QueueRule {
 
   /**
    * Returns the speaker that must join the cluster before {@code self}. The result is empty if
-   * {@code self} is among the first four speakers, or is not listed.
+   * {@code self} is among the first {@link #MIN_DISTANCE} speakers, or is not listed.
    *
    * @param listed all speakers in address order
    * @param starved whether this speaker is short of CPU time. It then waits for the speaker
@@ -106,8 +106,8 @@ public final class QueueRule {
   }
 
   /**
-   * Returns whether a thread has waited for a CPU more than five times as long as it has run, which
-   * shows that the node is overloaded.
+   * Returns whether a thread has waited for a CPU more than {@link #STARVED_RATIO} times as long as
+   * it has run, which shows that the node is overloaded.
    *
    * @param schedstat the content of {@code /proc/thread-self/schedstat}, which starts with the
    *     thread's run time and its wait time

@@ -5,8 +5,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * Logs what a speaker is waiting for, whenever the reason changes. It logs nothing in the first 5
- * s, so that a normal start stays quiet, and then at most one line every 5 s. Thread-safe.
+ * Logs what a speaker is waiting for, whenever the reason changes. It logs nothing during the first
+ * {@link #PAUSE}, so that a normal start stays quiet, and then at most one line per {@link #PAUSE}.
+ * Thread-safe.
  */
 public final class WaitLog {
   /**

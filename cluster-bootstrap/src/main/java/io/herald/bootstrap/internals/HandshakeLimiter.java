@@ -16,8 +16,8 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Limits the number and the duration of inbound TLS handshakes. Each uses about 100 KB, and Akka
- * would wait forever for a client that sends nothing. Such a connection is closed after 5 s, and
- * any other unfinished handshake after 60 s.
+ * would wait forever for a client that sends nothing. A {@link ConnectionLimiter} closes such a
+ * connection, and later also any other connection whose handshake is unfinished.
  *
  * <p>Akka has no setting for this, and does not expose its connections. This class relies on two
  * details of its implementation: the TLS engine is created in the constructor of the connection's

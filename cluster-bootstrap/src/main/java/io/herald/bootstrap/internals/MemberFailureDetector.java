@@ -17,11 +17,14 @@ import java.util.Map;
 import java.util.WeakHashMap;
 
 /**
- * Akka's accrual failure detector, which does not mark a member as unreachable while {@link
- * HeartbeatTrust} excuses its silence. Takeovers do not wait for this detector. Thread-safe.
+ * A variant of Akka's accrual failure detector that also considers Herald's UDP heartbeats. If a
+ * member's Akka heartbeats are overdue but its UDP heartbeats still arrive, the member stays
+ * reachable for a grace period; see {@link HeartbeatTrust}. The failover of addresses does not wait
+ * for this detector. Thread-safe.
  *
- * <p>{@code herald-akka.conf} refers to this class by name. It is a subclass because Akka tells no
- * other detector which member it monitors.
+ * <p>{@code herald-akka.conf} refers to this class by name. It extends {@link
+ * PhiAccrualFailureDetector} because Akka passes the monitored member's address only to detectors
+ * of that class.
  */
 public final class MemberFailureDetector extends PhiAccrualFailureDetector {
   /**

@@ -47,8 +47,9 @@ public record Keyring(
 
   /**
    * How long the old key is still accepted after the speakers have switched to a new one. The value
-   * keeps the replacement of a leaked key under half an hour: up to 5 minutes to detect that the
-   * Secret was deleted, 15 minutes to distribute the new key, and these 9 minutes.
+   * keeps the replacement of a leaked key under half an hour. The replacement takes up to {@code
+   * SpeakerKeys.READ_INTERVAL} to detect that the Secret was deleted, then {@link #PROPAGATION},
+   * and then this time.
    */
   private static final Duration GRACE = Duration.ofMinutes(9);
 
@@ -188,10 +189,11 @@ public record Keyring(
   }
 
   /**
-   * Returns this keyring, which was just read, completed from {@code before}, the keyring that the
-   * speaker had so far. An external issuer overwrites the key files without keeping the old key.
-   * The result then has the old key as the previous one, and delays the use of the new key until
-   * all speakers have had time to read it.
+   * Returns this newly read keyring, with a previous key added if it has none. {@code before} is
+   * the keyring that the speaker has used so far. This is needed because an external issuer
+   * overwrites the key files without keeping the old key. If the key has changed, the result has
+   * the old key as the previous one, and delays the use of the new key until all speakers have had
+   * time to read it.
    */
   Keyring completedFrom(Keyring before, Instant now) {
     if (previous.isPresent()) {
@@ -216,9 +218,9 @@ public record Keyring(
   }
 
   /**
-   * Returns whether the key is due for rotation, because it has been in use for 90 days. A key
-   * whose first use is more than an hour in the future is due too, because it was dated by a wrong
-   * clock.
+   * Returns whether the key is due for rotation, because it has been in use for {@link
+   * #RENEW_AFTER}. A key whose first use is more than {@link #MAX_CLOCK_SKEW} in the future is due
+   * too, because it was dated by a wrong clock.
    */
   boolean isDueForRotation(Instant now) {
     return since.plus(RENEW_AFTER).isBefore(now) || since.isAfter(now.plus(MAX_CLOCK_SKEW));
@@ -248,9 +250,9 @@ public record Keyring(
 
   /**
    * Returns the certificates that TLS trusts at {@code now}. These are normally only those of the
-   * accepted keys, because trusting their CA would also admit revoked keys. The CA is added for the
-   * first 30 minutes of a key whose predecessor this speaker does not know, because other speakers
-   * may still use that predecessor.
+   * accepted keys, because trusting their CA would also admit revoked keys. If this speaker does
+   * not know the previous key, it also trusts the CA until the newest key has been in use for twice
+   * {@link #PROPAGATION}, because other speakers may still use the previous key.
    */
   Set<X509Certificate> trusted(Instant now) {
     Set<X509Certificate> trusted = new LinkedHashSet<>();

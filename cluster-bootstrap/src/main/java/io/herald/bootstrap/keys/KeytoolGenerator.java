@@ -27,8 +27,8 @@ public final class KeytoolGenerator {
       DateTimeFormatter.ofPattern("yyyy/MM/dd HH:mm:ss").withZone(ZoneOffset.UTC);
 
   /**
-   * The validity of a generated certificate, which is ten years. Keys are rotated after 90 days,
-   * but a key must keep working if its rotation fails.
+   * The validity of a generated certificate. Keys are rotated much sooner ({@code
+   * Keyring.RENEW_AFTER}), but a key must keep working if its rotation fails.
    */
   private static final String VALIDITY_DAYS = "3650";
 

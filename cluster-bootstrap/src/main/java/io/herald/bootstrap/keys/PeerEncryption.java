@@ -34,7 +34,8 @@ public enum PeerEncryption {
 
   /**
    * Finds out whether the speaker at {@code host} uses TLS, by running a handshake until it
-   * presents its certificate. Blocks for at most 1 s to connect, and 3 s for each read.
+   * presents its certificate. Blocks for at most {@link #CONNECT_TIMEOUT_MILLIS} to connect, and
+   * {@link #READ_TIMEOUT_MILLIS} for each read.
    */
   public static PeerEncryption probe(String host, int port) {
     AtomicBoolean encrypts = new AtomicBoolean();

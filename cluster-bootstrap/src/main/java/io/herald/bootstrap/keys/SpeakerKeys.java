@@ -36,7 +36,7 @@ public final class SpeakerKeys implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SpeakerKeys.class);
 
   /**
-   * The longest time between two reads of the keys. It is a third of the 15 minutes before a new
+   * The longest time between two reads of the keys. Several reads fit into the time before a new
    * key is used ({@link Keyring#PROPAGATION}), so that one failed read is harmless.
    */
   private static final Duration READ_INTERVAL = Duration.ofMinutes(5);
@@ -76,7 +76,7 @@ public final class SpeakerKeys implements AutoCloseable {
    * Reads the keys for the first time, and starts the thread that rereads them. It retries until
    * the keys are available or {@code stopping} is true.
    *
-   * @throws StartException if the keys cannot be read within 90 s
+   * @throws StartException if the keys cannot be read within {@link #STARTUP_TIMEOUT}
    */
   public void open(BooleanSupplier stopping) {
     if (!areUsed()) {
@@ -193,10 +193,10 @@ public final class SpeakerKeys implements AutoCloseable {
   }
 
   /**
-   * Waits until the keys should be read again: after 2.5 to 5 minutes, on request, or when a
-   * rotation reaches its next step. The last case matters because the heartbeats switch keys only
-   * after a read, and a speaker that signs them with an expired key appears dead to the other
-   * speakers.
+   * Waits until the keys should be read again: after a random time between half of {@link
+   * #READ_INTERVAL} and all of it, on request, or when a rotation reaches its next step. The last
+   * case matters because the heartbeats switch keys only after a read, and a speaker that signs
+   * them with an expired key appears dead to the other speakers.
    */
   private void awaitNextRead() throws InterruptedException {
     long nanos = READ_INTERVAL.toNanos();

@@ -117,8 +117,8 @@ public final class SpeakerTls implements SSLEngineProvider {
   }
 
   /**
-   * Allows one warning about a refused connection every ten seconds, because a refused speaker
-   * retries every second.
+   * Allows one warning about a refused connection per {@link #PAUSE_NANOS}, because a refused
+   * speaker retries every second.
    */
   private static final class LogThrottle {
     private static final long PAUSE_NANOS = Duration.ofSeconds(10).toNanos();

@@ -51,9 +51,9 @@ final class BlockedPorts {
   }
 
   /**
-   * Records which of the hosts that discovery has {@code listed} are cluster members. If both ports
-   * of such a host are closed later, its node is down and not behind a firewall, so it is not
-   * reported.
+   * Records which of the hosts that discovery has {@code listed} are cluster members. A former
+   * member whose ports are both closed later is not reported, because the likely cause is that its
+   * node is down, and not a firewall.
    */
   void recordMembers(Set<String> listed, Set<String> members) {
     formerMembers.addAll(members);

@@ -42,8 +42,8 @@ public final class ClusterView {
 
   /**
    * Records a host that has requested this speaker's cluster summary, so that it is asked for its
-   * own in return. Any client can send such a request, so the host is ignored if 64 hosts are
-   * already recorded.
+   * own in return. Any client can send such a request, so the host is ignored if {@link
+   * #MAX_FOREIGN_HOSTS} hosts are already recorded.
    */
   public void recordRequester(String host) {
     if (foreignHosts.size() < MAX_FOREIGN_HOSTS) {

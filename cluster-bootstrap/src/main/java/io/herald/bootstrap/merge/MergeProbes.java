@@ -34,8 +34,9 @@ public final class MergeProbes {
 
   /**
    * The number of consecutive rounds of probes with the verdict {@link Verdict#REJOIN_LATER} after
-   * which this speaker joins the other cluster. The two extra rounds let that cluster first remove
-   * its outdated members: it needs one to probe this cluster, and one to gossip the removals.
+   * which this speaker joins the other cluster. The rounds beyond {@link #ROUNDS_TO_REJOIN} let
+   * that cluster first remove its outdated members: it needs one round to probe this cluster, and
+   * one to gossip the removals.
    */
   private static final int ROUNDS_TO_REJOIN_LATER = 4;
 
@@ -86,10 +87,16 @@ public final class MergeProbes {
   }
 
   /**
-   * Returns the hosts to ask for their cluster summary next. These are a few of the known speakers
-   * outside this cluster, any host whose verdict to rejoin still needs confirming, and one of the
-   * members that may have removed this speaker. Successive rounds rotate through the outside
-   * speakers and through those members.
+   * Returns the hosts to ask for their cluster summary next. There are three groups:
+   *
+   * <ul>
+   *   <li>Up to {@link #MAX_FOREIGN_PER_ROUND} of the known speakers outside this cluster.
+   *       Successive rounds rotate through them.
+   *   <li>Every host whose last answer was a reason to join its cluster, because that verdict must
+   *       be repeated before this speaker acts on it.
+   *   <li>One of the members that may have removed this speaker. Successive rounds rotate through
+   *       these too.
+   * </ul>
    */
   public Set<String> nextRound(Membership own) {
     if (!own.hasJoined()) {
@@ -144,8 +151,8 @@ public final class MergeProbes {
   }
 
   /**
-   * Records that the speaker at {@code host} has described its cluster as {@code addForeignHost},
-   * and returns what this speaker must do about that cluster.
+   * Records that the speaker at {@code host} has described its cluster as {@code foreign}, and
+   * returns what this speaker must do about that cluster.
    */
   public Outcome answered(Membership own, String host, ClusterSummary foreign) {
     History before = histories.getOrDefault(host, History.NONE);

@@ -12,21 +12,26 @@ import java.util.stream.Collectors;
  * other. Two clusters arise if nodes start during a network partition, or if both sides of a
  * partition remove each other, and Akka cannot merge them. This class does no I/O.
  *
- * <p>The cluster with fewer members joins the other, so that fewer speakers have to rejoin. In a
- * tie, the one with the lower identity does. Both sides compare the same two summaries, so exactly
- * one moves. This must also hold during an update, so all releases must agree on the rule. It
- * therefore ignores which side holds the Lease, which passes to the surviving cluster.
+ * <p>The cluster with fewer members joins the other, so that fewer speakers have to rejoin. If the
+ * sizes are equal, the cluster with the lower {@link ClusterSummary#identity} joins the other. Both
+ * clusters compare the same two summaries, so exactly one of them is dissolved. All releases must
+ * use the same comparison, because the clusters may run different releases during an update. The
+ * comparison ignores which cluster holds the allocator's Lease, because the Lease passes to the
+ * surviving cluster.
  *
  * <p>There are three exceptions:
  *
  * <ul>
- *   <li>A speaker that is still joining and can reach no full member always joins the other
- *       cluster, because its own may never admit it.
- *   <li>A speaker that was removed by one of its own members joins that member's cluster. If it
- *       still reaches more members than that cluster has, and none of them is in it, it removes
- *       that cluster's speakers instead.
- *   <li>A cluster that still lists speakers that have moved to the other cluster removes them
- *       first, so that they do not count for both sides.
+ *   <li>A speaker that is still joining its cluster, and can reach no full member of it, always
+ *       joins the other cluster. A full member has the Akka status Up, Leaving or Exiting. Without
+ *       one, the speaker may never be admitted.
+ *   <li>A speaker may find that a member of its cluster has removed it, so that this member is now
+ *       in a cluster without the speaker. The speaker normally joins that cluster. However, if the
+ *       full members that it can reach outnumber that cluster and none of them belongs to it, the
+ *       speaker stays. It then removes the unreachable members that belong to that cluster.
+ *   <li>A cluster may still list unreachable members whose speakers have moved to the other
+ *       cluster. It removes those members before the sizes are compared, so that no speaker counts
+ *       for both clusters.
  * </ul>
  */
 public final class MergeRule {
@@ -53,9 +58,10 @@ public final class MergeRule {
     /** This speaker leaves its cluster and joins the other one. */
     REJOIN,
     /**
-     * This speaker joins the other cluster, but only after an extra delay. That cluster wins the
-     * comparison only because it still counts the previous processes of speakers that are now in
-     * this cluster. The delay gives it time to remove them, which older releases do not do.
+     * This speaker joins the other cluster after an extra delay. Some speakers have moved from that
+     * cluster to this one, but it still lists them as members, and without them it would be the
+     * smaller cluster. The delay gives it time to remove them, which reverses the result. This
+     * speaker does not wait indefinitely, because older releases never remove such members.
      */
     REJOIN_LATER
   }
@@ -70,8 +76,9 @@ public final class MergeRule {
     }
     String self = own.self().id();
     if (foreign.members().contains(self) || foreign.joining().contains(self)) {
-      // The other speaker lists this one as a member. If this cluster has removed the other
-      // speaker, wait: it detects that when it requests this cluster's summary.
+      // The other speaker lists this speaker as a member. If this cluster lists the other speaker
+      // too, both are in the same cluster. Otherwise this cluster has removed the other speaker,
+      // which finds that out when it requests this cluster's summary.
       return own.hosts().contains(host) ? Verdict.SAME : Verdict.WAIT;
     }
     List<Entry> reachable = own.reachableFull();
@@ -80,9 +87,9 @@ public final class MergeRule {
     }
     boolean overlaps = reachable.stream().anyMatch(member -> isIn(foreign, member));
     if (own.members().stream().anyMatch(m -> m.host().equals(host) && isIn(foreign, m))) {
-      // The other speaker is a member of this cluster but does not list this speaker, so it has
-      // removed this speaker. Remove its side in turn if this side is separate and larger, and
-      // otherwise join it.
+      // The other speaker has removed this speaker, because it is listed in this cluster but does
+      // not list this speaker. This speaker stays only if the full members that it can reach
+      // outnumber the other cluster and none of them belongs to it.
       return !overlaps && reachable.size() > foreign.members().size()
           ? Verdict.REMOVE
           : Verdict.REJOIN;

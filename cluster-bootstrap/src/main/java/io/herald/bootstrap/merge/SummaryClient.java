@@ -51,7 +51,7 @@ public final class SummaryClient {
 
   /**
    * Requests the cluster summary of the speaker at {@code host}. The result fails unless a valid
-   * response arrives within two seconds.
+   * response arrives within {@link #REQUEST_TIMEOUT}.
    */
   CompletionStage<ClusterSummary> ask(String host) {
     byte[] bytes = new byte[NONCE_BYTES];
@@ -63,9 +63,9 @@ public final class SummaryClient {
   }
 
   /**
-   * Returns whether {@code text} is a nonce of exactly 32 hexadecimal digits. A speaker signs the
-   * nonce followed by its response, so a longer nonce would let a client add its own text to the
-   * signed response.
+   * Returns whether {@code text} is a nonce: exactly {@link #NONCE_BYTES} bytes in hexadecimal. A
+   * speaker signs the nonce followed by its response, so a longer nonce would let a client add its
+   * own text to the signed response.
    */
   public static boolean isNonce(String text) {
     return NONCE_FORMAT.matcher(text).matches();

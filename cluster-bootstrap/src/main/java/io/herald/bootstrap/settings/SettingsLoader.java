@@ -92,8 +92,9 @@ public final class SettingsLoader {
   }
 
   /**
-   * Returns a problem for each {@code HERALD_} environment variable that is not a setting, which
-   * suggests the most similar one that is. {@code subject} says where the variables were found.
+   * Returns a problem for each {@code HERALD_} environment variable that is not a setting. Each
+   * problem suggests the most similar valid variable. {@code subject} says where the variables were
+   * found.
    */
   public List<Problem> unknownVariables(String subject) {
     var known = variables();

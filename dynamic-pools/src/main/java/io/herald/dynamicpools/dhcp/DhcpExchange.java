@@ -26,8 +26,10 @@ final class DhcpExchange {
   private static final String SILENCE = "no DHCP server answers";
 
   /**
-   * The number of failed attempts after which a lease accepts another address from a server that
-   * offers one, but ignores requests for the current address.
+   * The number of failed attempts after which the client gives up the lease's current address. The
+   * limit applies when a server offers a different address and does not answer requests for the
+   * current one. Below the limit, the attempt fails. At the limit, the client probes the offered
+   * address, and requests it if it is free.
    */
   private static final int MAX_FAILURES = 3;
 
