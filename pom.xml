@@ -41,7 +41,7 @@
     <error-prone.options></error-prone.options>
     <!-- Error Prone's warnings are off, because they double its run time. The checks listed here find real bugs, and fail
          the build. -->
-    <error-prone.checks>-XepDisableAllWarnings -Xep:DefaultCharset:ERROR -Xep:IntLongMath:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StreamResourceLeak:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR</error-prone.checks>
+    <error-prone.checks>-XepDisableAllWarnings -Xep:DefaultCharset:ERROR -Xep:IntLongMath:ERROR -Xep:InvalidParam:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StreamResourceLeak:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR</error-prone.checks>
 
     <!-- The versions of all dependencies and plugins are set here. -->
     <scala.binary.version>2.13</scala.binary.version>

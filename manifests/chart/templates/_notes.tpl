@@ -10,7 +10,7 @@ NOTE: The node rules are off, so every move of an address cuts its connections, 
 {{- end }}
 {{- with ($speaker.resources).limits }}
 {{- if and .memory (include "herald.less" (list .memory "200Mi")) }}
-WARNING: speaker.resources.limits.memory is {{ .memory }}, but a speaker uses 170 to 200 MiB even in a small cluster, so expect it to stall or be killed. Set it to {{ $container.resources.limits.memory }} or more.
+WARNING: speaker.resources.limits.memory is {{ .memory }}, but a speaker uses about 200 MiB even in a small cluster, so expect it to stall or be killed. Set it to {{ $container.resources.limits.memory }} or more.
 {{- else if and .memory (include "herald.less" (list .memory $container.resources.limits.memory)) }}
 WARNING: speaker.resources.limits.memory is {{ .memory }}, so a speaker may run out of memory. Set it to {{ $container.resources.limits.memory }} or more.
 {{- end }}

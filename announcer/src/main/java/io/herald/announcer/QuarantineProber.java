@@ -10,7 +10,7 @@ import io.herald.announcer.arpndp.ProbePlan;
 import io.herald.announcer.arpndp.ProbeResult;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.health.neighbor.KernelNeighborTable;
-import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.model.net.IpAddress;
@@ -48,14 +48,14 @@ public final class QuarantineProber {
   private static final int MAX_REFERENCES = 3;
 
   private final AddressWire wire;
-  private final LanProbes lan;
+  private final LanHostProbes lan;
   private final ClusterState cluster;
   private final Function<String, List<IpAddress>> routers;
 
   /** Creates a prober; {@code routers} returns the default gateways behind an interface. */
   QuarantineProber(
       AddressWire wire,
-      LanProbes lan,
+      LanHostProbes lan,
       ClusterState cluster,
       Function<String, List<IpAddress>> routers) {
     this.wire = wire;
@@ -69,7 +69,7 @@ public final class QuarantineProber {
    * receptionist.
    */
   public static Behavior<ProbeRequest> create(
-      AddressWire wire, LanProbes lan, ClusterState cluster) {
+      AddressWire wire, LanHostProbes lan, ClusterState cluster) {
     var prober = new QuarantineProber(wire, lan, cluster, KernelNeighborTable::defaultRouters);
     return Behaviors.setup(
         context -> {
@@ -99,13 +99,13 @@ public final class QuarantineProber {
         reply(request, Optional.of(held.mac()));
       }
     } else if (result instanceof ProbeResult.Free) {
-      CompletionStage<LanProbes.Result> check =
+      CompletionStage<LanHostProbes.Result> check =
           references.isEmpty()
-              ? CompletableFuture.completedStage(LanProbes.Result.ANSWERED)
+              ? CompletableFuture.completedStage(LanHostProbes.Result.ANSWERED)
               : lan.check(references, REFERENCE_TIMEOUT);
       check.thenAccept(
           reference -> {
-            if (reference == LanProbes.Result.ANSWERED) {
+            if (reference == LanHostProbes.Result.ANSWERED) {
               reply(request, Optional.empty());
             }
           });

@@ -6,7 +6,7 @@ import akka.actor.testkit.typed.javadsl.TestInbox;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AllocatorCommand.AddressProbed;
 import io.herald.actors.protocol.ProbeRequest;
-import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
@@ -43,9 +43,9 @@ class QuarantineProberTest {
             List.of(Cidr.parse("192.0.2." + node + "/24"))));
   }
 
-  private List<AllocatorCommand> replies(List<IpAddress> routers, LanProbes.Result reference) {
-    LanProbes lan =
-        new LanProbes() {
+  private List<AllocatorCommand> replies(List<IpAddress> routers, LanHostProbes.Result reference) {
+    LanHostProbes lan =
+        new LanHostProbes() {
           @Override
           public List<Link> links() {
             return linksOf(1);
@@ -70,25 +70,26 @@ class QuarantineProberTest {
   void hostAnswers_isReported() {
     wire.putOtherHost(ADDRESS, new MacAddress(9));
 
-    assertThat(replies(ROUTER, LanProbes.Result.SILENT))
+    assertThat(replies(ROUTER, LanHostProbes.Result.SILENT))
         .containsExactly(reply(Optional.of(new MacAddress(9))));
   }
 
   @Test
   void silence_isReportedOnlyIfTheRouterAnswers() {
-    assertThat(replies(ROUTER, LanProbes.Result.ANSWERED)).containsExactly(reply(Optional.empty()));
-    assertThat(replies(ROUTER, LanProbes.Result.SILENT)).isEmpty();
-    assertThat(replies(ROUTER, LanProbes.Result.NOT_PROBED)).isEmpty();
+    assertThat(replies(ROUTER, LanHostProbes.Result.ANSWERED))
+        .containsExactly(reply(Optional.empty()));
+    assertThat(replies(ROUTER, LanHostProbes.Result.SILENT)).isEmpty();
+    assertThat(replies(ROUTER, LanHostProbes.Result.NOT_PROBED)).isEmpty();
   }
 
   @Test
   void silenceWithoutARouter_needsAnotherNodesAnswer_ifThereIsAnotherNode() {
-    assertThat(replies(List.of(), LanProbes.Result.SILENT))
+    assertThat(replies(List.of(), LanHostProbes.Result.SILENT))
         .containsExactly(reply(Optional.empty()));
 
     cluster.updateSpeakers(
         Map.of("b", new SpeakerReport("b", new MemberId("192.0.2.2:7946#1"), linksOf(2), false)));
 
-    assertThat(replies(List.of(), LanProbes.Result.SILENT)).isEmpty();
+    assertThat(replies(List.of(), LanHostProbes.Result.SILENT)).isEmpty();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
+import io.herald.bootstrap.downing.Downing;
 import io.herald.model.testing.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -51,7 +52,7 @@ class SpeakerIT {
     assertThat(one.waitFor(20, TimeUnit.SECONDS)).isTrue();
     assertThat(one.exitValue()).isZero();
     await().atMost(LONG).until(() -> !members(2).contains("127.0.0.1:"));
-    assertThat(log(2)).doesNotContain("as UNREACHABLE").doesNotContain("removing a member");
+    assertThat(log(2)).doesNotContain("as UNREACHABLE").doesNotContain(Downing.REMOVAL_MESSAGE);
     two.destroy();
     assertThat(two.waitFor(20, TimeUnit.SECONDS)).isTrue();
     assertThat(log(1).lines()).isNotEmpty().allSatisfy(SpeakerIT::isMetalLbLike);

@@ -232,8 +232,8 @@ class ReaderFuzzTest {
   }
 
   /**
-   * With many objects that all overlap, the rules that span them neither hang nor report a flood of
-   * problems.
+   * With many identical peers, and many advertisements that conflict on every pool, the rules that
+   * compare objects neither hang nor report a flood of problems.
    */
   @Example
   @CpuLimit(seconds = 15)

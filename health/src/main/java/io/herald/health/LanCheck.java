@@ -1,7 +1,7 @@
 package io.herald.health;
 
 import io.herald.health.liveness.OwnConnectivity.Lan;
-import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.neighbor.LanReference;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NodeIdentity;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * @param silent a node whose heartbeats have stopped. The check uses the interfaces that lead to it
  * @param since when the loss of the heartbeats was noticed, as {@link System#nanoTime}
  */
-record LanCheck(LanProbes lan, HeartbeatPort heartbeat, NodeIdentity silent, long since) {
+record LanCheck(LanHostProbes lan, HeartbeatPort heartbeat, NodeIdentity silent, long since) {
 
   private static final Duration TIMEOUT = Duration.ofMillis(250);
 
@@ -46,8 +46,8 @@ record LanCheck(LanProbes lan, HeartbeatPort heartbeat, NodeIdentity silent, lon
                     .withPeers(peers -> receiver.accept(isHeard(result) ? Lan.HEARD : unanswered)));
   }
 
-  private boolean isHeard(LanProbes.Result result) {
-    return result == LanProbes.Result.ANSWERED
+  private boolean isHeard(LanHostProbes.Result result) {
+    return result == LanHostProbes.Result.ANSWERED
         || lan.hasReceivedSince(since)
         || heartbeat.service().hearsAnyPeer();
   }

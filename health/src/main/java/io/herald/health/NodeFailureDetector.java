@@ -16,7 +16,7 @@ import io.herald.health.heartbeat.PeerSet;
 import io.herald.health.heartbeat.PeerView;
 import io.herald.health.heartbeat.Suspicion;
 import io.herald.health.liveness.NodeStates;
-import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.health.peers.ClaimSender;
 import io.herald.health.peers.HeartbeatKeys;
@@ -88,7 +88,7 @@ public final class NodeFailureDetector {
       ClaimSender claimSender,
       HeartbeatKeys keys,
       KubeletProbes kubelets,
-      LanProbes lan,
+      LanHostProbes lan,
       Consumer<String> onForeignHost) {}
 
   /**

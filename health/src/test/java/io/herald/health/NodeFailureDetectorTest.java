@@ -13,7 +13,7 @@ import io.herald.actors.nodes.NodeFeed;
 import io.herald.health.heartbeat.HeartbeatSettings;
 import io.herald.health.heartbeat.MeshKey;
 import io.herald.health.liveness.KubeletResult;
-import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.peers.ClaimSender;
 import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.peers.HeartbeatPort;
@@ -205,7 +205,7 @@ class NodeFailureDetectorTest {
             new ClaimSender(heartbeat),
             new HeartbeatKeys(List::of),
             new NoKubelets(),
-            LanProbes.NONE,
+            LanHostProbes.NONE,
             host -> {});
     return kit.spawn(NodeFailureDetector.create(node, true, Duration.ZERO, setup));
   }

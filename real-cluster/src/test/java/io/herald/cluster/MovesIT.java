@@ -262,7 +262,9 @@ class MovesIT extends TrafficFixture {
       settle();
       var before =
           await()
-              .until(() -> clients.pages(ADDRESS), pages -> pages.equals(clients.pages(ADDRESS)));
+              .until(
+                  () -> clients.pages(CLUSTER_ADDRESS),
+                  pages -> pages.equals(clients.pages(CLUSTER_ADDRESS)));
 
       herald.kubectl("cordon " + a);
       await()
@@ -270,10 +272,10 @@ class MovesIT extends TrafficFixture {
               () ->
                   assertThat(
                           herald.kubectl("get events --field-selector=reason=StaysOnCordonedNode"))
-                      .contains(ADDRESS, "session affinity"));
+                      .contains(CLUSTER_ADDRESS, "session affinity"));
 
-      assertThat(clients.pages(ADDRESS)).isEqualTo(before);
-      assertThat(herald.awaitAnnouncer(ADDRESS)).isSameAs(a);
+      assertThat(clients.pages(CLUSTER_ADDRESS)).isEqualTo(before);
+      assertThat(herald.awaitAnnouncer(CLUSTER_ADDRESS)).isSameAs(a);
       assertThat(command("status")).contains(a + " is cordoned, and still announces");
       assertThat(command("explain cluster")).contains("session affinity may get another pod");
     } finally {

@@ -33,9 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SilentPodsIT extends TrafficFixture {
 
-  private static final List<Target> CLUSTER =
-      ORDINARY.stream().filter(target -> target.policy() == Target.Policy.Cluster).toList();
-
   /** Without skipping, a third of the requests fail. The limit leaves room for a busy machine. */
   private static final int MAX_LOST = 120;
 
@@ -99,7 +96,9 @@ class SilentPodsIT extends TrafficFixture {
           .orThrow("nft");
     }
     var requests =
-        cluster.client().start(ProbeSpec.tcp(ADDRESS, Target.ECHO_PORT).every(25).timeout(950));
+        cluster
+            .client()
+            .start(ProbeSpec.tcp(CLUSTER_ADDRESS, Target.ECHO_PORT).every(25).timeout(950));
     // The first results can favor one pod by chance.
     pause(5000);
     await()
@@ -122,12 +121,15 @@ class SilentPodsIT extends TrafficFixture {
       workload.announceFrom(c, targets);
       var before =
           await()
-              .until(() -> clients.pages(ADDRESS), pages -> pages.equals(clients.pages(ADDRESS)));
+              .until(
+                  () -> clients.pages(CLUSTER_ADDRESS),
+                  pages -> pages.equals(clients.pages(CLUSTER_ADDRESS)));
       assertThat(before).contains(a.name());
       try (var connections = open()) {
         var repair = Fault.BROKEN_TUNNEL.inject(cluster, a);
         try {
-          var after = await().until(() -> clients.pages(ADDRESS), pages -> !pages.contains(""));
+          var after =
+              await().until(() -> clients.pages(CLUSTER_ADDRESS), pages -> !pages.contains(""));
           for (int i = 0; i < before.size(); i++) {
             assertThat(before.get(i)).isIn(after.get(i), a.name());
           }
@@ -152,7 +154,7 @@ class SilentPodsIT extends TrafficFixture {
               .untilAsserted(
                   () ->
                       assertThat(command("status")).doesNotContain("forwarding check is unknown"));
-          var requests = request(ADDRESS);
+          var requests = request(CLUSTER_ADDRESS);
           pause(3000);
           var remove = Fault.FIREWALL.inject(cluster, a);
           try {
@@ -176,7 +178,7 @@ class SilentPodsIT extends TrafficFixture {
     settle();
     var repair = Fault.BROKEN_TUNNEL.inject(cluster, c);
     try {
-      var requests = request(ADDRESS);
+      var requests = request(CLUSTER_ADDRESS);
       await()
           .during(Duration.ofSeconds(6))
           .atMost(Duration.ofSeconds(8))

@@ -25,6 +25,12 @@ abstract class TrafficFixture {
       Target.ON_LAN.stream().filter(target -> !target.spread()).toList();
   static final String ADDRESS = ORDINARY.get(0).address();
 
+  static final List<Target> CLUSTER =
+      ORDINARY.stream().filter(target -> target.policy() == Target.Policy.Cluster).toList();
+
+  /** The IPv4 address of the Service "cluster". {@link #ADDRESS} is that of the Service "local". */
+  static final String CLUSTER_ADDRESS = CLUSTER.get(0).address();
+
   /** TCP doubles its wait after each retransmission, so it notices the end of an outage late. */
   static final Duration RECOVERY = Duration.ofSeconds(40);
 

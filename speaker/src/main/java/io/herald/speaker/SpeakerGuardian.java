@@ -27,7 +27,7 @@ import io.herald.health.NodeEvidence;
 import io.herald.health.NodeFailureDetector;
 import io.herald.health.deadnodes.DeadNodes;
 import io.herald.health.deadnodes.verdict.Verdicts;
-import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.peers.ClaimSender;
 import io.herald.health.peers.HeartbeatKeys;
 import io.herald.health.probe.KubeProxyHealth;
@@ -264,8 +264,8 @@ public final class SpeakerGuardian {
     return health;
   }
 
-  private LanProbes lan() {
-    return components.wire().map(LanProbes.class::cast).orElse(LanProbes.NONE);
+  private LanHostProbes lan() {
+    return components.wire().map(LanHostProbes.class::cast).orElse(LanHostProbes.NONE);
   }
 
   private static Consumer<NodeEvidence> evidenceTo(ActorRef<NodeFailureDetector.Command> health) {

@@ -97,7 +97,7 @@ final class Ownership {
    */
   List<PlacedAddress> place(List<EvaluatedAddress> addresses) {
     Map<IpAddress, Choice> choices = new HashMap<>();
-    Map<IpAddress, List<EligibleNode>> cordonTargets = new HashMap<>();
+    Map<IpAddress, CordonMove> cordonMoves = new HashMap<>();
     for (EvaluatedAddress evaluated : addresses) {
       Optional<Choice> incumbent = chooseRegardlessOfLoad(evaluated);
       List<EligibleNode> targets =
@@ -107,15 +107,16 @@ final class Ownership {
       if (targets.isEmpty()) {
         incumbent.ifPresent(choice -> choose(choices, evaluated, choice));
       } else {
-        cordonTargets.put(evaluated.address(), targets);
+        cordonMoves.put(
+            evaluated.address(), new CordonMove(incumbent.orElseThrow().owner().node(), targets));
       }
     }
     for (EvaluatedAddress evaluated : addresses) {
-      List<EligibleNode> targets = cordonTargets.get(evaluated.address());
-      if (targets != null) {
-        Choice choice = afterCordon(evaluated, targets);
+      CordonMove move = cordonMoves.get(evaluated.address());
+      if (move != null) {
+        Choice choice = afterCordon(evaluated, move);
         choose(choices, evaluated, choice);
-        if (!wasRetiring(evaluated)) {
+        if (evaluated.retiring(move.from()).isEmpty()) {
           handedOver.add(placed(evaluated, Optional.of(choice)));
         }
       } else if (!choices.containsKey(evaluated.address())
@@ -366,21 +367,15 @@ final class Ownership {
         : List.of();
   }
 
-  private Choice afterCordon(EvaluatedAddress evaluated, List<EligibleNode> targets) {
-    EligibleNode owner = leastLoaded(targets, evaluated.address());
-    String state = wasRetiring(evaluated) ? "retiring" : "cordoned";
+  private Choice afterCordon(EvaluatedAddress evaluated, CordonMove move) {
+    EligibleNode owner = leastLoaded(move.targets(), evaluated.address());
+    String state = evaluated.retiring(move.from()).isPresent() ? "retiring" : "cordoned";
     return new Choice(
-        owner,
-        "%s took over from %s, which is %s".formatted(owner.node(), formerOwner(evaluated), state));
+        owner, "%s took over from %s, which is %s".formatted(owner.node(), move.from(), state));
   }
 
-  private boolean wasRetiring(EvaluatedAddress evaluated) {
-    return evaluated.retiring(formerOwner(evaluated)).isPresent();
-  }
-
-  private String formerOwner(EvaluatedAddress evaluated) {
-    return previous.assignment(evaluated.address()).flatMap(Assignment::owner).orElseThrow().node();
-  }
+  /** The cordoned or retiring node that hands an address over, and the nodes that may get it. */
+  private record CordonMove(String from, List<EligibleNode> targets) {}
 
   private EligibleNode leastLoaded(List<EligibleNode> nodes, IpAddress address) {
     return nodes.stream()

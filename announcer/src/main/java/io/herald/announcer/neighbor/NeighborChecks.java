@@ -1,6 +1,6 @@
 package io.herald.announcer.neighbor;
 
-import io.herald.health.neighbor.LanProbes.Result;
+import io.herald.health.neighbor.LanHostProbes.Result;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NeighborReply;
 import io.herald.packets.frame.EthernetFrame;

@@ -25,9 +25,9 @@ import java.util.SortedSet;
 public record ProbeTurn(boolean standby, int rank, int count, Duration slot) {
 
   /**
-   * The minimum number of speakers that probe a node at the high rate. If the node's addresses have
-   * fewer first standbys, other speakers are added, so that one of them can fail and another still
-   * probes often and stands in.
+   * The minimum number of speakers that probe a node at the high rate. These are normally the
+   * speakers that would take over its addresses. If there are too few of those, others join them,
+   * so that a stand-in remains when one of them fails.
    */
   static final int MIN_STANDBYS = 2;
 

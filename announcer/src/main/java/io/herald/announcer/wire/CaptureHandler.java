@@ -1,12 +1,12 @@
 package io.herald.announcer.wire;
 
+import io.herald.announcer.arpndp.AddressProbes;
 import io.herald.announcer.arpndp.ArpNdpResponder;
 import io.herald.announcer.arpndp.Conflict;
 import io.herald.announcer.arpndp.ForeignClaims;
 import io.herald.announcer.arpndp.FramePort;
 import io.herald.announcer.arpndp.HolderEvidence;
 import io.herald.announcer.arpndp.ProbeResult;
-import io.herald.announcer.arpndp.Probes;
 import io.herald.announcer.arpndp.SpeakerMacs;
 import io.herald.announcer.arpndp.WireEntry;
 import io.herald.model.net.IpAddress;
@@ -31,7 +31,7 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
 
   private final Supplier<Collection<LinkCapture>> ports;
   private final SpeakerMacs speakers;
-  private final Probes probes;
+  private final AddressProbes probes;
   private final Announcements announcements;
   private final BiConsumer<Object, Runnable> thread;
   private final Consumer<Consumer<WireListener>> news;
@@ -48,7 +48,7 @@ final class CaptureHandler implements ArpNdpResponder.Events, ForeignClaims.Even
       Map<IpAddress, WireEntry> entries,
       Supplier<Collection<LinkCapture>> ports,
       SpeakerMacs speakers,
-      Probes probes,
+      AddressProbes probes,
       Announcements announcements,
       BiConsumer<Object, Runnable> thread,
       Consumer<Consumer<WireListener>> news) {

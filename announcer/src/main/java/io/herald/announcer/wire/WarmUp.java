@@ -1,5 +1,6 @@
 package io.herald.announcer.wire;
 
+import io.herald.announcer.arpndp.AddressProbes;
 import io.herald.announcer.arpndp.ArpNdpResponder;
 import io.herald.announcer.arpndp.FramePort;
 import io.herald.announcer.arpndp.GratuitousSender;
@@ -7,7 +8,6 @@ import io.herald.announcer.arpndp.HolderEvidence;
 import io.herald.announcer.arpndp.PacketCeiling;
 import io.herald.announcer.arpndp.ProbePlan;
 import io.herald.announcer.arpndp.ProbeResult;
-import io.herald.announcer.arpndp.Probes;
 import io.herald.announcer.arpndp.WireEntry;
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
@@ -140,11 +140,11 @@ final class WarmUp {
   }
 
   /**
-   * Warms up {@link Probes} with the two usual outcomes of the probe before a takeover: no host
-   * replies, or a switch replies from its cache on behalf of the dead owner.
+   * Warms up {@link AddressProbes} with the two usual outcomes of the probe before a takeover: no
+   * host replies, or a switch replies from its cache on behalf of the dead owner.
    */
   private static void probe(FramePort port, long start) {
-    Probes probes = new Probes(new PacketCeiling(0, System.nanoTime()));
+    AddressProbes probes = new AddressProbes(new PacketCeiling(0, System.nanoTime()));
     ProbePlan plan = ProbePlan.TAKEOVER.withUnicastTo(Set.of(CLIENT));
     long now = start;
     for (IpAddress address : List.of(V4, V6, V4, V6)) {

@@ -1,5 +1,6 @@
 package io.herald.announcer.wire;
 
+import io.herald.announcer.arpndp.AddressProbes;
 import io.herald.announcer.arpndp.AddressStats;
 import io.herald.announcer.arpndp.ArpNdpResponder;
 import io.herald.announcer.arpndp.Conflict;
@@ -7,7 +8,6 @@ import io.herald.announcer.arpndp.FramePort;
 import io.herald.announcer.arpndp.GratuitousSender;
 import io.herald.announcer.arpndp.GroupReports;
 import io.herald.announcer.arpndp.PacketCeiling;
-import io.herald.announcer.arpndp.Probes;
 import io.herald.announcer.arpndp.SpeakerMacs;
 import io.herald.announcer.arpndp.VirtualMacFrames;
 import io.herald.announcer.arpndp.WireEntry;
@@ -16,7 +16,7 @@ import io.herald.announcer.neighbor.NeighborFrames;
 import io.herald.announcer.neighbor.ProbeBudget;
 import io.herald.announcer.standin.StandIn;
 import io.herald.health.forwarding.ProbeWire;
-import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NeighborReply;
 import io.herald.health.probe.TcpProbe;
@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>{@link ArpNdpResponder} answers ARP and NDP requests for the addresses of this node.
  *   <li>{@link Announcements} announces these addresses, and defends them against other hosts.
- *   <li>{@link Probes} tests whether another host uses an address before this node takes it.
+ *   <li>{@link AddressProbes} tests whether another host uses an address before this node takes it.
  *   <li>{@link StandIn} answers for nodes whose speaker is down.
  *   <li>{@link NeighborChecks} tests whether another node still answers ARP or NDP.
  *   <li>{@link SynProber} sends the SYNs of the forwarding check.
@@ -72,7 +72,7 @@ import org.slf4j.LoggerFactory;
  * <p>All public methods are thread-safe, and none waits for the network. No new request for an
  * address is answered after {@link AddressWire#withdraw} has returned.
  */
-public final class Wire implements LanProbes, AutoCloseable {
+public final class Wire implements LanHostProbes, AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Wire.class);
 
@@ -94,7 +94,7 @@ public final class Wire implements LanProbes, AutoCloseable {
   private volatile List<Link> links = List.of();
 
   // These fields hold the components, in the order in which the constructor creates them.
-  private final Probes probes;
+  private final AddressProbes probes;
   private final Announcements announcements;
   private final ArpNdpResponder responder;
   private final LinkPorts ports;
@@ -117,7 +117,7 @@ public final class Wire implements LanProbes, AutoCloseable {
 
     // Create the components that probe for, announce and answer for this node's addresses.
     PacketCeiling ceiling = new PacketCeiling(settings.packetsPerSecond(), System.nanoTime());
-    probes = new Probes(ceiling);
+    probes = new AddressProbes(ceiling);
     var sender = new GratuitousSender(settings.refreshInterval(), ceiling, System.nanoTime());
     announcements = new Announcements(entries, this::openPorts, sender, virtualMacs::isWanted);
     responder = newResponder(probes, announcements);
@@ -150,7 +150,7 @@ public final class Wire implements LanProbes, AutoCloseable {
             thread);
   }
 
-  private ArpNdpResponder newResponder(Probes probes, Announcements announcements) {
+  private ArpNdpResponder newResponder(AddressProbes probes, Announcements announcements) {
     var events =
         new CaptureHandler(
             entries,

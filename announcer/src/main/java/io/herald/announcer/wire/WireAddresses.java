@@ -1,8 +1,8 @@
 package io.herald.announcer.wire;
 
+import io.herald.announcer.arpndp.AddressProbes;
 import io.herald.announcer.arpndp.ProbePlan;
 import io.herald.announcer.arpndp.ProbeResult;
-import io.herald.announcer.arpndp.Probes;
 import io.herald.announcer.arpndp.SpeakerMacs;
 import io.herald.announcer.arpndp.WireEntry;
 import io.herald.announcer.standin.StandIn;
@@ -33,7 +33,7 @@ record WireAddresses(
     ConcurrentMap<IpAddress, WireEntry> entries,
     Subscriptions subscriptions,
     Announcements announcements,
-    Probes probes,
+    AddressProbes probes,
     StandIn standIn,
     boolean canStandIn,
     SpeakerMacs speakers,

@@ -15,9 +15,9 @@
  *   <li>{@code wire-<interface>} ({@code LinkCapture}) exists once for each open interface and owns
  *       its libpcap handle. It wakes up for frames that pass the kernel's filter, and answers
  *       requests.
- *   <li>{@code wire-announcer} ({@code SenderThread}) owns {@code GratuitousSender}, {@code Probes}
- *       and {@code GroupReports}, probes other nodes, and calls the {@code WireListener}. It wakes
- *       up for commands and when a packet is due.
+ *   <li>{@code wire-announcer} ({@code SenderThread}) owns {@code GratuitousSender}, {@code
+ *       AddressProbes} and {@code GroupReports}, probes other nodes, and calls the {@code
+ *       WireListener}. It wakes up for commands and when a packet is due.
  *   <li>{@code wire-links} ({@code LinkMonitor}) owns the set of open interfaces, their multicast
  *       groups and the capture filter ({@code LinkPorts}). It wakes up for rtnetlink events and
  *       tasks.

@@ -27,7 +27,7 @@ class PacketCeilingTest {
 
   private void takeOver(int addresses, int perSecond) {
     PacketCeiling ceiling = new PacketCeiling(perSecond, 0);
-    Probes probes = new Probes(ceiling);
+    AddressProbes probes = new AddressProbes(ceiling);
     GratuitousSender announcements = new GratuitousSender(Duration.ofSeconds(60), ceiling, 0);
     ProbePlan plan = ProbePlan.TAKEOVER.withUnicastTo(Set.of(RecordingPort.MAC));
     IpAddress address = IpAddress.parse("10.0.0.0");

@@ -7,7 +7,7 @@ import io.herald.announcer.neighbor.NeighborFrames;
 import io.herald.announcer.neighbor.ProbeBudget;
 import io.herald.announcer.neighbor.Rates;
 import io.herald.health.liveness.NodeStates;
-import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.net.Cidr;
@@ -127,8 +127,8 @@ class ArpRateTest {
       assertThat(passed).isTrue();
     }
 
-    CompletableFuture<LanProbes.Result> check(Node other) {
-      CompletableFuture<LanProbes.Result> result = new CompletableFuture<>();
+    CompletableFuture<LanHostProbes.Result> check(Node other) {
+      CompletableFuture<LanHostProbes.Result> result = new CompletableFuture<>();
       NodeIdentity identity = NodeIdentity.of(reports.get(other.name), reports.values());
       checks.start(identity.paths(List.of(link)), Duration.ofMillis(200), result, now);
       return result;
@@ -227,13 +227,13 @@ class ArpRateTest {
     pass(1_025);
     nodes.get(0).powered = false;
     long diedAt = now;
-    List<CompletableFuture<LanProbes.Result>> votes =
+    List<CompletableFuture<LanHostProbes.Result>> votes =
         nodes.stream().skip(1).map(node -> node.check(nodes.get(0))).toList();
     pass(2_000);
 
     assertThat(nodes.get(count - 1).foundSilentAt.orElseThrow() - diedAt)
         .isLessThanOrEqualTo(510 * MS);
-    assertThat(votes).allMatch(vote -> vote.getNow(null) == LanProbes.Result.SILENT);
+    assertThat(votes).allMatch(vote -> vote.getNow(null) == LanHostProbes.Result.SILENT);
     assertThat(nodes.subList(1, count))
         .allMatch(node -> Rates.peak(node.sentAt) <= ProbeBudget.MAX_PER_SECOND);
   }
@@ -263,13 +263,15 @@ class ArpRateTest {
     start(9);
     List<Node> dead = nodes.subList(1, 9);
     dead.forEach(node -> node.powered = false);
-    List<CompletableFuture<LanProbes.Result>> votes =
+    List<CompletableFuture<LanHostProbes.Result>> votes =
         dead.stream().map(nodes.get(0)::check).toList();
     pass(300);
 
-    assertThat(votes).filteredOn(vote -> vote.getNow(null) == LanProbes.Result.SILENT).hasSize(5);
     assertThat(votes)
-        .filteredOn(vote -> vote.getNow(null) == LanProbes.Result.NOT_PROBED)
+        .filteredOn(vote -> vote.getNow(null) == LanHostProbes.Result.SILENT)
+        .hasSize(5);
+    assertThat(votes)
+        .filteredOn(vote -> vote.getNow(null) == LanHostProbes.Result.NOT_PROBED)
         .hasSize(3);
     assertEveryPortSendsAtMost(ProbeBudget.MAX_PER_SECOND);
   }

@@ -27,7 +27,11 @@ import org.slf4j.LoggerFactory;
  * The actor that polls Akka's cluster state, and marks the members that {@link DowningRule} selects
  * as down. Akka then removes them from the cluster.
  */
-final class Downing {
+public final class Downing {
+  /** The log message with which a speaker removes another member. */
+  public static final String REMOVAL_MESSAGE =
+      "removing an unreachable member, so that others can join, leave or count as reachable";
+
   private static final Logger log = LoggerFactory.getLogger(Downing.class);
   private static final Duration TICK = Duration.ofMillis(250);
 
@@ -104,7 +108,7 @@ final class Downing {
           .log(
               address.equals(cluster.selfUniqueAddress())
                   ? "the cluster does not admit this speaker; starting over"
-                  : "removing an unreachable member, so that others can join, leave or count as reachable");
+                  : REMOVAL_MESSAGE);
       cluster.down(address.address());
     }
     return Behaviors.same();

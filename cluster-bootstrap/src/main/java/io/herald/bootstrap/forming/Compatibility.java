@@ -5,6 +5,7 @@ import io.herald.bootstrap.settings.Settings;
 import io.herald.model.net.Hosts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
 import java.util.Collection;
 import java.util.Optional;
@@ -90,7 +91,8 @@ final class Compatibility {
                 + settings.network().managementPort()
                 + STATUS_PAGE);
     try {
-      HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
+      HttpURLConnection connection =
+          (HttpURLConnection) page.toURL().openConnection(Proxy.NO_PROXY);
       connection.setConnectTimeout(TIMEOUT_MILLIS);
       connection.setReadTimeout(TIMEOUT_MILLIS);
       connection.setInstanceFollowRedirects(false);

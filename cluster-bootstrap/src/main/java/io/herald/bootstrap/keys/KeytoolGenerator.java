@@ -91,10 +91,15 @@ public final class KeytoolGenerator {
     command.environment().put("PASSWORD", password);
     Process keytool = command.redirectErrorStream(true).start();
     keytool.getOutputStream().close();
-    String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     try {
-      if (!keytool.waitFor(KEYTOOL_TIMEOUT_SECONDS, TimeUnit.SECONDS) || keytool.exitValue() != 0) {
+      // The output is a few lines, which fit into the pipe, so it can be read after the wait.
+      if (!keytool.waitFor(KEYTOOL_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         keytool.destroyForcibly();
+        throw new IOException(
+            "keytool did not generate a key within " + KEYTOOL_TIMEOUT_SECONDS + " s");
+      }
+      if (keytool.exitValue() != 0) {
+        String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         throw new IOException("keytool could not generate a key: " + output.strip());
       }
     } catch (InterruptedException e) {

@@ -37,7 +37,7 @@ import io.herald.health.deadnodes.verdict.VerdictEvent.TimerFired;
 import io.herald.health.deadnodes.verdict.VerdictEvent.VoteCast;
 import io.herald.health.deadnodes.verdict.Verdicts;
 import io.herald.health.deadnodes.verdict.Voters;
-import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.probe.KubeletClient;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.api.PodWithdrawal;
@@ -132,7 +132,7 @@ public final class DeadNodes {
    *     off
    */
   public static Behavior<DeadNodeCommand> create(
-      Setup setup, InetSocketAddress local, LanProbes lan, Optional<PodWithdrawal> kubernetes) {
+      Setup setup, InetSocketAddress local, LanHostProbes lan, Optional<PodWithdrawal> kubernetes) {
     var prober =
         new KernelProber(
             local,

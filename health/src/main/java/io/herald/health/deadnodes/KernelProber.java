@@ -2,8 +2,8 @@ package io.herald.health.deadnodes;
 
 import io.herald.health.deadnodes.verdict.SilentNode;
 import io.herald.health.liveness.KubeletResult;
-import io.herald.health.neighbor.LanProbes;
-import io.herald.health.neighbor.LanProbes.Result;
+import io.herald.health.neighbor.LanHostProbes;
+import io.herald.health.neighbor.LanHostProbes.Result;
 import io.herald.health.neighbor.LanReference;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.neighbor.NodeIdentity;
@@ -57,7 +57,7 @@ class KernelProber {
 
   private final InetSocketAddress local;
   private final Tcp tcp;
-  private final LanProbes lan;
+  private final LanHostProbes lan;
   private final Function<String, CompletionStage<KubeletResult>> kubelets;
   private final Supplier<Collection<SpeakerReport>> reports;
   private final Map<String, Long> cooldownUntil = new ConcurrentHashMap<>();
@@ -72,7 +72,7 @@ class KernelProber {
   KernelProber(
       InetSocketAddress local,
       Tcp tcp,
-      LanProbes lan,
+      LanHostProbes lan,
       Function<String, CompletionStage<KubeletResult>> kubelets,
       Supplier<Collection<SpeakerReport>> reports,
       Executor executor) {

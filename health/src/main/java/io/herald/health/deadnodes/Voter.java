@@ -6,7 +6,7 @@ import io.herald.actors.protocol.DeadNodeCommand.Examine;
 import io.herald.actors.protocol.DeadNodeCommand.Examined;
 import io.herald.health.deadnodes.verdict.Facts;
 import io.herald.health.deadnodes.verdict.SilentNode;
-import io.herald.health.neighbor.LanProbes.Result;
+import io.herald.health.neighbor.LanHostProbes.Result;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

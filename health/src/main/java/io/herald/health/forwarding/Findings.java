@@ -35,7 +35,7 @@ final class Findings {
   /**
    * How long the probes of the API server's Service through a node must go unanswered before that
    * is reported. The report follows when the last of these probes has timed out, after {@link
-   * Prober#TIMEOUT}.
+   * ForwardingProber#TIMEOUT}.
    */
   private static final Duration NODE_SILENCE = Duration.ofMillis(1500);
 
@@ -262,7 +262,7 @@ final class Findings {
    * only answers since its recovery count.
    */
   private Set<IpFamily> servedFamilies(ProbeRoute silent) {
-    long begun = histories.get(silent).silentSince() + Prober.TIMEOUT.toNanos();
+    long begun = histories.get(silent).silentSince() + ForwardingProber.TIMEOUT.toNanos();
     long since =
         sameTarget(silent.path().ownLink(), silent.address())
             .flatMap(other -> histories.get(other).recoveryAfter(begun).stream())
@@ -310,7 +310,7 @@ final class Findings {
    */
   private static boolean isReference(ProbeHistory history, long silentSince, long now) {
     return history.isSteady()
-        && history.wasAnsweredAfter(silentSince + Prober.TIMEOUT.toNanos())
+        && history.wasAnsweredAfter(silentSince + ForwardingProber.TIMEOUT.toNanos())
         && history
             .recoveryAfter(silentSince)
             .or(() -> history.firstAnswerAfter(silentSince + NODE_SILENCE.toNanos()))

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 public final class ForwardingCheck {
 
   /** The time between calls of {@link #tick} while no node needs faster probes. */
-  public static final Duration NORMAL_TICK = Prober.TIMEOUT;
+  public static final Duration NORMAL_TICK = ForwardingProber.TIMEOUT;
 
   /**
    * How long the ports of a kube-proxy that has been running must stay closed before it counts as
@@ -33,7 +33,7 @@ public final class ForwardingCheck {
   private static final Duration RESTART_TIME = Duration.ofMinutes(10);
 
   private final Findings findings;
-  private final Prober prober;
+  private final ForwardingProber prober;
   private final OwnVerdict verdict;
   private Topology topology;
 
@@ -67,7 +67,7 @@ public final class ForwardingCheck {
     this.topology = topology;
     probed = topology;
     findings = new Findings(topology);
-    prober = new Prober(findings, send, cancel, firstId, now);
+    prober = new ForwardingProber(findings, send, cancel, firstId, now);
     verdict = new OwnVerdict(topology, findings, clientAnswers);
   }
 
@@ -119,7 +119,7 @@ public final class ForwardingCheck {
     }
     boolean fast = prober.tick(topology, now);
     verdict.conclude(now);
-    return fast ? Prober.FAST_INTERVAL : NORMAL_TICK;
+    return fast ? ForwardingProber.FAST_INTERVAL : NORMAL_TICK;
   }
 
   /**

@@ -92,6 +92,7 @@ final class OwnVerdict {
    * through an interface of this node.
    */
   private final Map<Subject, Long> unanimousSince = new HashMap<>();
+
   private final Map<Subject, Verdict> verdicts = new HashMap<>();
 
   /**
@@ -228,7 +229,7 @@ final class OwnVerdict {
     List<String> probers = probers(subject);
     return ownProbes
         .referencesForReport(
-            subject.link(), subject.address(), since - Prober.TIMEOUT.toNanos(), now)
+            subject.link(), subject.address(), since - ForwardingProber.TIMEOUT.toNanos(), now)
         .filter(node -> probers.equals(List.of(node)))
         .findFirst();
   }

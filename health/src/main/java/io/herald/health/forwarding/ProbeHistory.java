@@ -53,6 +53,7 @@ final class ProbeHistory {
 
   /** The number of bits in {@link #outcomes} that hold a result. */
   private int count;
+
   private int missesInARow;
   private boolean erratic;
   private long silentSince;
@@ -121,7 +122,7 @@ final class ProbeHistory {
     pods.missed();
     add(1);
     // Count the miss toward a silence only if no newer probe has been answered. A probe times out
-    // after Prober.TIMEOUT, by which time the answers to later probes may have arrived.
+    // after ForwardingProber.TIMEOUT, by which time the answers to later probes may have arrived.
     if (!wasAnsweredAfter(at)) {
       silentSince = missesInARow++ == 0 ? at : silentSince;
       missedAt = at;

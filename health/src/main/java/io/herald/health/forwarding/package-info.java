@@ -3,8 +3,8 @@
  * {@link io.herald.health.NodeChecks} runs it.
  *
  * <p>{@link io.herald.health.forwarding.Topology} says which speaker probes which node, {@code
- * Prober} sends the probes, {@code Findings} interprets their results, and {@code OwnVerdict}
- * decides from the other speakers' findings whether this node fails. {@link
+ * ForwardingProber} sends the probes, {@code Findings} interprets their results, and {@code
+ * OwnVerdict} decides from the other speakers' findings whether this node fails. {@link
  * io.herald.health.forwarding.ForwardingCheck} connects them.
  */
 @NullMarked

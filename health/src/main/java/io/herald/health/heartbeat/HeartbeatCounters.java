@@ -27,7 +27,7 @@ final class HeartbeatCounters {
    * Returns a snapshot of these counters, together with the counts of TCP probes from {@code
    * probes}.
    */
-  HeartbeatStats stats(HostProbes probes) {
+  HeartbeatStats stats(PeerKernelProbes probes) {
     Map<Rejection, Long> reasons = new EnumMap<>(Rejection.class);
     rejected.forEach((reason, count) -> reasons.put(reason, count.sum()));
     return new HeartbeatStats(

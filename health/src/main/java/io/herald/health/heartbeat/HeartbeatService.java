@@ -62,7 +62,7 @@ public final class HeartbeatService implements AutoCloseable {
   private static final long RECONNECT_NANOS = 1_000_000_000;
 
   private final HeartbeatSockets sockets;
-  private final HostProbes probes;
+  private final PeerKernelProbes probes;
   private final PeerTable table;
   private final Consumer<Observation> listener;
   private final long origin = System.nanoTime();
@@ -92,7 +92,7 @@ public final class HeartbeatService implements AutoCloseable {
       HeartbeatSettings settings,
       Consumer<Observation> listener) {
     this.sockets = sockets;
-    this.probes = new HostProbes(local, sockets::selector);
+    this.probes = new PeerKernelProbes(local, sockets::selector);
     this.listener = listener;
     this.codec = new HeartbeatCodec(keys);
     this.messageCodec = new PeerMessageCodec(keys);
@@ -382,7 +382,7 @@ public final class HeartbeatService implements AutoCloseable {
   }
 
   private void readAll(SelectionKey key) {
-    if (key.attachment() instanceof HostProbes.Attempt attempt) {
+    if (key.attachment() instanceof PeerKernelProbes.Attempt attempt) {
       onProbeResult(attempt.peer(), probes.end(attempt));
       return;
     }

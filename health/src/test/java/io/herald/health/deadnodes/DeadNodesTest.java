@@ -16,8 +16,8 @@ import io.herald.actors.protocol.DeadNodeCommand.Withdrawn;
 import io.herald.health.NodeEvidence;
 import io.herald.health.deadnodes.verdict.SilentNode;
 import io.herald.health.deadnodes.verdict.Verdicts;
-import io.herald.health.neighbor.LanProbes;
-import io.herald.health.neighbor.LanProbes.Result;
+import io.herald.health.neighbor.LanHostProbes;
+import io.herald.health.neighbor.LanHostProbes.Result;
 import io.herald.health.probe.PendingProbe;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.api.Event;
@@ -131,7 +131,7 @@ class DeadNodesTest {
       super(
           new InetSocketAddress("127.0.0.1", 1),
           (ports, timeout) -> TcpProbe.Result.NONE,
-          LanProbes.NONE,
+          LanHostProbes.NONE,
           host -> new CompletableFuture<>(),
           List::of,
           Runnable::run);

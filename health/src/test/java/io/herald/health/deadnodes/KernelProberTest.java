@@ -4,8 +4,8 @@ import static io.herald.model.testing.DefaultTimeouts.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.health.deadnodes.verdict.SilentNode;
-import io.herald.health.neighbor.LanProbes;
-import io.herald.health.neighbor.LanProbes.Result;
+import io.herald.health.neighbor.LanHostProbes;
+import io.herald.health.neighbor.LanHostProbes.Result;
 import io.herald.health.neighbor.NeighborPath;
 import io.herald.health.probe.TcpProbe;
 import io.herald.model.net.Cidr;
@@ -49,7 +49,7 @@ class KernelProberTest {
     return new SpeakerReport("n" + number, new MemberId(host + ":7946#1"), List.of(link), false);
   }
 
-  private final class FakeNetwork implements KernelProber.Tcp, LanProbes {
+  private final class FakeNetwork implements KernelProber.Tcp, LanHostProbes {
     @Override
     public TcpProbe.Result connect(List<InetSocketAddress> ports, Duration timeout)
         throws IOException {

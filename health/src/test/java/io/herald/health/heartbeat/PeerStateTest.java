@@ -219,7 +219,7 @@ class PeerStateTest {
   }
 
   @Test
-  void tick_peerWithLongInterval_waitsForFiveIntervals() {
+  void tick_peerWithLongInterval_isSuspectedAfterFiveSixthsOfFiveIntervals() {
     watch(0);
     heartbeat(10, FIRST, 1).interval(200).arrives();
     step(TICK, 700);

@@ -43,9 +43,9 @@ public record ReachComparison(SortedMap<String, Map<IpAddress, PodReach>> byNode
 
   /**
    * Returns evidence that a node's pod network is broken for a whole IP family: an address whose
-   * pods answer probes better through another node. The result is empty if a pod on another node
-   * answers through this node for any address of the family. A Service that filters its clients
-   * therefore cannot outweigh one that works.
+   * pods answer probes better through another node. The result is empty if this node reaches a pod
+   * on another node for any address of the family. One answer proves that the network works,
+   * whereas silence may only mean that a Service filters its clients.
    */
   public Optional<Deficit> brokenNetwork(String node, IpFamily family) {
     Map<IpAddress, PodReach> own = byNode.getOrDefault(node, Map.of());

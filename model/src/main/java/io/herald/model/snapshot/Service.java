@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * The fields of a Kubernetes Service that the allocator uses. For a type other than {@code
  * LoadBalancer}, only the status that may have to be cleared is kept, unless the Service asks
- * Herald to announce its {@code externalIPs}.
+ * Herald to announce its {@code spec.externalIPs}.
  *
  * @param resourceVersion the version at which the Service was read. A status write fails if the
  *     Service has changed since
@@ -30,7 +30,7 @@ import java.util.Optional;
  *     names. The next status write removes them
  * @param conditions Herald's conditions in the status, by type
  * @param prefersSameNode whether {@code spec.trafficDistribution} is {@code PreferSameNode}
- * @param externalIps the {@code externalIPs} if the Service asks Herald to announce them, and
+ * @param externalIps the {@code spec.externalIPs} if the Service asks Herald to announce them, and
  *     otherwise empty
  * @param probePort the first TCP port, which the forwarding check may probe. It is 0 if there is
  *     none, or if the Service has source ranges or session affinity
@@ -65,7 +65,7 @@ public record Service(
     Exposure exposure,
     Map<String, IneffectiveField> ineffective) {
 
-  /** The maximum number of a Service's {@code externalIPs} that are announced. */
+  /** The maximum number of a Service's {@code spec.externalIPs} that are announced. */
   public static final int MAX_EXTERNAL_IPS = 16;
 
   /**

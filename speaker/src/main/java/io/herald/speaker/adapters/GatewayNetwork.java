@@ -3,7 +3,7 @@ package io.herald.speaker.adapters;
 import io.herald.announcer.wire.Wire;
 import io.herald.datapath.features.Gateways;
 import io.herald.health.neighbor.KernelNeighborTable;
-import io.herald.health.neighbor.LanProbes;
+import io.herald.health.neighbor.LanHostProbes;
 import io.herald.health.neighbor.NodeIdentity;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
@@ -30,7 +30,8 @@ public record GatewayNetwork(Wire wire) implements Gateways.Network {
   @Override
   public CompletionStage<Boolean> answers(IpAddress gateway, Link link) {
     var path = new NodeIdentity(gateway, List.of(), Set.of()).pathTo(gateway, link);
-    return wire.check(path.stream().toList(), TIMEOUT).thenApply(LanProbes.Result.ANSWERED::equals);
+    return wire.check(path.stream().toList(), TIMEOUT)
+        .thenApply(LanHostProbes.Result.ANSWERED::equals);
   }
 
   @Override

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * server's Service misses a probe, or when a node's speaker has just gone down. Misses of other
  * Services never shorten it, so that no user of the cluster can increase the probe traffic.
  */
-final class Prober {
+final class ForwardingProber {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -63,7 +63,8 @@ final class Prober {
   private int fastTicks;
   private long nextRound;
 
-  Prober(Findings findings, Consumer<Syn> send, Consumer<Syn> cancel, int firstId, long now) {
+  ForwardingProber(
+      Findings findings, Consumer<Syn> send, Consumer<Syn> cancel, int firstId, long now) {
     this.findings = findings;
     this.send = send;
     this.cancel = cancel;

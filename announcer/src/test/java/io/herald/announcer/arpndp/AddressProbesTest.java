@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** These tests use virtual time. */
-class ProbesTest {
+class AddressProbesTest {
 
   private static final long MILLI = 1_000_000;
   private static final IpAddress V4 = IpAddress.parse("192.168.1.210");
@@ -24,7 +24,7 @@ class ProbesTest {
 
   private static final long WAIT = ProbePlan.TAKEOVER.lastWait().toNanos();
 
-  private final Probes probes = new Probes(new PacketCeiling(0, 0));
+  private final AddressProbes probes = new AddressProbes(new PacketCeiling(0, 0));
   private final RecordingPort port = new RecordingPort("eth0");
 
   private CompletableFuture<ProbeResult> start(IpAddress address, ProbePlan plan) {

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * anyway. The probe needs no privileges and no help from the peer's process, because the kernel
  * answers. Each connection is reset at once. No method blocks. Not thread-safe.
  */
-final class HostProbes implements AutoCloseable {
+final class PeerKernelProbes implements AutoCloseable {
   private static final long CONNECT_TIMEOUT_NANOS = 500_000_000;
 
   private static final int MAX_ATTEMPTS = 256;
@@ -30,7 +30,7 @@ final class HostProbes implements AutoCloseable {
   /** A connection attempt in progress, attached to its selection key. */
   record Attempt(InetSocketAddress peer, TcpProbe probe, long since) {}
 
-  HostProbes(InetSocketAddress local, Supplier<Selector> selector) {
+  PeerKernelProbes(InetSocketAddress local, Supplier<Selector> selector) {
     this.local = local;
     this.selector = selector;
   }

@@ -7,13 +7,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Probes other hosts by ARP or NDP. No method blocks. */
-public interface LanProbes {
+public interface LanHostProbes {
 
   /**
    * An implementation for a speaker that captures packets on no interface. Every probe goes
    * unanswered.
    */
-  LanProbes NONE = new LanProbes() {};
+  LanHostProbes NONE = new LanHostProbes() {};
 
   /** The result of probing a host by ARP or NDP. */
   enum Result {

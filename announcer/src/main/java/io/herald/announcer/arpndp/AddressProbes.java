@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only {@link #isProbing} is thread-safe. The caller supplies the time, as a value of {@link
  * System#nanoTime}.
  */
-public final class Probes {
+public final class AddressProbes {
 
   /**
    * The time for which the speaker that answered a probe for an address is remembered. A new probe
@@ -114,7 +114,7 @@ public final class Probes {
 
   private @Nullable Long lastSpeakerFrameAt;
 
-  public Probes(PacketCeiling ceiling) {
+  public AddressProbes(PacketCeiling ceiling) {
     this.ceiling = ceiling;
   }
 
@@ -139,7 +139,7 @@ public final class Probes {
       return;
     }
     Running probe = new Running(address, ports, plan, result, now);
-    running.merge(address, List.of(probe), Probes::concat);
+    running.merge(address, List.of(probe), AddressProbes::concat);
     forgetBefore(now - RECENT_NANOS);
     Found last = recentSpeakers.get(address);
     if (last != null) {

@@ -2,7 +2,7 @@ package io.herald.health.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.herald.health.heartbeat.HostProbes.Attempt;
+import io.herald.health.heartbeat.PeerKernelProbes.Attempt;
 import io.herald.health.probe.TcpProbe.Result;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("io")
-class HostProbesTest {
+class PeerKernelProbesTest {
   private static final int LIMIT_MILLIS = 5000;
 
   private final InetAddress loopback = InetAddress.getLoopbackAddress();
@@ -37,7 +37,8 @@ class HostProbesTest {
 
   private Result ask(int port) throws IOException {
     try (Selector selector = Selector.open();
-        HostProbes probes = new HostProbes(new InetSocketAddress(loopback, 0), () -> selector)) {
+        PeerKernelProbes probes =
+            new PeerKernelProbes(new InetSocketAddress(loopback, 0), () -> selector)) {
       Result atOnce = probes.begin(new InetSocketAddress(loopback, port), System.nanoTime());
       if (atOnce != Result.NONE) {
         return atOnce;
