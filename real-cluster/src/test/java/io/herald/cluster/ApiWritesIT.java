@@ -15,7 +15,6 @@ import java.util.Set;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,7 +69,6 @@ class ApiWritesIT {
   }
 
   @Test
-  @Tag("gate")
   void slowWrites_newServiceAnswers_andHeraldReportsThem(@TempDir Path folder) {
     serveFromEveryNode();
     var reports = new WriteReports(herald, new Terminal(cluster, folder), Instant.now());

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,7 +48,6 @@ class GatewayIT {
   }
 
   @Test
-  @Tag("gate")
   void gateway_makesRepliesPassTheFirewall() {
     assertThat(network.ask(network.outside()).answered()).isEmpty();
 

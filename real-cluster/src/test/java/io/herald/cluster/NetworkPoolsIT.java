@@ -11,13 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the manual's pages about DHCP and the IPv6 prefix, with dnsmasq and radvd. */
 @OnCluster(nodes = 2, installed = false)
-@Tag("gate")
 class NetworkPoolsIT {
   private static final String PLUGIN = "PATH=$PATH:$PWD/bin; ";
 

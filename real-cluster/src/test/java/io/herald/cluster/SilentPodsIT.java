@@ -91,8 +91,8 @@ class SilentPodsIT extends TrafficFixture {
           .run(
               "nft",
               "add table inet test; add chain inet test out { type filter hook postrouting priority 200; };"
-                  + " add rule inet test out ip daddr %s tcp dport 7 tcp flags syn / syn,ack numgen random mod 100 < %d drop"
-                      .formatted(AddressPlan.podNetwork(node.number()).ipv4(), percent))
+                  + " add rule inet test out ip daddr %s tcp dport 7 tcp flags syn / syn,ack numgen random mod 100 <= %d drop"
+                      .formatted(AddressPlan.podNetwork(node.number()).ipv4(), percent - 1))
           .orThrow("nft");
     }
     var requests =

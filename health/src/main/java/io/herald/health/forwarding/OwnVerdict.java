@@ -59,6 +59,13 @@ final class OwnVerdict {
   private static final Duration CLIENT_MARGIN = Duration.ofMillis(1500);
 
   /**
+   * How long a verdict is delayed on an interface where a firewall seems to drop the probes. The
+   * Services are probed in turn, so the silence of the one that has clients may be reported later
+   * than that of the others. Only that report can overrule their verdicts.
+   */
+  private static final Duration FILTER_DELAY = Duration.ofMinutes(1);
+
+  /**
    * A Service address, together with the interface of this node through which other speakers probe
    * it.
    */
@@ -152,10 +159,14 @@ final class OwnVerdict {
   void conclude(long now) {
     silent.forEach(subject -> probedSince.put(subject, now));
     unanimousSince.forEach(this::recordClients);
+    List<String> filtered = filteredLinks();
     unanimousSince.forEach(
-        (subject, since) ->
+        (subject, since) -> {
+          if (!filtered.contains(subject.link()) || now - since > FILTER_DELAY.toNanos()) {
             reference(subject, since, now)
-                .ifPresent(node -> verdicts.put(subject, new Verdict(now, node, served(subject)))));
+                .ifPresent(node -> verdicts.put(subject, new Verdict(now, node, served(subject))));
+          }
+        });
     verdicts.values().removeIf(verdict -> now - verdict.confirmedAt() > GRACE.toNanos());
     verdicts.keySet().removeIf(this::isOverruled);
   }

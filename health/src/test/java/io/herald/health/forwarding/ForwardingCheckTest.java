@@ -620,6 +620,25 @@ class ForwardingCheckTest {
       assertThat(lan.everMoved).isEmpty();
     }
 
+    /** The Services are probed in turn, so their silences are reported one after the other. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void firewallBeginsToDropTheProbes_nothingMoves_whicheverServiceHasTheClients(int used) {
+      List<IpAddress> addresses = List.of(IPV4, IPV4.next(), IPV4.next().next());
+      SimulatedLan lan =
+          new SimulatedLan(3, 1)
+              .services(
+                  addresses.stream()
+                      .map(address -> new ProbeTarget(address, 80, Set.of()))
+                      .toArray(ProbeTarget[]::new))
+              .run(20);
+      lan.startClients(addresses.get(used));
+
+      lan.network = dropsThrough("n1");
+
+      assertThat(lan.run(120).everMoved).isEmpty();
+    }
+
     @Test
     void answersFromBeforeAFailure_doNotHideIt() {
       SimulatedLan lan = SimulatedLan.settled(3);
