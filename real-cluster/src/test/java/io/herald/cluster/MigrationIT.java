@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -287,7 +288,17 @@ class MigrationIT {
     }
     // An older MetalLB used another name for this annotation.
     annotations.put("older", Map.of("metallb.io/ip-allocated-from-pool", "lan"));
-    assertThat(annotations()).as("nothing else is written").isEqualTo(annotations);
+    // Herald records a Service's addresses whenever it has to write to that Service anyway.
+    var record = "allocator.herald.io/last-addresses";
+    var written = annotations();
+    assertThat(written.get("older")).containsEntry(record, "default/older=192.168.1.214");
+    written.replaceAll(
+        (service, values) -> {
+          Map<String, String> others = new HashMap<>(values);
+          others.remove(record);
+          return others;
+        });
+    assertThat(written).as("nothing else is written").isEqualTo(annotations);
 
     new Manual("docs/upgrade.md")
         .commands("Keeping the pools").stream()
