@@ -640,6 +640,24 @@ class ForwardingCheckTest {
     }
 
     @Test
+    void behindAFirewallForTheApiServersProbes_aServiceThatReallyFailsMovesAfterTheDelay() {
+      IpAddress other = IPV4.next();
+      SimulatedLan lan =
+          new SimulatedLan(3, 1)
+              .services(new ProbeTarget(IPV4, 80, Set.of()), new ProbeTarget(other, 80, Set.of()))
+              .run(20);
+      lan.startClients(IPV4);
+      lan.network = drops((via, address) -> via.equals("n1") && address.equals(SimulatedLan.API));
+      assertThat(lan.run(20).reports().get("n1").checks().filteredLinks()).containsExactly("eth0");
+
+      lan.network = drops((via, address) -> via.equals("n1") && !address.equals(IPV4));
+
+      assertThat(lan.run(55).everMoved).isEmpty();
+      assertThat(lan.run(40).everMoved).containsExactly(other);
+      assertThat(lan.everFailed).isEmpty();
+    }
+
+    @Test
     void answersFromBeforeAFailure_doNotHideIt() {
       SimulatedLan lan = SimulatedLan.settled(3);
       lan.startClients(IPV4);
