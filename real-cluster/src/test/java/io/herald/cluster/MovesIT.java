@@ -367,15 +367,6 @@ class MovesIT extends TrafficFixture {
         });
   }
 
-  private void withInterface(String name, Runnable test) {
-    cluster.nodes().forEach(node -> node.namespace().ip("link add " + name + " type bridge"));
-    try {
-      test.run();
-    } finally {
-      cluster.nodes().forEach(node -> node.namespace().ip("link del " + name));
-    }
-  }
-
   private void assertCordonMovesNothing(String what) {
     assertSurvive(
         what,

@@ -230,17 +230,9 @@ class SilentPodsIT extends TrafficFixture {
       repair.run();
     }
     long repaired = System.nanoTime();
-    await().until(() -> cluster.nodes().stream().noneMatch(SilentPodsIT::skipsPods));
+    await().until(() -> cluster.nodes().stream().noneMatch(TrafficFixture::skipsPods));
     Figures.print(
         "the tunnel is repaired",
         "all pods serve after " + Figures.seconds(Duration.ofNanos(System.nanoTime() - repaired)));
-  }
-
-  private RunningProbe request(String address) {
-    return cluster.client().start(ProbeSpec.tcp(address, Target.WEB_PORT).every(25).timeout(950));
-  }
-
-  private static boolean skipsPods(Node node) {
-    return node.namespace().run("nft", "list tables").orThrow("nft").contains("herald-dead-pods");
   }
 }

@@ -1,5 +1,7 @@
 package io.herald.cluster;
 
+import io.herald.lab.probe.Client.RunningProbe;
+import io.herald.lab.probe.ProbeSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -166,6 +168,25 @@ abstract class TrafficFixture {
   void removeUdpPorts() {
     herald.kubectl(
         "patch service local cluster --type=json -p [{\"op\":\"remove\",\"path\":\"/spec/ports/4\"}]");
+  }
+
+  /** Sends 40 requests a second to the web port of an address. */
+  RunningProbe request(String address) {
+    return cluster.client().start(ProbeSpec.tcp(address, Target.WEB_PORT).every(25).timeout(950));
+  }
+
+  static boolean skipsPods(Node node) {
+    return node.namespace().run("nft", "list tables").orThrow("nft").contains("herald-dead-pods");
+  }
+
+  /** Imitates a network plugin during a test, by giving each node one of the plugin's interfaces. */
+  void withInterface(String name, Runnable test) {
+    cluster.nodes().forEach(node -> node.namespace().ip("link add " + name + " type bridge"));
+    try {
+      test.run();
+    } finally {
+      cluster.nodes().forEach(node -> node.namespace().ip("link del " + name));
+    }
   }
 
   String command(String arguments) {

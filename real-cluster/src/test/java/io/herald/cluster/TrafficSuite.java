@@ -16,6 +16,7 @@ import org.junit.platform.suite.api.Suite;
   TroubleIT.class,
   RecoveryIT.class,
   MovesIT.class,
+  SilentPodAssumptionsIT.class,
   SilentPodsIT.class,
   InterruptionsIT.class,
   MistakesIT.class,
