@@ -1,5 +1,5 @@
 # Installs Herald into MetalLB's namespace, and keeps the pools, the advertisements, the ConfigMap "config" and the
-# addresses of all Services. MIGRATION.md beside this file lists the steps.
+# addresses of all Services. docs/migrating.md lists the steps.
 #
 # This file uses "bases" and "patchesJson6902", so that it works with kubectl 1.20. Newer versions warn that these fields
 # are deprecated.

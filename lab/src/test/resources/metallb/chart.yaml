@@ -1,4 +1,4 @@
-# What MetalLB's Helm chart names differently or adds, as far as MIGRATION.md touches it. No pod of these workloads starts.
+# What MetalLB's Helm chart names differently or adds, as far as docs/migrating.md touches it. No pod of these workloads starts.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: frrconfigurations.frrk8s.metallb.io}

@@ -1,4 +1,4 @@
-# What runs MetalLB and what it may do, as far as Herald's manifests or the page MIGRATION.md touch it.
+# What runs MetalLB and what it may do, as far as Herald's manifests or docs/migrating.md touch it.
 apiVersion: v1
 kind: Namespace
 metadata:

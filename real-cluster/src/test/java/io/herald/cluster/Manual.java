@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class Manual {
   static final String README = "README.md";
 
-  static final Path MIGRATION = Path.of("manifests", "overlays", "metallb-system", "MIGRATION.md");
+  static final Path MIGRATION = Path.of("docs", "migrating.md");
 
   /** Indented text that begins differently is a configuration, a diagram or command output. */
   private static final Pattern COMMAND =
@@ -57,11 +57,9 @@ final class Manual {
         var docs = Files.list(Checkout.file("docs"))) {
       var readme = Files.readString(Checkout.file(README));
       var table = readme.substring(readme.indexOf("## Documentation"));
-      return Stream.concat(
-              Stream.concat(root, docs)
-                  .filter(file -> file.toString().endsWith(".md"))
-                  .map(file -> Checkout.file(".").relativize(file)),
-              Stream.of(MIGRATION))
+      return Stream.concat(root, docs)
+          .filter(file -> file.toString().endsWith(".md"))
+          .map(file -> Checkout.file(".").relativize(file))
           .map(Path::toString)
           .sorted()
           .sorted(Comparator.comparingInt(page -> position(page, table)))

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows MIGRATION.md word for word, in a cluster with MetalLB's CRDs, resources, statuses, roles,
- * webhook and DaemonSet, whose pods do nothing here. This class runs last, because removing
+ * Follows docs/migrating.md word for word, in a cluster with MetalLB's CRDs, resources, statuses,
+ * roles, webhook and DaemonSet, whose pods do nothing here. This class runs last, because removing
  * thousands of Services takes longer than the migration.
  */
 @OnCluster(installed = false, nodes = 2)

@@ -27,13 +27,7 @@ class ManualTest {
 
   static Stream<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>();
-    for (String folder :
-        List.of(
-            ".",
-            "docs",
-            "docs/contributors",
-            "docs/examples",
-            "manifests/overlays/metallb-system")) {
+    for (String folder : List.of(".", "docs", "docs/contributors", "docs/examples")) {
       try (Stream<Path> files = Files.list(Checkout.file(folder))) {
         files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
       }

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Migrates a cluster from an old MetalLB, configured by a ConfigMap, to Herald. The test runs the
- * commands of MIGRATION.md. Migration from a MetalLB with custom resources is tested on the real
- * cluster.
+ * commands of docs/migrating.md. Migration from a MetalLB with custom resources is tested on the
+ * real cluster.
  */
 @NeedsRoot
 class MigrationIT {

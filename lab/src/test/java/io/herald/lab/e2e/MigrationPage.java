@@ -6,12 +6,12 @@ import io.herald.lab.Checkout;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The commands in MIGRATION.md, grouped by step. */
+/** The commands in docs/migrating.md, grouped by step. */
 final class MigrationPage {
   /** The page's choice for kubectl 1.20, which the lab may have. */
   private static final String OVERLAY = "manifests/overlays/metallb-system";
 
-  private static final String FILE = OVERLAY + "/MIGRATION.md";
+  private static final String FILE = "docs/migrating.md";
   private static final String KUBECTL = "       kubectl ";
 
   private final List<String> lines = Cluster.read(Checkout.file(FILE)).lines().toList();
