@@ -19,6 +19,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A key from an external issuer is also copied into the Secret, so that speakers can communicate
  * while only some of their nodes have received that key.
+ *
+ * <p>If the Secret is corrupted, the speakers restore it and log what was wrong. If it cannot be
+ * written when a rotation is due, they keep the current key and try again every few minutes. A
+ * rotation is not postponed for speakers that cannot read the Secret, because a leaked key would
+ * then stay valid. If the Secret is deleted a second time while the old key is being retired, that
+ * can take seven minutes longer.
  */
 final class SharedKeySecret implements KeySource {
   private static final Logger log = LoggerFactory.getLogger(SharedKeySecret.class);

@@ -23,6 +23,10 @@ import java.util.concurrent.CompletionStage;
  * Decides to which gateways this node redirects replies. A pool can name a gateway, which is the
  * router for the replies from the pool's addresses. The node uses a gateway only after it has
  * answered ARP or NDP. Not thread-safe.
+ *
+ * <p>A speaker keeps using such a gateway even if it stops answering. After a restart, the speaker
+ * probes it again, and stops using it if three probes get no answer. It then probes every 10 s
+ * until the gateway is back.
  */
 public final class Gateways {
 

@@ -37,6 +37,13 @@ import org.slf4j.LoggerFactory;
  * ARP and NDP replies name a virtual MAC address only after the beacons have shown that the network
  * delivers such frames. Until an interface has a test result, it accepts frames for the virtual MAC
  * addresses, but does not send from them. Not thread-safe.
+ *
+ * <p>If a node starts while all other nodes are down, it cannot test the network, and a switch may
+ * still have a virtual MAC address on another port. Traffic to it is then lost until the switch's
+ * entry expires. If a switch sends the frames to several ports, only the announcing node accepts
+ * them. Clients that first resolve an address during a drain, or just after a speaker starts, learn
+ * a node's real MAC address. After the annotation is removed, the last announcing node accepts the
+ * virtual MAC address for ten more minutes.
  */
 final class VirtualMacs {
   private static final Logger log = LoggerFactory.getLogger(VirtualMacs.class);

@@ -18,6 +18,9 @@ import java.util.Map;
  * reply just before it leaves, and forwards it to the gateway. That needs no mark, routing table or
  * sysctl. The gateway is configured rather than learned from requests, because a request for a
  * spread address can arrive from another node.
+ *
+ * <p>The rules do not know on which interface a request arrived, so a host that sends its requests
+ * straight to another interface gets the replies through the gateway too.
  */
 public final class GatewayRules {
 

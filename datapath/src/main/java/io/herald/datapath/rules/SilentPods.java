@@ -28,6 +28,11 @@ import java.util.stream.Stream;
  *
  * <p>Each Service port is judged on its own evidence, so one tenant's pods never affect another's.
  * Not thread-safe; times are those of {@link System#nanoTime}.
+ *
+ * <p>With session affinity, a pod must be silent for 2 s, and its clients return when it does. A
+ * SYN that the node drops by itself, in its forward chain or for lack of a route, raises no
+ * suspicion. A node sends at most 320 probes a second. They go only to the Service's ready pods,
+ * come from the ports above 64063, and never complete a connection.
  */
 public final class SilentPods {
 

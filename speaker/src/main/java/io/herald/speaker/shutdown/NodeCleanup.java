@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * node is shutting down, it withdraws the routes that other nodes advertise too. If no new speaker
  * will start on the node, all routes and rules are removed. The rules are also removed if the next
  * speaker will run without the node rules.
+ *
+ * <p>If the speaker cannot find out whether a new one will start on its node, it leaves the routes
+ * and the rules in place.
  */
 public record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> nodeRules, Settings settings) {
   private static final Logger log = LoggerFactory.getLogger(NodeCleanup.class);
