@@ -1,5 +1,7 @@
 package io.herald.lab.bench.failover;
 
+import io.herald.lab.bench.Stage;
+
 /** Checks whether the cluster still assigns addresses to new Services. */
 final class Allocating {
   private static final String SERVICE = "allocation-check";

@@ -1,5 +1,7 @@
 package io.herald.lab.bench.failover;
 
+import io.herald.lab.bench.Stage;
+
 /** F2: the node that runs the allocator and the shard coordinator powers off. */
 final class AllocatorPowersOff {
   private static final double ALLOCATION_LIMIT_MILLIS = 5_000;

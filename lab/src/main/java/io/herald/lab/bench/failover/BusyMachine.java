@@ -1,6 +1,7 @@
 package io.herald.lab.bench.failover;
 
 import io.herald.lab.bench.BusyLoops;
+import io.herald.lab.bench.Stage;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Patience;
 import io.herald.lab.network.Sleep;

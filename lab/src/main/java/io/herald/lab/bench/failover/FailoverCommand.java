@@ -5,6 +5,7 @@ import io.herald.lab.bench.Benchmark;
 import io.herald.lab.bench.ClassArchive;
 import io.herald.lab.bench.Report;
 import io.herald.lab.bench.ReportPage;
+import io.herald.lab.bench.Stage;
 import io.herald.lab.network.LabException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,5 +1,6 @@
 package io.herald.lab.bench.failover;
 
+import io.herald.lab.bench.Stage;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.LabDirectory;
 import java.time.Duration;

@@ -3,7 +3,8 @@ package io.herald.lab.bench.failover;
 import static io.herald.lab.scenario.OwnerFailure.CABLE_PULLED;
 import static io.herald.lab.scenario.OwnerFailure.NETWORK_CUT;
 
-import io.herald.lab.bench.failover.Stage.Victim;
+import io.herald.lab.bench.Stage;
+import io.herald.lab.bench.Stage.Victim;
 import io.herald.lab.network.Sleep;
 import java.time.Duration;
 

@@ -1,6 +1,7 @@
 package io.herald.lab.bench.failover;
 
 import io.herald.lab.bench.ManyServices;
+import io.herald.lab.bench.Stage;
 import io.herald.lab.network.Sleep;
 import java.time.Duration;
 

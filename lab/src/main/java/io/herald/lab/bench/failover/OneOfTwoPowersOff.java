@@ -1,5 +1,7 @@
 package io.herald.lab.bench.failover;
 
+import io.herald.lab.bench.Stage;
+
 /** F5: each of two nodes powers off in turn, and the survivor takes over everything. */
 final class OneOfTwoPowersOff {
 

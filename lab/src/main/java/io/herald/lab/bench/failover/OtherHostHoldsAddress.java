@@ -1,5 +1,6 @@
 package io.herald.lab.bench.failover;
 
+import io.herald.lab.bench.Stage;
 import io.herald.lab.scenario.ContestedAddress;
 
 /** F12: a host that is not a node holds the address that the next Service would get. */

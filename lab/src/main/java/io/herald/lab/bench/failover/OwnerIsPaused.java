@@ -2,6 +2,7 @@ package io.herald.lab.bench.failover;
 
 import static io.herald.lab.scenario.OwnerFailure.SPEAKER_PAUSED;
 
+import io.herald.lab.bench.Stage;
 import io.herald.lab.network.Sleep;
 import java.time.Duration;
 

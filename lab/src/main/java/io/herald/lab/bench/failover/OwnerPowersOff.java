@@ -1,5 +1,7 @@
 package io.herald.lab.bench.failover;
 
+import io.herald.lab.bench.Stage;
+
 /** F1: the owner's node powers off; the allocator is elsewhere. */
 final class OwnerPowersOff {
 

@@ -1,5 +1,6 @@
 package io.herald.lab.bench.failover;
 
+import io.herald.lab.bench.Stage;
 import io.herald.lab.network.Host;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;

@@ -2,8 +2,9 @@ package io.herald.lab.bench.failover;
 
 import static io.herald.lab.scenario.OwnerFailure.POWER_OFF;
 
+import io.herald.lab.bench.Stage;
+import io.herald.lab.bench.Stage.Victim;
 import io.herald.lab.bench.Workload;
-import io.herald.lab.bench.failover.Stage.Victim;
 import io.herald.lab.network.Sleep;
 import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeSpec;

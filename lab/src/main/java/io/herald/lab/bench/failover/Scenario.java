@@ -1,5 +1,6 @@
 package io.herald.lab.bench.failover;
 
+import io.herald.lab.bench.Stage;
 import java.util.List;
 
 /**

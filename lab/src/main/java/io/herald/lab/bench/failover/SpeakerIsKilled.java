@@ -2,6 +2,7 @@ package io.herald.lab.bench.failover;
 
 import static io.herald.lab.scenario.OwnerFailure.SPEAKER_KILLED;
 
+import io.herald.lab.bench.Stage;
 import java.time.Duration;
 
 /** F3: the speaker's process gets SIGKILL while its node keeps forwarding. */

@@ -1,13 +1,9 @@
 package io.herald.lab.bench.latency;
 
-import io.herald.lab.Expectations;
-import io.herald.lab.Lab;
-import io.herald.lab.LabOptions;
 import io.herald.lab.bench.Benchmark;
 import io.herald.lab.bench.ReportPage;
-import io.herald.lab.bench.Workload;
+import io.herald.lab.bench.Stage;
 import io.herald.lab.network.LabException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -21,8 +17,6 @@ import picocli.CommandLine.Option;
         "From 'kubectl apply' of a Service to the first answer for its address, and where the time"
             + " goes. The target is a median below 500 ms over 20 Services.")
 public final class LatencyCommand extends Benchmark {
-  private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
-  private static final int FIRST_HOST = 20;
   private static final int MAX_SERVICES = 200;
 
   @Option(
@@ -45,22 +39,12 @@ public final class LatencyCommand extends Benchmark {
       throw new LabException("--services: must be from 1 to " + MAX_SERVICES);
     }
     var timelines = new ArrayList<Timeline>();
-    try (var lab = Lab.start(LabOptions.defaults().withNodes(nodes))) {
-      var workload = new Workload(lab);
-      workload.pool(address(0) + "-" + address(services - 1));
-      workload.pods(WAIT_TIMEOUT);
-      new Expectations(lab, WAIT_TIMEOUT).awaitMembers(nodes);
-      workload.awaitAllocator(WAIT_TIMEOUT);
-      var bench = new LatencyBench(lab, workload);
+    try (var stage = Stage.open(nodes, /* services= */ 0)) {
+      var bench = new LatencyBench(stage.lab(), stage.workload());
       for (int i = 0; i < services; i++) {
-        timelines.add(bench.measure("service-" + (i + 1), address(i)));
+        timelines.add(bench.measure("service-" + (i + 1), Stage.address(i)));
       }
     }
     return new LatencyPage(nodes, List.copyOf(timelines));
-  }
-
-  /** Returns an address above the nodes' own addresses. */
-  private String address(int index) {
-    return "192.168.1." + (FIRST_HOST + nodes + index);
   }
 }

@@ -1,17 +1,10 @@
 package io.herald.lab.bench.peers;
 
-import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
-import io.herald.lab.bench.BenchLabs;
-import io.herald.lab.bench.Workload;
-import io.herald.lab.network.Sleep;
+import io.herald.lab.bench.Stage;
 import io.herald.lab.node.Node;
-import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,46 +14,24 @@ import java.util.Set;
  * same pod through the same kube-proxy, so the only difference is which program answers for it. Not
  * thread-safe.
  */
-final class ComparisonLab implements AutoCloseable {
-  static final Duration TIMEOUT = Duration.ofSeconds(90);
-
-  private static final int NODES = 3;
-
+final class ComparisonLab {
+  private final Stage stage;
   private final Lab lab;
-  private final Workload workload;
   private final Herald herald;
-  private final List<Contender> contenders = new ArrayList<>();
+  private final List<Contender> contenders;
 
-  private ComparisonLab(Lab lab) {
-    this.lab = lab;
-    workload = new Workload(lab);
-    herald = new Herald(lab, workload);
-  }
-
-  /** Starts the lab. */
-  static ComparisonLab open() {
-    return BenchLabs.start(
-        BenchLabs.wideLan(NODES),
-        lab -> {
-          var comparison = new ComparisonLab(lab);
-          comparison.workload.pool("10.20.100.0-10.20.119.255");
-          comparison.workload.pods(TIMEOUT);
-          comparison.addContenders();
-          comparison.awaitCluster();
-          return comparison;
-        });
-  }
-
-  private void addContenders() {
-    try {
-      var folder = Files.createDirectories(lab.folder().resolve("peers"));
-      contenders.add(herald);
-      contenders.add(new Keepalived(lab.nodes(), folder, 1, "10.20.90.1", 51));
-      contenders.add(new Keepalived(lab.nodes(), folder, 0.1, "10.20.90.2", 52));
-      contenders.add(new Serf(lab.nodes(), folder, "10.20.90.3"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  /** Adds the other programs to a stage of three nodes. */
+  ComparisonLab(Stage stage) throws IOException {
+    this.stage = stage;
+    lab = stage.lab();
+    herald = new Herald(lab);
+    var folder = Files.createDirectories(lab.folder().resolve("peers"));
+    contenders =
+        List.of(
+            herald,
+            new Keepalived(lab.nodes(), folder, 1, "10.20.90.1", 51),
+            new Keepalived(lab.nodes(), folder, 0.1, "10.20.90.2", 52),
+            new Serf(lab.nodes(), folder, "10.20.90.3"));
   }
 
   Lab lab() {
@@ -69,7 +40,7 @@ final class ComparisonLab implements AutoCloseable {
 
   /** All contenders, Herald first. */
   List<Contender> contenders() {
-    return List.copyOf(contenders);
+    return contenders;
   }
 
   /** The current address of each contender. */
@@ -83,26 +54,31 @@ final class ComparisonLab implements AutoCloseable {
    * @return that node
    */
   Node begin() {
-    var owner = herald.choose();
-    var others = lab.nodes().stream().filter(node -> node != owner).toList();
-    var standby = others.get(0);
-    var survivor = others.get(1);
+    stage.reset();
+    var victim = stage.victimBesideAllocator();
+    var owner = victim.node();
+    var survivor = victim.survivor();
+    var standby =
+        lab.nodes().stream()
+            .filter(node -> node != owner && node != survivor)
+            .findFirst()
+            .orElseThrow();
+    herald.use(victim.addresses().get(0));
     for (var contender : contenders) {
       contender.begin(owner, standby);
       if (contender != herald) {
-        workload.externalService(serviceOf(contender), contender.address(), survivor);
+        stage.workload().externalService(serviceOf(contender), contender.address(), survivor);
       }
     }
-    workload.serviceOf(herald.service(), survivor);
     Lab.poll(
         "every address on " + owner,
-        TIMEOUT,
+        Stage.WAIT_TIMEOUT,
         () ->
             Optional.of(lab.announcers(addresses()))
                 .filter(all -> all.size() == contenders.size())
                 .filter(all -> Set.copyOf(all.values()).equals(Set.of(owner))));
     lab.clientHost().namespace().ip("neigh flush dev eth0");
-    addresses().forEach(address -> awaitServed(address, Workload.podName(survivor)));
+    addresses().forEach(address -> stage.awaitServedBy(survivor, address));
     return owner;
   }
 
@@ -110,27 +86,8 @@ final class ComparisonLab implements AutoCloseable {
     return "peer-" + contender.address().replace('.', '-');
   }
 
-  private void awaitServed(String address, String pod) {
-    Lab.poll(
-        address + " served by " + pod + " alone",
-        TIMEOUT,
-        () -> {
-          var probe = lab.client().start(ProbeSpec.tcp(address, Workload.TCP_PORT).timeout(300));
-          Sleep.during(Duration.ofMillis(60));
-          return Optional.of(probe.stop().answeredBy().keySet()).filter(Set.of(pod)::equals);
-        });
-  }
-
   /** Waits for Herald's cluster. The other programs are restarted before each run. */
   void awaitCluster() {
-    var expect = new Expectations(lab, TIMEOUT);
-    expect.awaitMembers(NODES);
-    expect.awaitReady();
-    workload.awaitAllocator(TIMEOUT);
-  }
-
-  @Override
-  public void close() {
-    lab.close();
+    stage.awaitCluster(Stage.WAIT_TIMEOUT);
   }
 }

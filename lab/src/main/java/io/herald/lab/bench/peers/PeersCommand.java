@@ -4,8 +4,10 @@ import io.herald.lab.bench.Benchmark;
 import io.herald.lab.bench.BusyLoops;
 import io.herald.lab.bench.ClassArchive;
 import io.herald.lab.bench.ReportPage;
+import io.herald.lab.bench.Stage;
 import io.herald.lab.bench.peers.FailureRun.Failure;
 import io.herald.lab.network.LabException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,8 @@ import picocli.CommandLine.Option;
           + " Debian's packages keepalived and serf when they are missing."
     })
 public final class PeersCommand extends Benchmark {
+  private static final int NODES = 3;
+
   private final List<Series> allSeries = new ArrayList<>();
   private final List<QuietPeriod> quiet = new ArrayList<>();
 
@@ -53,12 +57,13 @@ public final class PeersCommand extends Benchmark {
   private int quietSeconds;
 
   @Override
-  protected ReportPage measure() {
+  protected ReportPage measure() throws IOException {
     if (runs < 1 || quietSeconds < 1) {
       throw new LabException("--runs, --quiet: must be at least 1");
     }
     ClassArchive.make();
-    try (var comparison = ComparisonLab.open()) {
+    try (var stage = Stage.open(NODES, /* services= */ 2 * NODES)) {
+      var comparison = new ComparisonLab(stage);
       measure(comparison, false);
       try (var loops = BusyLoops.start(comparison.lab().nodes())) {
         measure(comparison, true);

@@ -1,6 +1,7 @@
 package io.herald.lab.bench.peers;
 
 import io.herald.lab.Lab;
+import io.herald.lab.bench.Stage;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.Lan;
 import io.herald.lab.node.Node;
@@ -91,7 +92,7 @@ final class Serf implements Contender {
   private void awaitMembers(Node node) {
     Lab.poll(
         "serf's members, seen from " + node,
-        ComparisonLab.TIMEOUT,
+        Stage.WAIT_TIMEOUT,
         () ->
             Optional.of(node.namespace().run("serf", "members", "-status=alive").output())
                 .filter(text -> text.lines().filter(l -> l.contains("alive")).count() == size()));

@@ -1,11 +1,7 @@
-package io.herald.lab.bench.failover;
+package io.herald.lab.bench;
 
 import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
-import io.herald.lab.bench.BenchLabs;
-import io.herald.lab.bench.ManyServices;
-import io.herald.lab.bench.SpeakerLog;
-import io.herald.lab.bench.Workload;
 import io.herald.lab.network.ConntrackTable;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Sleep;
@@ -23,19 +19,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster with its Services, on which one scenario runs repeatedly. Not thread-safe.
+ * A lab with a pool, a pod on each node and default settings, on which a benchmark runs a scenario
+ * repeatedly. Not thread-safe.
  *
  * <p>The Services are recreated before each run, so that the addresses are spread evenly regardless
  * of the previous run.
  */
-final class Stage implements AutoCloseable {
+public final class Stage implements AutoCloseable {
   /**
    * The timeout for slow cluster operations: forming the cluster, removing a member, and rejoining.
    */
-  static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
+  public static final Duration WAIT_TIMEOUT = Duration.ofSeconds(90);
 
   /** How long Kubernetes takes to notice that a node is dead, at its defaults. */
-  static final Duration NODE_GRACE = Duration.ofSeconds(40);
+  public static final Duration NODE_GRACE = Duration.ofSeconds(40);
 
   /** The size of the pool. The LAN is large enough for it. */
   private static final int MAX_ADDRESSES = 10_500;
@@ -56,7 +53,7 @@ final class Stage implements AutoCloseable {
   }
 
   /** Brings a cluster up. */
-  static Stage open(int nodes, int services) {
+  public static Stage open(int nodes, int services) {
     return BenchLabs.start(
         BenchLabs.wideLan(nodes).withNodeGrace(NODE_GRACE),
         lab -> {
@@ -70,31 +67,31 @@ final class Stage implements AutoCloseable {
   }
 
   /** Whether this stage has the numbers of nodes and Services that a scenario needs. */
-  boolean fits(int nodes, int wantedServices) {
+  public boolean fits(int nodes, int wantedServices) {
     return lab.nodes().size() == nodes && services == wantedServices;
   }
 
-  Lab lab() {
+  public Lab lab() {
     return lab;
   }
 
-  Workload workload() {
+  public Workload workload() {
     return workload;
   }
 
-  Expectations expect() {
+  public Expectations expect() {
     return expect;
   }
 
   /** An address of the LAN that is free for pools, 0 to 10,500. */
-  static String address(int index) {
+  public static String address(int index) {
     return "10.20." + (100 + index / 256) + "." + index % 256;
   }
 
   /** Recreates the Services and waits until each is announced and has all its standbys. */
-  void reset() {
+  public void reset() {
     addresses.keySet().forEach(workload::delete);
-    awaitSilence(addresses.values());
+    awaitSilence(addresses.values(), WAIT_TIMEOUT);
     var made = new LinkedHashMap<String, String>();
     for (int i = 1; i <= services; i++) {
       workload.service("service-" + i);
@@ -106,12 +103,18 @@ final class Stage implements AutoCloseable {
   }
 
   /** Waits until all speakers are members and each address has one answerer and all standbys. */
-  void settle() {
-    expect.awaitMembers(lab.nodes().size());
-    expect.awaitReady();
+  public void settle() {
+    awaitCluster(WAIT_TIMEOUT);
     lab.awaitAnnouncers(addresses.values(), WAIT_TIMEOUT);
     expect.awaitStandbys(addresses.values());
-    workload.awaitAllocator(WAIT_TIMEOUT);
+  }
+
+  /** Waits until all speakers are ready members, and returns the allocator's node. */
+  public Node awaitCluster(Duration timeout) {
+    var speakers = new Expectations(lab, timeout);
+    speakers.awaitMembers(lab.nodes().size());
+    speakers.awaitReady();
+    return workload.awaitAllocator(timeout);
   }
 
   /**
@@ -123,10 +126,11 @@ final class Stage implements AutoCloseable {
     lab.nodes().forEach(node -> new ConntrackTable(node.namespace()).delete("-d", address));
   }
 
-  private void awaitSilence(Collection<String> silent) {
+  /** Waits until no node answers for these addresses. */
+  public void awaitSilence(Collection<String> silent, Duration timeout) {
     Lab.poll(
         "nobody announcing " + silent,
-        WAIT_TIMEOUT,
+        timeout,
         () ->
             lab.client().whoHas(silent, Duration.ofMillis(40)).values().stream()
                     .allMatch(report -> report.answerers() == 0)
@@ -135,17 +139,17 @@ final class Stage implements AutoCloseable {
   }
 
   /** Every Service's address. */
-  Map<String, String> addresses() {
+  public Map<String, String> addresses() {
     return addresses;
   }
 
   /** The address that a Service has now. */
-  String currentAddress(String service) {
+  public String currentAddress(String service) {
     return workload.awaitAddress(service, WAIT_TIMEOUT);
   }
 
   /** The current announcer of each address. */
-  Map<String, Node> owners() {
+  public Map<String, Node> owners() {
     return lab.awaitAnnouncers(addresses.values(), WAIT_TIMEOUT);
   }
 
@@ -157,10 +161,10 @@ final class Stage implements AutoCloseable {
    * @param addresses its two addresses
    * @param survivor the node with the pod
    */
-  record Victim(Node node, List<String> addresses, Node survivor) {}
+  public record Victim(Node node, List<String> addresses, Node survivor) {}
 
   /** The node on which the allocator is active. */
-  Node allocator() {
+  public Node allocator() {
     return workload.awaitAllocator(WAIT_TIMEOUT);
   }
 
@@ -170,7 +174,7 @@ final class Stage implements AutoCloseable {
    * @param eligible the nodes that may be chosen
    * @throws LabException if none of them announces two addresses
    */
-  Victim victim(Predicate<Node> eligible) {
+  public Victim victim(Predicate<Node> eligible) {
     var owners = owners();
     for (var node : lab.nodes()) {
       var services =
@@ -190,17 +194,18 @@ final class Stage implements AutoCloseable {
   }
 
   /** Finds a victim on which the allocator does not run. */
-  Victim victimBesideAllocator() {
+  public Victim victimBesideAllocator() {
     var allocator = allocator();
     return victim(node -> node != allocator);
   }
 
   /** Makes the victim fail, see {@link OwnerFailure#begin}. */
-  OwnerFailure.Ongoing fail(Victim victim, OwnerFailure failure, Duration length) {
+  public OwnerFailure.Ongoing fail(Victim victim, OwnerFailure failure, Duration length) {
     return failure.begin(lab, victim.node(), victim.addresses(), length);
   }
 
-  private void awaitServedBy(Node survivor, String address) {
+  /** Waits until only the pod on this node serves an address. */
+  public void awaitServedBy(Node survivor, String address) {
     var pod = Workload.podName(survivor);
     Lab.poll(
         address + " served by " + pod + " alone",
@@ -214,7 +219,7 @@ final class Stage implements AutoCloseable {
   }
 
   /** Returns an address that is not on the victim and is served by the pods of all nodes. */
-  String servedByAll(Victim victim) {
+  public String servedByAll(Victim victim) {
     return owners().entrySet().stream()
         .filter(entry -> entry.getValue() != victim.node())
         .map(Map.Entry::getKey)
@@ -223,7 +228,7 @@ final class Stage implements AutoCloseable {
   }
 
   /** The thousands of Services of this stage, the same at each call. */
-  ManyServices many(Duration waitTimeout) {
+  public ManyServices many(Duration waitTimeout) {
     if (many == null) {
       many = new ManyServices(lab, workload, waitTimeout);
     }
@@ -231,7 +236,7 @@ final class Stage implements AutoCloseable {
   }
 
   /** What all speakers have logged. */
-  SpeakerLog log() {
+  public SpeakerLog log() {
     return SpeakerLog.read(workload.speakerLogs());
   }
 
