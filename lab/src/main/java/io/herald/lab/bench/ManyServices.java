@@ -94,24 +94,18 @@ public final class ManyServices {
               }
               return Optional.of(seen).filter(all -> all.size() == addresses.size());
             });
-    return lastMillis(claims, since);
+    return (claims.values().stream().mapToLong(Claim::at).max().orElse(since) - since) / 1e6;
   }
 
   /**
    * Returns the first claim of each address since a given time, ignoring claims from one MAC
    * address.
    */
-  public Map<String, Claim> claims(Collection<String> addresses, long since, String notBy) {
+  private Map<String, Claim> claims(Collection<String> addresses, long since, String notBy) {
     var wanted = Set.copyOf(addresses);
     return lab.client().firstClaims(since).stream()
         .filter(claim -> wanted.contains(claim.address()) && !claim.mac().equals(notBy))
         .collect(Collectors.toMap(Claim::address, c -> c, (a, b) -> a.at() <= b.at() ? a : b));
-  }
-
-  /** The time from a given moment to the latest of the claims, in milliseconds. */
-  public static double lastMillis(Map<String, Claim> claims, long since) {
-    long last = claims.values().stream().mapToLong(Claim::at).max().orElse(since);
-    return (last - since) / 1e6;
   }
 
   /**
@@ -131,19 +125,35 @@ public final class ManyServices {
     return owners;
   }
 
-  /** The addresses that the plan assigns to a node. */
-  public static Set<String> addressesOf(Node node, Map<String, String> owners) {
+  /**
+   * The takeover of one node's addresses.
+   *
+   * @param addresses how many addresses the node had
+   * @param millis the time from the power failure until another node claimed the last of them
+   */
+  public record Takeover(int addresses, double millis) {}
+
+  /**
+   * Powers off the node with the most addresses, apart from the allocator's node. Powers it on
+   * again when other nodes have claimed all of them.
+   */
+  public Takeover takeover(Node allocator) {
+    var owners = awaitAnnounced(allocator);
+    var victim =
+        lab.nodes().stream()
+            .filter(node -> node != allocator)
+            .max(Comparator.comparingInt(node -> addressesOf(node, owners).size()))
+            .orElseThrow();
+    var lost = addressesOf(victim, owners);
+    double millis = awaitClaims(lost, lab.powerOff(victim), victim.host().addresses().mac());
+    lab.powerOn(victim);
+    return new Takeover(lost.size(), millis);
+  }
+
+  private static Set<String> addressesOf(Node node, Map<String, String> owners) {
     return owners.entrySet().stream()
         .filter(entry -> entry.getValue().equals(node.name()))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
-  }
-
-  /** The node with the most addresses, excluding the allocator's node. */
-  public Node mostLoaded(Map<String, String> owners, Node allocator) {
-    return lab.nodes().stream()
-        .filter(node -> node != allocator)
-        .max(Comparator.comparingInt(node -> addressesOf(node, owners).size()))
-        .orElseThrow();
   }
 }

@@ -1,8 +1,6 @@
 package io.herald.lab.bench.failover;
 
-import io.herald.lab.bench.ManyServices;
 import io.herald.lab.bench.Stage;
-import io.herald.lab.network.Sleep;
 import java.time.Duration;
 
 /**
@@ -11,7 +9,6 @@ import java.time.Duration;
  */
 final class ManyAddresses {
   private static final int ADDRESSES = 10_000;
-  private static final Duration AFTERMATH = Duration.ofSeconds(6);
 
   /** The API server, the allocator and kube-proxy need a while to process thousands of Services. */
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
@@ -30,22 +27,12 @@ final class ManyAddresses {
   }
 
   private static Outcome run(Stage stage) {
-    var lab = stage.lab();
     var services = stage.many(WAIT_TIMEOUT);
-    var allocator = stage.allocator();
-    var owners = services.grow(ADDRESSES, allocator);
-    var victim = services.mostLoaded(owners, allocator);
-    var lost = ManyServices.addressesOf(victim, owners);
-    long off = lab.powerOff(victim);
-    Sleep.until(off + AFTERMATH.toNanos());
-    var claims = services.claims(lost, off, victim.host().addresses().mac());
-    lab.powerOn(victim);
+    services.grow(ADDRESSES, stage.allocator());
+    var takeover = services.takeover(stage.allocator());
     stage.settle();
-    return Outcome.of(ManyServices.lastMillis(claims, off))
+    return Outcome.of(takeover.millis())
         .withMoves(1)
-        .with("addresses lost (number)", lost.size())
-        .must(
-            claims.size() == lost.size(),
-            (lost.size() - claims.size()) + " of " + lost.size() + " never announced again");
+        .with("addresses lost (number)", takeover.addresses());
   }
 }

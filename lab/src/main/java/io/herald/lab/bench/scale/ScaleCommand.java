@@ -5,6 +5,7 @@ import io.herald.lab.LabOptions;
 import io.herald.lab.bench.Benchmark;
 import io.herald.lab.bench.ClassArchive;
 import io.herald.lab.bench.ReportPage;
+import io.herald.lab.bench.Stage;
 import io.herald.lab.network.LabException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,7 +92,8 @@ public final class ScaleCommand extends Benchmark {
       return;
     }
     var settle = Duration.ofSeconds(settleSeconds);
-    try (var scale = AddressScale.open(settle, Duration.ofSeconds(windowSeconds))) {
+    try (var stage = Stage.open(/* nodes= */ 3, /* services= */ 0)) {
+      var scale = new AddressScale(stage, settle, Duration.ofSeconds(windowSeconds));
       for (int size : sizes) {
         costs.add(scale.measure(size));
         System.err.println(costs.get(costs.size() - 1));
