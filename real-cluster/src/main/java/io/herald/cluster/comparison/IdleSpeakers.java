@@ -3,9 +3,6 @@ package io.herald.cluster.comparison;
 import io.herald.lab.bench.ProcessSample;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Sleep;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -29,17 +26,16 @@ final class IdleSpeakers {
     }
     var youngest = Collections.min(speakers.stream().map(IdleSpeakers::age).toList());
     Sleep.during(age.minus(window).minus(youngest));
-    var before = speakers.stream().map(speaker -> ProcessSample.of(speaker.pid())).toList();
-    Sleep.during(window);
     var percent = new DoubleSummaryStatistics();
     var memory = new DoubleSummaryStatistics();
     var minutes = new DoubleSummaryStatistics();
-    for (int i = 0; i < speakers.size(); i++) {
-      var speaker = speakers.get(i);
-      percent.accept(100 * ProcessSample.of(speaker.pid()).cpuShareSince(before.get(i)));
-      memory.accept(residentMib(speaker));
-      minutes.accept(age(speaker).toSeconds() / 60.0);
-    }
+    ProcessSample.watch(speakers, ProcessHandle::pid, window)
+        .forEach(
+            (speaker, usage) -> {
+              percent.accept(100 * usage.cpuShare());
+              memory.accept(usage.memory().residentMib());
+              minutes.accept(age(speaker).toSeconds() / 60.0);
+            });
     return "%s MiB resident and %s of a core (%d speakers, %s minutes after their start)"
         .formatted(
             Summaries.range(memory, "%.0f"),
@@ -51,18 +47,6 @@ final class IdleSpeakers {
   private static Duration age(ProcessHandle speaker) {
     var start = speaker.info().startInstant().orElseThrow(() -> ended(speaker));
     return Duration.between(start, Instant.now());
-  }
-
-  private static double residentMib(ProcessHandle speaker) {
-    try {
-      return Files.readAllLines(Path.of("/proc", Long.toString(speaker.pid()), "status")).stream()
-          .filter(line -> line.startsWith("VmRSS:"))
-          .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024.0)
-          .findFirst()
-          .orElseThrow(() -> ended(speaker));
-    } catch (IOException e) {
-      throw new LabException("cannot read the memory of process " + speaker.pid(), e);
-    }
   }
 
   private static LabException ended(ProcessHandle speaker) {

@@ -5,8 +5,8 @@ import io.herald.cluster.updates.Conversations;
 import io.herald.lab.Lab;
 import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.json.Json;
+import io.herald.lab.bench.ProcessSample;
 import io.herald.lab.fault.Fault;
-import io.herald.lab.network.LabException;
 import io.herald.lab.node.Node;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -144,20 +144,13 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
   /** For each node, the percentage of one core that its speaker uses without any client. */
   Map<String, Double> rest() {
     awaitBaseline();
-    var speakers = cluster.nodes().stream().map(node -> cluster.machine(node).speaker()).toList();
-    for (var speaker : speakers) {
-      var started = speaker.info().startInstant().orElseGet(Instant::now);
+    for (var node : cluster.nodes()) {
+      var started = cluster.machine(node).speaker().info().startInstant().orElseGet(Instant::now);
       sleep(Duration.between(Instant.now(), started.plus(WARM)));
     }
-    var before = speakers.stream().map(Measurements::cpuTime).toList();
-    long since = System.nanoTime();
-    sleep(REST);
     var percent = new LinkedHashMap<String, Double>();
-    for (int i = 0; i < speakers.size(); i++) {
-      var used = cpuTime(speakers.get(i)).minus(before.get(i));
-      percent.put(
-          cluster.nodes().get(i).name(), 100.0 * used.toNanos() / (System.nanoTime() - since));
-    }
+    ProcessSample.watch(cluster.nodes(), node -> cluster.machine(node).speaker().pid(), REST)
+        .forEach((node, usage) -> percent.put(node.name(), 100 * usage.cpuShare()));
     return percent;
   }
 
@@ -188,13 +181,6 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
   private static boolean allocates(Node node) {
     var state = SpeakerExpectations.ask(node, "/state");
     return !state.isBlank() && !Json.read(state).at("/allocator/pools").isEmpty();
-  }
-
-  private static Duration cpuTime(ProcessHandle speaker) {
-    return speaker
-        .info()
-        .totalCpuDuration()
-        .orElseThrow(() -> new LabException("a speaker ended while it was at rest"));
   }
 
   static void sleep(Duration length) {

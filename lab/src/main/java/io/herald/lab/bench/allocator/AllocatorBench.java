@@ -111,7 +111,7 @@ final class AllocatorBench {
   }
 
   static double privateMiB(ProcessSample usage) {
-    return usage.privateBytes() / (1024.0 * 1024);
+    return usage.memory().anonymous() / 1024.0;
   }
 
   private boolean all(List<String> services) {

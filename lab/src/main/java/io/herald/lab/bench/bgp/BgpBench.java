@@ -5,7 +5,7 @@ import io.herald.lab.Checkout;
 import io.herald.lab.Expectations;
 import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
-import io.herald.lab.bench.ProcessSample;
+import io.herald.lab.bench.ProcessMemory;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.bgp.RoutedLab;
 import io.herald.lab.network.Sleep;
@@ -244,7 +244,7 @@ final class BgpBench {
         services,
         made,
         seconds,
-        ProcessSample.of(lab.speaker(nodes.get(1)).pid()).privateMb(),
+        ProcessMemory.of(lab.speaker(nodes.get(1)).pid()).privateMb(),
         frrMemory());
   }
 
@@ -264,7 +264,7 @@ final class BgpBench {
   private double frrMemory() {
     return nodes.get(1).namespace().processes().stream()
         .filter(process -> process.info().command().orElse("").startsWith("/usr/lib/frr/"))
-        .mapToDouble(process -> ProcessSample.of(process.pid()).privateMb())
+        .mapToDouble(process -> ProcessMemory.of(process.pid()).privateMb())
         .sum();
   }
 }

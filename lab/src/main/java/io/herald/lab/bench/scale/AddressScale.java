@@ -2,13 +2,12 @@ package io.herald.lab.bench.scale;
 
 import io.herald.lab.bench.ManyServices;
 import io.herald.lab.bench.ProcessSample;
+import io.herald.lab.bench.ProcessSample.Usage;
 import io.herald.lab.bench.Stage;
 import io.herald.lab.network.Daemon;
 import io.herald.lab.network.Sleep;
-import io.herald.lab.node.Node;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,21 +45,24 @@ final class AddressScale {
     var owners = services.grow(addresses, stage.awaitCluster(TIMEOUT));
     double coldStart = coldStart(owners);
     var changes = planChanges();
-    var usages = usages();
+    Sleep.during(settle);
+    var lab = stage.lab();
+    var usages = ProcessSample.watch(lab.nodes(), node -> lab.speaker(node).pid(), window);
     var allocator = stage.awaitCluster(TIMEOUT);
     var takeover = services.takeover(allocator);
     stage.awaitCluster(TIMEOUT);
-    var allocatorName = allocator.name();
+    var ofAllocator = Objects.requireNonNull(usages.get(allocator));
+    var ofOthers = lab.nodes().stream().filter(node -> node != allocator).map(usages::get).toList();
     return new AddressCost(
         addresses,
         coldStart,
         takeover.addresses(),
         takeover.millis(),
         changes,
-        most(usages, allocatorName, Usage::privateMb),
-        Objects.requireNonNull(usages.get(allocatorName)).privateMb(),
-        most(usages, allocatorName, Usage::cpuShare),
-        Objects.requireNonNull(usages.get(allocatorName)).cpuShare());
+        most(ofOthers, usage -> usage.memory().privateMb()),
+        ofAllocator.memory().privateMb(),
+        most(ofOthers, Usage::cpuShare),
+        ofAllocator.cpuShare());
   }
 
   /** Kills all speakers and starts them at the same time. */
@@ -89,33 +91,7 @@ final class AddressScale {
     return millis;
   }
 
-  private record Usage(double privateMb, double cpuShare) {}
-
-  private Map<String, Usage> usages() {
-    var lab = stage.lab();
-    Sleep.during(settle);
-    var before = new LinkedHashMap<String, ProcessSample>();
-    lab.nodes().forEach(node -> before.put(node.name(), usage(node)));
-    Sleep.during(window);
-    var usages = new LinkedHashMap<String, Usage>();
-    for (var node : lab.nodes()) {
-      var after = usage(node);
-      var earlier = Objects.requireNonNull(before.get(node.name()));
-      usages.put(node.name(), new Usage(after.privateMb(), after.cpuShareSince(earlier)));
-    }
-    return usages;
-  }
-
-  private ProcessSample usage(Node node) {
-    return ProcessSample.of(stage.lab().speaker(node).pid());
-  }
-
-  private static double most(
-      Map<String, Usage> usages, String allocator, ToDoubleFunction<Usage> value) {
-    return usages.entrySet().stream()
-        .filter(entry -> !entry.getKey().equals(allocator))
-        .mapToDouble(entry -> value.applyAsDouble(entry.getValue()))
-        .max()
-        .orElse(0);
+  private static double most(List<Usage> usages, ToDoubleFunction<Usage> value) {
+    return usages.stream().mapToDouble(value).max().orElse(0);
   }
 }

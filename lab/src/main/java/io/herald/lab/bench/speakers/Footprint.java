@@ -2,6 +2,7 @@ package io.herald.lab.bench.speakers;
 
 import io.herald.lab.bench.Distribution;
 import io.herald.lab.bench.MarkdownTable;
+import io.herald.lab.bench.ProcessMemory;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -116,7 +117,7 @@ record Footprint(
               allocator ? "the allocator's" : "median of the others",
               median("%.1f", some, footprint -> 100 * footprint.cpuShare()),
               median("%.0f", some, footprint -> footprint.memory().privateMb()),
-              median("%.0f", some, footprint -> footprint.memory().rss() / 1024.0),
+              median("%.0f", some, footprint -> footprint.memory().residentMib()),
               median("%.0f", some, Footprint::threads),
               median("%.0f", some, Footprint::packetsPerSecond),
               median("%.0f", some, footprint -> footprint.bytesPerSecond() / 1000));

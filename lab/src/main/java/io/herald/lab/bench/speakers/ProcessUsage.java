@@ -1,5 +1,6 @@
 package io.herald.lab.bench.speakers;
 
+import io.herald.lab.bench.ProcessMemory;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Lan;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.herald.lab.bench.speakers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.herald.lab.bench.ProcessMemory;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

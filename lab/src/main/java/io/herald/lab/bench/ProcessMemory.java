@@ -1,7 +1,7 @@
-package io.herald.lab.bench.speakers;
+package io.herald.lab.bench;
 
+import io.herald.lab.network.LabException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ public record ProcessMemory(long rss, long pss, long anonymous, long unshared) {
    *
    * @throws IllegalArgumentException when a line is missing
    */
-  static ProcessMemory parse(String smapsRollup) {
+  public static ProcessMemory parse(String smapsRollup) {
     Map<String, Long> values = new HashMap<>();
     for (var line : smapsRollup.lines().toList()) {
       var words = line.trim().split("\\s+");
@@ -44,13 +44,18 @@ public record ProcessMemory(long rss, long pss, long anonymous, long unshared) {
     try {
       return parse(Files.readString(Path.of("/proc", Long.toString(pid), "smaps_rollup")));
     } catch (IOException e) {
-      throw new UncheckedIOException("process " + pid + " is gone", e);
+      throw new LabException("process " + pid + " is gone", e);
     }
   }
 
   /** Private memory in MB of 10^6 bytes, for comparison with container limits. */
   public double privateMb() {
     return anonymous * 1024 / 1e6;
+  }
+
+  /** Resident memory in MiB. */
+  public double residentMib() {
+    return rss / 1024.0;
   }
 
   private static long value(Map<String, Long> values, String name) {
