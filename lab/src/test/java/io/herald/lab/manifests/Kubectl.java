@@ -1,7 +1,5 @@
 package io.herald.lab.manifests;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,14 +16,6 @@ record Kubectl(Path kubeconfig) {
    * @param output standard output and standard error
    */
   record Result(int status, String output) {}
-
-  /** Reports the test as skipped if kubectl is not installed. */
-  static void assumePresent() {
-    var found =
-        List.of(System.getenv("PATH").split(":")).stream()
-            .anyMatch(folder -> Files.isExecutable(Path.of(folder, "kubectl")));
-    assumeTrue(found, "no kubectl on the PATH");
-  }
 
   Result run(String... arguments) {
     var command = new ArrayList<>(List.of("kubectl", "--kubeconfig=" + kubeconfig));

@@ -6,6 +6,7 @@ import io.herald.cluster.ProxyMode;
 import io.herald.cluster.RealCluster;
 import io.herald.lab.ClusterApi;
 import io.herald.lab.bench.MarkdownTable;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeResult;
@@ -89,11 +90,11 @@ final class DeadPodsCase {
                   "NodePort",
                   ProbeSpec.tcp(survivor.host().addresses().ipv4(), nodePort)));
       long fault = leader.powerOff();
-      Measurements.sleep(GRACE.minusNanos(System.nanoTime() - fault));
+      Sleep.during(GRACE.minusNanos(System.nanoTime() - fault));
       var probes = new TreeMap<String, RunningProbe>();
       targets.forEach(
           (name, spec) -> probes.put(name, cluster.client().start(spec.every(50).timeout(10_000))));
-      Measurements.sleep(WATCH);
+      Sleep.during(WATCH);
       var results = new ArrayList<Result>();
       probes.forEach((name, probe) -> results.add(new Result(layout, name, probe.stop())));
       return results;

@@ -7,6 +7,7 @@ import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.ProcessSample;
 import io.herald.lab.fault.Fault;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.node.Node;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** Measures rows, one after the other, on one cluster. Each row undoes its fault. */
@@ -63,10 +63,10 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
     pods.reset(since);
     undo.push(row.inject(cluster, services, owner));
     try {
-      sleep(FINE);
+      Sleep.during(FINE);
       while (System.nanoTime() - since < limit.toNanos()
           && !(traffic.wasFineFor(FINE) && traffic.allMovedSince(since))) {
-        sleep(POLL);
+        Sleep.during(POLL);
       }
       double watched = (System.nanoTime() - since) / 1e9;
       var seen = traffic.stop(since);
@@ -83,7 +83,7 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
     var undo = new ArrayDeque<Runnable>();
     row.prepare(cluster, services, owner).forEach(undo::push);
     if (!undo.isEmpty()) {
-      sleep(FIRST_PROBES);
+      Sleep.during(FIRST_PROBES);
     }
     return undo;
   }
@@ -103,7 +103,7 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
       if (System.nanoTime() - since > limit.toNanos()) {
         return Double.POSITIVE_INFINITY;
       }
-      sleep(POLL);
+      Sleep.during(POLL);
     }
     return (System.nanoTime() - since) / 1e9;
   }
@@ -121,12 +121,12 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
     var probes = new ProbeCounter(cluster.nodes());
     var failed = new TreeSet<String>();
     for (long end = System.nanoTime() + row.length().toNanos(); end - System.nanoTime() > 0; ) {
-      sleep(FAILURES_POLL);
+      Sleep.during(FAILURES_POLL);
       failed.addAll(failedNodes(owner));
     }
     double rate = probes.stop();
     undo.run();
-    sleep(AFTERMATH);
+    Sleep.during(AFTERMATH);
     var seen = traffic.stop(since);
     var held = connections.end();
     cleanUp.forEach(Runnable::run);
@@ -146,7 +146,7 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
     awaitBaseline();
     for (var node : cluster.nodes()) {
       var started = cluster.machine(node).speaker().info().startInstant().orElseGet(Instant::now);
-      sleep(Duration.between(Instant.now(), started.plus(WARM)));
+      Sleep.during(Duration.between(Instant.now(), started.plus(WARM)));
     }
     var percent = new LinkedHashMap<String, Double>();
     ProcessSample.watch(cluster.nodes(), node -> cluster.machine(node).speaker().pid(), REST)
@@ -174,20 +174,12 @@ record Measurements(RealCluster cluster, WebServices services, PodWatch pods) {
     cluster.clientHost().namespace().ip(flush);
     var traffic = new Traffic(cluster.client(), owner, true);
     long since = System.nanoTime();
-    sleep(BASELINE);
+    Sleep.during(BASELINE);
     return traffic.stop(since).stream().allMatch(seen -> seen.lost() == 0 && seen.moved() == null);
   }
 
   private static boolean allocates(Node node) {
     var state = SpeakerExpectations.ask(node, "/state");
     return !state.isBlank() && !Json.read(state).at("/allocator/pools").isEmpty();
-  }
-
-  static void sleep(Duration length) {
-    long end = System.nanoTime() + length.toNanos();
-    // parkNanos may return early.
-    while (end - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
-      LockSupport.parkNanos(end - System.nanoTime());
-    }
   }
 }

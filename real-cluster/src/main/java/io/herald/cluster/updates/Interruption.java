@@ -1,8 +1,8 @@
 package io.herald.cluster.updates;
 
 import io.herald.cluster.RealCluster;
+import io.herald.lab.network.Sleep;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 
 /** What happens to the speakers. */
 enum Interruption {
@@ -55,7 +55,7 @@ enum Interruption {
       case CRASHES -> {
         for (var node : cluster.nodes()) {
           cluster.machine(node).killSpeaker();
-          LockSupport.parkNanos(BETWEEN_CRASHES.toNanos());
+          Sleep.during(BETWEEN_CRASHES);
         }
       }
       case DELETED -> herald(cluster, "delete pods --all");
@@ -66,7 +66,7 @@ enum Interruption {
       case DELETED_FOR_LONG -> {
         herald(cluster, "taint nodes --all " + TAINT);
         herald(cluster, "delete pods --all --wait=false");
-        LockSupport.parkNanos(LATE.toNanos());
+        Sleep.during(LATE);
         herald(cluster, "taint nodes --all " + TAINT + "-");
         // Until its status is updated, the DaemonSet counts as complete even without any pod.
         herald(cluster, "wait daemonset/speaker --timeout=240s --for=" + allReady(cluster));
@@ -74,13 +74,13 @@ enum Interruption {
       case STANDSTILL -> {
         var owner = cluster.answerers().await(address, STILL);
         cluster.machine(owner).pauseSpeaker();
-        LockSupport.parkNanos(STILL.toNanos());
+        Sleep.during(STILL);
         owner.resume();
       }
       case REBOOT -> {
         var owner = cluster.answerers().await(address, STILL);
         cluster.machine(owner).killSpeaker();
-        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+        Sleep.during(Duration.ofSeconds(1));
         owner.powerOff();
         owner.powerOn();
       }

@@ -7,6 +7,7 @@ import io.herald.lab.bench.Machine;
 import io.herald.lab.bench.MarkdownTable;
 import io.herald.lab.bench.Report;
 import io.herald.lab.cli.LabCommand;
+import io.herald.lab.network.Sleep;
 import io.herald.lab.probe.AnswerReport;
 import io.herald.lab.probe.Client.RunningProbe;
 import io.herald.lab.probe.ProbeResult;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -102,7 +102,7 @@ public final class UpdatesCommand implements Callable<Integer> {
     var questions = probes(cluster, to -> ProbeSpec.neighbor(to).every(QUESTION_MILLIS));
 
     interruption.happen(cluster, EchoServices.ADDRESSES.get(0));
-    LockSupport.parkNanos(AFTERMATH.toNanos());
+    Sleep.during(AFTERMATH);
 
     var pages = requests.stream().map(RunningProbe::stop).toList();
     var answers = questions.stream().map(RunningProbe::stop).toList();

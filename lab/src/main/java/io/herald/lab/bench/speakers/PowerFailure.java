@@ -1,7 +1,6 @@
 package io.herald.lab.bench.speakers;
 
 import io.herald.lab.Lab;
-import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.bench.MarkdownTable;
 import io.herald.lab.bench.Workload;
 import io.herald.lab.node.Node;
@@ -10,7 +9,6 @@ import io.herald.lab.probe.ProbeSpec;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The node that announces a Service with a pod on every node loses power. Times are in seconds
@@ -46,11 +44,8 @@ record PowerFailure(
     try (var requests = lab.client().start(probe)) {
       speakers.clock().sleep(BEFORE);
       long off = lab.powerOff(victim);
-      long withdrawn =
-          Lab.poll(
-              "the withdrawal of the pod on " + victim,
-              speakers.timeout(),
-              () -> isReady(lab, victim) ? Optional.empty() : Optional.of(System.nanoTime()));
+      new Workload(lab).awaitReadiness(victim, "False", speakers.timeout());
+      long withdrawn = System.nanoTime();
       speakers.clock().sleep(AFTER);
       var seen = requests.stop();
       long announced = firstClaim(speakers, address, victim, off);
@@ -66,25 +61,10 @@ record PowerFailure(
     }
   }
 
-  private static boolean isReady(Lab lab, Node node) {
-    var pod = lab.api().get("v1", "Pod", "default", Workload.podName(node)).orElseThrow();
-    for (var condition : Json.at(pod, "status", "conditions")) {
-      if (Json.text(condition, "type").equals("Ready")) {
-        return Json.text(condition, "status").equals("True");
-      }
-    }
-    return false;
-  }
-
   /** Waits until the pods of all nodes are ready, as after the last failure. */
   static void awaitPods(SpeakerLab speakers) {
-    var lab = speakers.lab();
-    Lab.poll(
-        "a ready pod on every node",
-        speakers.timeout(),
-        () ->
-            Optional.of(lab.nodes().stream().allMatch(node -> isReady(lab, node)))
-                .filter(all -> all));
+    var workload = new Workload(speakers.lab());
+    speakers.lab().nodes().forEach(node -> workload.awaitReadiness(node, "True", speakers.timeout()));
   }
 
   private static long firstClaim(SpeakerLab speakers, String address, Node victim, long since) {
