@@ -14,12 +14,11 @@ import io.herald.announcer.sharding.AnnouncerId;
 import io.herald.announcer.takeover.TakeoverWarmUp;
 import io.herald.announcer.wire.AddressWire;
 import io.herald.health.NodeEvidence;
+import io.herald.health.peers.ClaimChannel;
 import io.herald.model.plan.Claim;
 import io.herald.model.plan.MemberId;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /**
  * The actor, one on each speaker, that decides which addresses this node announces. Its mailbox
@@ -39,8 +38,14 @@ public final class AnnouncementController implements SpeakerOutput {
    */
   public record Receivers(
       ActorRef<AllocatorCommand> allocator,
-      Consumer<NodeEvidence> health,
-      BiConsumer<String, List<Claim>> claimSender) {}
+      NodeEvidence.Receiver health,
+      ClaimChannel claimSender) {}
+
+  /** Learns when this speaker's shard is running, so that announcers can start in it. */
+  public interface ShardListener {
+    /** Called once, on the controller's thread. */
+    void shardStarted();
+  }
 
   private final ActorSystem<?> system;
   private final ActorRef<ControllerCommand> self;
@@ -66,15 +71,13 @@ public final class AnnouncementController implements SpeakerOutput {
    * @param node the name of this node
    * @param wire the packet I/O, which stores the addresses that this node answers for and outlives
    *     this actor
-   * @param onReady called once, on the actor's thread, when this speaker's shard is running and
-   *     announcers can start in it
    */
   public static Behavior<ControllerCommand> create(
       String node,
       AddressWire wire,
       Receivers receivers,
       AnnouncerListener listener,
-      Runnable onReady) {
+      ShardListener shard) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -85,7 +88,7 @@ public final class AnnouncementController implements SpeakerOutput {
                           node, out.memberId, wire, out, listener, System::nanoTime);
                   AnnouncerActor.initSharding(context.getSystem(), announcerContext);
                   TakeoverWarmUp.run();
-                  var core = new AnnouncementCore(announcerContext, onReady);
+                  var core = new AnnouncementCore(announcerContext, shard::shardStarted);
                   timers.startTimerWithFixedDelay(
                       ControllerCommand.Signal.TICK, Duration.ZERO, AnnouncementCore.TICK);
                   out.otherSpeakers.join(context);
@@ -119,7 +122,7 @@ public final class AnnouncementController implements SpeakerOutput {
 
   @Override
   public void toNodeFailureDetector(NodeEvidence evidence) {
-    receivers.health().accept(evidence);
+    receivers.health().receive(evidence);
   }
 
   @Override
@@ -134,6 +137,6 @@ public final class AnnouncementController implements SpeakerOutput {
 
   @Override
   public void toNode(String node, List<Claim> claims) {
-    receivers.claimSender().accept(node, claims);
+    receivers.claimSender().tell(node, claims);
   }
 }

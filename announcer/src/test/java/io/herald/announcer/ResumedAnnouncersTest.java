@@ -11,6 +11,7 @@ import akka.cluster.typed.Join;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.protocol.AllocatorCommand.Announced;
 import io.herald.announcer.takeover.AnnouncedAddress;
+import io.herald.health.peers.ClaimChannel;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
@@ -23,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +51,7 @@ class ResumedAnnouncersTest {
     Plan last = plan(6, 2, 5, "a", "b");
     wire.announce(new AnnouncedAddress(OWN, last.assignment(VIP).orElseThrow(), 0));
     timeline.clear();
-    BiConsumer<String, List<Claim>> claimSender =
+    ClaimChannel claimSender =
         (node, claims) -> claims.forEach(claim -> timeline.add("tells " + node + " of " + claim));
     announcers =
         kit.spawn(

@@ -13,13 +13,13 @@ import com.typesafe.config.ConfigFactory;
 import io.herald.actors.protocol.AllocatorCommand;
 import io.herald.actors.replication.Members;
 import io.herald.health.NodeEvidence;
+import io.herald.health.peers.ClaimChannel;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
 import io.herald.model.nodes.HeartbeatStatus;
 import io.herald.model.plan.Assignment;
 import io.herald.model.plan.Candidate;
-import io.herald.model.plan.Claim;
 import io.herald.model.plan.LinkSelection;
 import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
@@ -32,7 +32,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,7 +102,7 @@ abstract class ThreeSpeakers {
       return new Speaker(node, kit, wire, allocator, ready, health, controller);
     }
 
-    private static BiConsumer<String, List<Claim>> claimSender(String node, List<String> timeline) {
+    private static ClaimChannel claimSender(String node, List<String> timeline) {
       return (other, claims) ->
           claims.forEach(claim -> timeline.add(node + " tells " + other + " of " + claim));
     }

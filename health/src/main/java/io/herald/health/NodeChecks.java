@@ -27,7 +27,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,12 +69,20 @@ public final class NodeChecks {
     public static final Outcome NONE = new Outcome(Optional.empty(), CheckReport.NONE);
   }
 
+  /** Receives the results of the forwarding check on the actor's thread, and must not block. */
+  public interface Listener {
+    /** Receives the results for this speaker's report whenever they change. */
+    void outcomeChanged(Outcome outcome);
+
+    /** Receives at each tick which pods answer through each probed node. */
+    void podsProbed(List<PodProbe> probes);
+  }
+
   private final ActorContext<Command> context;
   private final TimerScheduler<Command> timers;
   private final Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth;
-  private final Consumer<NodeEvidence> health;
-  private final Consumer<Outcome> report;
-  private final Consumer<List<PodProbe>> podProbes;
+  private final NodeEvidence.Receiver health;
+  private final Listener listener;
   private final ForwardingCheck check;
 
   /**
@@ -96,15 +103,13 @@ public final class NodeChecks {
       ProbeWire wire,
       Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth,
       Supplier<List<ClientAnswer>> clientAnswers,
-      Consumer<NodeEvidence> health,
-      Consumer<Outcome> report,
-      Consumer<List<PodProbe>> podProbes) {
+      NodeEvidence.Receiver health,
+      Listener listener) {
     this.context = context;
     this.timers = timers;
     this.kubeProxyHealth = kubeProxyHealth;
     this.health = health;
-    this.report = report;
-    this.podProbes = podProbes;
+    this.listener = listener;
     topology = new Topology(node, new TreeMap<>(), NodeView.EMPTY, Plan.EMPTY);
     check =
         new ForwardingCheck(
@@ -128,19 +133,14 @@ public final class NodeChecks {
    * @param clientAnswers supplies the handshakes that clients have recently completed through this
    *     node
    * @param health receives the results for the probed nodes whose speakers are down
-   * @param report receives the results for this speaker's report whenever they change, on the
-   *     actor's thread
-   * @param podProbes receives at each tick, on the actor's thread, which pods answer through each
-   *     probed node
    */
   public static Behavior<Command> create(
       String node,
       ProbeWire wire,
       Supplier<CompletionStage<ProxyAnswer>> kubeProxyHealth,
       Supplier<List<ClientAnswer>> clientAnswers,
-      Consumer<NodeEvidence> health,
-      Consumer<Outcome> report,
-      Consumer<List<PodProbe>> podProbes) {
+      NodeEvidence.Receiver health,
+      Listener listener) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -153,8 +153,7 @@ public final class NodeChecks {
                             kubeProxyHealth,
                             clientAnswers,
                             health,
-                            report,
-                            podProbes)
+                            listener)
                         .receive()));
   }
 
@@ -197,11 +196,11 @@ public final class NodeChecks {
       check.replied(reply);
     }
     tickEvery(check.tick(now));
-    podProbes.accept(check.podProbes());
+    listener.podsProbed(check.podProbes());
     Map<String, ForwardingResult> next = check.results(now);
     if (!next.equals(results)) {
       results = next;
-      health.accept(new NodeEvidence.ForwardingChecked(next));
+      health.receive(new NodeEvidence.ForwardingChecked(next));
     }
     return publish();
   }
@@ -229,7 +228,7 @@ public final class NodeChecks {
           .addKeyValue("servedElsewhere", next.report().servedElsewhere())
           .addKeyValue("silentPaths", next.report().silentPaths())
           .log("forwarding check changed");
-      report.accept(next);
+      listener.outcomeChanged(next);
     }
     return Behaviors.same();
   }

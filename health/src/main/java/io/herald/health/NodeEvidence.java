@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * A fact that bears on the health of other nodes, such as a probe result. Any part of the speaker
- * can send one to the {@link NodeFailureDetector}.
+ * can send one to the {@link NodeFailureDetector} through a {@link Receiver}.
  */
 public sealed interface NodeEvidence {
 
@@ -22,6 +22,11 @@ public sealed interface NodeEvidence {
    * NodeFailureDetector}.
    */
   void addTo(NodeStates nodes);
+
+  /** Passes evidence to the {@link NodeFailureDetector}, from any thread and without blocking. */
+  interface Receiver {
+    void receive(NodeEvidence evidence);
+  }
 
   /** The latest report that each speaker has published about itself, by node name. */
   record Reports(Map<String, SpeakerReport> reports) implements NodeEvidence {

@@ -91,16 +91,20 @@ public final class NodeFailureDetector {
       LanHostProbes lan,
       Consumer<String> onForeignHost) {}
 
-  /**
-   * Registers the failure detector's only listener, replacing the previous one. Both callbacks run
-   * on the actor's thread and must not block.
-   *
-   * @param onView receives the current health of the other nodes at once, and after each change
-   * @param onClaims receives the messages in which other nodes say that they announce an address.
-   *     These arrive on the heartbeat port
-   */
-  public record Listen(Consumer<NodeHealthView> onView, Consumer<List<Claim>> onClaims)
-      implements Command {}
+  /** Receives the failure detector's output on the actor's thread, and must not block. */
+  public interface Listener {
+    /** Receives the health of the other nodes on registration, and after each change. */
+    void healthChanged(NodeHealthView health);
+
+    /**
+     * Receives a message from the heartbeat port, in which another node says that it announces
+     * addresses.
+     */
+    default void claimsReceived(List<Claim> claims) {}
+  }
+
+  /** Registers the failure detector's only listener, replacing the previous one. */
+  public record Listen(Listener listener) implements Command {}
 
   /** Delivers a probe result or another fact that bears on the health of other nodes. */
   public record Evidence(NodeEvidence evidence) implements Command {}
@@ -151,7 +155,7 @@ public final class NodeFailureDetector {
   private final MemberHosts members;
   private final PeerDirectory directory;
 
-  private Listen listener = new Listen(view -> {}, claims -> {});
+  private Listener listener = health -> {};
   private Plan plan = Plan.EMPTY;
   private List<SpreadAddress> spread = List.of();
   private Set<String> unreachable = Set.of();
@@ -256,12 +260,12 @@ public final class NodeFailureDetector {
   }
 
   private void onListen(Listen next) {
-    listener = next;
+    listener = next.listener();
     publish(tracker.current());
   }
 
   private void publish(NodeHealthView next) {
-    listener.onView().accept(next);
+    listener.healthChanged(next);
     if (!next.view().equals(feed.current())) {
       feed.publish(next.view());
     }
@@ -374,7 +378,7 @@ public final class NodeFailureDetector {
     // Publish the view first, so that the listener knows that the sender is alive.
     publishPending();
     try {
-      listener.onClaims().accept(setup.claimSender().receive(peer, message));
+      listener.claimsReceived(setup.claimSender().receive(peer, message));
     } catch (IllegalArgumentException e) {
       log.atDebug()
           .addKeyValue("peer", peer)

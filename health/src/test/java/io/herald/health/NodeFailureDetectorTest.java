@@ -98,7 +98,7 @@ class NodeFailureDetectorTest {
       throws IOException {
     ActorRef<NodeFailureDetector.Command> monitor = monitor(kit, "1", heartbeat);
     AtomicReference<NodeHealthView> heard = new AtomicReference<>(NodeHealthView.EMPTY);
-    monitor.tell(new NodeFailureDetector.Listen(heard::set, claims -> {}));
+    monitor.tell(new NodeFailureDetector.Listen(heard::set));
     ActorTestKit otherKit = ActorTestKit.create(kit.system().settings().config());
     try (HeartbeatPort second =
         HeartbeatPort.open(

@@ -40,6 +40,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -244,6 +245,11 @@ public final class LongLivedComponents implements AutoCloseable {
     replacedSpeakers.update(view);
     clusterState.updateNodes(view);
     nodeRules().ifPresent(rules -> rules.updateNodes(view));
+  }
+
+  /** Passes the names of the nodes that are declared dead to the node rules, without blocking. */
+  void updateDeadNodes(Set<String> declaredDead) {
+    nodeRules().ifPresent(rules -> rules.addressRules().updateDeadNodes(declaredDead));
   }
 
   /** Registers a component for {@link #close} to close, and returns that component. */

@@ -23,7 +23,6 @@ import io.herald.bootstrap.merge.NonMemberWatch;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.dynamicpools.PoolAgent;
 import io.herald.health.NodeChecks;
-import io.herald.health.NodeEvidence;
 import io.herald.health.NodeFailureDetector;
 import io.herald.health.deadnodes.DeadNodes;
 import io.herald.health.deadnodes.verdict.Verdicts;
@@ -40,6 +39,10 @@ import io.herald.model.json.Records;
 import io.herald.model.state.StateDocument.UnreachableMember;
 import io.herald.model.threads.Threads;
 import io.herald.packets.capture.PolledCaptures;
+import io.herald.speaker.Relays.CheckRelay;
+import io.herald.speaker.Relays.EvidenceRelay;
+import io.herald.speaker.Relays.HealthRelay;
+import io.herald.speaker.Relays.ShardRelay;
 import io.herald.speaker.adapters.InMemoryAddressWire;
 import io.herald.speaker.adapters.MembershipRelay;
 import io.herald.speaker.adapters.OwnReport;
@@ -70,6 +73,10 @@ import java.util.function.Consumer;
  *       ▲                                                    │   ▲
  *       └───────── announced addresses, conflicts ───────────┘   └── failure detector ◀── heartbeats
  * </pre>
+ *
+ * <p>An actor reaches another through an {@link ActorRef}, or through an interface that one of the
+ * {@link Relays} implements. {@link ReplicaRelay} delivers the plan and the reports, and {@link
+ * WireRelay} delivers the events of the packet I/O.
  */
 public final class SpeakerGuardian {
   public sealed interface Command {}
@@ -167,17 +174,11 @@ public final class SpeakerGuardian {
         children.spawn(
             OwnReport.create(settings, components.heartbeat(), components.nodeRules(), reporter),
             "own-report");
-    var receivers =
-        new AnnouncementController.Receivers(allocator, evidenceTo(health), claimSender::tell);
-    var controller = startController(receivers, takeover, ownReport);
-    health.tell(
-        new NodeFailureDetector.Listen(
-            next -> {
-              controller.tell(new ControllerCommand.HealthChanged(next));
-              components.updateNodes(next.view());
-            },
-            claims -> controller.tell(new ControllerCommand.ClaimsReceived(claims, true))));
-    var checks = startChecks(health, ownReport);
+    var evidence = new EvidenceRelay(health);
+    var receivers = new AnnouncementController.Receivers(allocator, evidence, claimSender);
+    var controller = startController(receivers, new ShardRelay(takeover, ownReport));
+    health.tell(new NodeFailureDetector.Listen(new HealthRelay(controller, components)));
+    var checks = startChecks(evidence, ownReport);
     new ReplicaRelay(
             controller,
             health,
@@ -188,9 +189,9 @@ public final class SpeakerGuardian {
             components.nodeRules())
         .follow(components.clusterState);
     var pools = components.wire().map(this::startPoolAgent).orElseGet(system::ignoreRef);
-    connectWire(new WireRelay(node, controller, evidenceTo(health), allocator, ownReport, pools));
+    connectWire(new WireRelay(node, controller, evidence, allocator, ownReport, pools));
     startReplication(readiness, takeover, health);
-    prepareShutdown(controller, () -> ownReport.tell(OwnReport.Event.HANDED_OVER));
+    prepareShutdown(controller, ownReport);
   }
 
   /**
@@ -207,25 +208,20 @@ public final class SpeakerGuardian {
   }
 
   private ActorRef<ControllerCommand> startController(
-      AnnouncementController.Receivers receivers,
-      TakeoverGate takeover,
-      ActorRef<OwnReport.Command> ownReport) {
-    Runnable onShardStarted =
-        () -> {
-          takeover.recordShardStarted();
-          ownReport.tell(OwnReport.Event.SHARD_STARTED);
-        };
+      AnnouncementController.Receivers receivers, ShardRelay shard) {
     return children.spawn(
         AnnouncementController.create(
-            node, components.addresses(), receivers, components.speakerState, onShardStarted),
+            node, components.addresses(), receivers, components.speakerState, shard),
         "announcers");
   }
 
   private ActorRef<NodeChecks.Command> startChecks(
-      ActorRef<NodeFailureDetector.Command> health, ActorRef<OwnReport.Command> ownReport) {
+      EvidenceRelay evidence, ActorRef<OwnReport.Command> ownReport) {
     if (components.wire().isEmpty() || !settings.liveness().checkForwarding()) {
       return system.ignoreRef();
     }
+    var results = new CheckRelay(ownReport);
+    StateSections.registerPodProbes(speaker.state(), results::podProbes);
     return children.spawn(
         NodeChecks.create(
             node,
@@ -236,9 +232,8 @@ public final class SpeakerGuardian {
                 ::check,
             () ->
                 components.nodeRules().map(rules -> rules.silentPods().answers()).orElse(List.of()),
-            evidenceTo(health),
-            outcome -> ownReport.tell(new OwnReport.Checked(outcome)),
-            StateSections.registerPodProbes(speaker.state())),
+            evidence,
+            results),
         "node-checks");
   }
 
@@ -268,10 +263,6 @@ public final class SpeakerGuardian {
     return components.wire().map(LanHostProbes.class::cast).orElse(LanHostProbes.NONE);
   }
 
-  private static Consumer<NodeEvidence> evidenceTo(ActorRef<NodeFailureDetector.Command> health) {
-    return evidence -> health.tell(new NodeFailureDetector.Evidence(evidence));
-  }
-
   private void connectWire(WireRelay relay) {
     components.wireEvents.listen(relay);
     relay.linksChanged(components.wire().map(Wire::links).orElse(InMemoryAddressWire.LINKS));
@@ -296,7 +287,8 @@ public final class SpeakerGuardian {
     children.spawn(ReplicaStartup.create(speaker.keys(), receivers), "replicas");
   }
 
-  private void prepareShutdown(ActorRef<ControllerCommand> controller, Runnable handedOver) {
+  private void prepareShutdown(
+      ActorRef<ControllerCommand> controller, ActorRef<OwnReport.Command> ownReport) {
     var cleanup = new NodeCleanup(components.bgp(), components.nodeRules(), settings);
     new Shutdown(
             system,
@@ -305,7 +297,7 @@ public final class SpeakerGuardian {
             components.addresses(),
             controller,
             cleanup,
-            handedOver)
+            ownReport)
         .prepare();
   }
 
@@ -319,11 +311,8 @@ public final class SpeakerGuardian {
             marks || skips ? Verdicts.Role.INITIATOR : Verdicts.Role.VOTER,
             components.clusterState,
             components.withdrawnPods,
-            declaredDead ->
-                components
-                    .nodeRules()
-                    .ifPresent(rules -> rules.addressRules().updateDeadNodes(declaredDead)),
-            evidenceTo(health)),
+            components::updateDeadNodes,
+            new EvidenceRelay(health)),
         components.heartbeat().local(),
         lan(),
         marks ? Optional.of(podWithdrawal()) : Optional.empty());

@@ -91,7 +91,7 @@ public final class DeadNodes {
       ClusterState cluster,
       WithdrawnPods withdrawnPods,
       Consumer<Set<String>> onDeclaredDead,
-      Consumer<NodeEvidence> health) {}
+      NodeEvidence.Receiver health) {}
 
   /** Delivers the list of the cluster's Nodes that the allocator has published. */
   record NodesListed(NodeList list) implements DeadNodeCommand {}
@@ -183,7 +183,7 @@ public final class DeadNodes {
     voter = new Voter(setup.self(), prober);
     rounds =
         new SpeakerlessRounds(
-            probeRound, found -> setup.health().accept(new NodeEvidence.Speakerless(found)));
+            probeRound, found -> setup.health().receive(new NodeEvidence.Speakerless(found)));
     marker =
         kubernetes.map(
             api -> new PodMarker(setup.self(), api, setup.withdrawnPods(), new MarkerParent()));
@@ -230,7 +230,7 @@ public final class DeadNodes {
   private void onNodesListed(NodesListed listed) {
     list = listed.list();
     setup.withdrawnPods().update(facts());
-    setup.health().accept(new NodeEvidence.Listed(list));
+    setup.health().receive(new NodeEvidence.Listed(list));
     if (setup.role() == Verdicts.Role.INITIATOR && !timers.isTimerActive(new RoundDue())) {
       startRound();
     }

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * over the heartbeat port rather than through Akka, so two nodes can resolve a conflict as soon as
  * datagrams get through, even while the Akka cluster is still partitioned. Thread-safe.
  */
-public final class ClaimSender {
+public final class ClaimSender implements ClaimChannel {
   private final HeartbeatService heartbeat;
   private final Map<String, InetSocketAddress> learnedAddresses = new ConcurrentHashMap<>();
   private volatile Map<String, InetSocketAddress> addresses = Map.of();
@@ -27,7 +27,7 @@ public final class ClaimSender {
 
   /**
    * Decodes the claims in a message from {@code peer}, and stores that address so that {@link
-   * #sendMessage} can reply. The sender may belong to another Akka cluster, in which case no
+   * #tell} can reply. The sender may belong to another Akka cluster, in which case no
    * speaker's report gives its address.
    *
    * @throws IllegalArgumentException if the message is invalid
@@ -38,10 +38,7 @@ public final class ClaimSender {
     return claims;
   }
 
-  /**
-   * Tells the speaker on {@code node} that this node announces the addresses in {@code claims}.
-   * Delivery is not guaranteed, and nothing is sent if that speaker's address is unknown.
-   */
+  @Override
   public void tell(String node, List<Claim> claims) {
     InetSocketAddress peer = addresses.getOrDefault(node, learnedAddresses.get(node));
     if (peer != null) {

@@ -11,7 +11,6 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Turns the events of the ARP and NDP responder, such as a changed interface or an address
@@ -21,7 +20,7 @@ import java.util.function.Consumer;
 public record WireRelay(
     String node,
     ActorRef<ControllerCommand> controller,
-    Consumer<NodeEvidence> health,
+    NodeEvidence.Receiver health,
     ActorRef<AllocatorCommand> allocator,
     ActorRef<OwnReport.Command> ownReport,
     ActorRef<PoolAgent.Command> pools)
@@ -44,7 +43,7 @@ public record WireRelay(
 
   @Override
   public void nodeAnswers(String peer, boolean answers) {
-    health.accept(new NodeEvidence.NeighborProbed(peer, answers));
+    health.receive(new NodeEvidence.NeighborProbed(peer, answers));
   }
 
   @Override

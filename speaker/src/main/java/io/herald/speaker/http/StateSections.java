@@ -54,8 +54,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -242,13 +240,10 @@ public final class StateSections {
 
   /**
    * Registers the section {@code podProbes} of {@code /state}, which says which pods answer the
-   * probes of the forwarding check. Returns the callback through which that check updates the
-   * section.
+   * probes of the forwarding check.
    */
-  public static Consumer<List<PodProbe>> registerPodProbes(StateRegistry state) {
-    AtomicReference<List<PodProbe>> probes = new AtomicReference<>(List.of());
+  public static void registerPodProbes(StateRegistry state, Supplier<List<PodProbe>> probes) {
     state.section("podProbes", () -> write(probes.get()));
-    return probes::set;
   }
 
   private static StateDocument.Rings rings(RingStatus status) {

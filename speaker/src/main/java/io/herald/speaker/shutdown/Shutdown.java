@@ -11,6 +11,7 @@ import io.herald.bootstrap.lifecycle.ShutdownReason;
 import io.herald.bootstrap.settings.Settings;
 import io.herald.health.heartbeat.HeartbeatService;
 import io.herald.kubernetes.pods.StopReason;
+import io.herald.speaker.adapters.OwnReport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *       responder keeps answering.
  * </ul>
  *
- * @param handedOver runs when the hand-over has completed or timed out
+ * @param ownReport is told when the hand-over has completed or timed out
  */
 public record Shutdown(
     ActorSystem<?> system,
@@ -38,7 +39,7 @@ public record Shutdown(
     AddressWire wire,
     ActorRef<ControllerCommand> controller,
     NodeCleanup cleanup,
-    Runnable handedOver) {
+    ActorRef<OwnReport.Command> ownReport) {
 
   private static final Logger log = LoggerFactory.getLogger(Shutdown.class);
 
@@ -96,7 +97,7 @@ public record Shutdown(
                     .addKeyValue("timeout", timeout)
                     .log("not every address was handed over in time");
               }
-              handedOver.run();
+              ownReport.tell(OwnReport.Event.HANDED_OVER);
               return Done.getInstance();
             });
   }

@@ -1,0 +1,84 @@
+package io.herald.speaker;
+
+import akka.actor.typed.ActorRef;
+import io.herald.announcer.AnnouncementController;
+import io.herald.announcer.ControllerCommand;
+import io.herald.health.NodeChecks;
+import io.herald.health.NodeEvidence;
+import io.herald.health.NodeFailureDetector;
+import io.herald.health.NodeHealthView;
+import io.herald.model.plan.Claim;
+import io.herald.model.state.StateDocument.PodProbe;
+import io.herald.speaker.adapters.OwnReport;
+import io.herald.speaker.startup.TakeoverGate;
+import java.util.List;
+
+/**
+ * The connections that {@link SpeakerGuardian} makes between its children. Each relay implements an
+ * interface that an actor calls, and turns the calls into messages for another actor. A relay runs
+ * on its caller's thread, so the messages keep the order of the calls.
+ */
+final class Relays {
+  private Relays() {}
+
+  /** Passes evidence about other nodes to the failure detector. */
+  record EvidenceRelay(ActorRef<NodeFailureDetector.Command> health)
+      implements NodeEvidence.Receiver {
+    @Override
+    public void receive(NodeEvidence evidence) {
+      health.tell(new NodeFailureDetector.Evidence(evidence));
+    }
+  }
+
+  /** Passes the failure detector's output to the controller and to the long-lived components. */
+  record HealthRelay(ActorRef<ControllerCommand> controller, LongLivedComponents components)
+      implements NodeFailureDetector.Listener {
+    @Override
+    public void healthChanged(NodeHealthView health) {
+      controller.tell(new ControllerCommand.HealthChanged(health));
+      components.updateNodes(health.view());
+    }
+
+    @Override
+    public void claimsReceived(List<Claim> claims) {
+      controller.tell(new ControllerCommand.ClaimsReceived(claims, true));
+    }
+  }
+
+  /** Passes the start of the shard to the takeover gate and to this speaker's report. */
+  record ShardRelay(TakeoverGate takeover, ActorRef<OwnReport.Command> ownReport)
+      implements AnnouncementController.ShardListener {
+    @Override
+    public void shardStarted() {
+      takeover.recordShardStarted();
+      ownReport.tell(OwnReport.Event.SHARD_STARTED);
+    }
+  }
+
+  /**
+   * Passes the outcome of the forwarding check to this speaker's report, and keeps the results for
+   * the pods, which {@code /state} serves.
+   */
+  static final class CheckRelay implements NodeChecks.Listener {
+    private final ActorRef<OwnReport.Command> ownReport;
+    private volatile List<PodProbe> podProbes = List.of();
+
+    CheckRelay(ActorRef<OwnReport.Command> ownReport) {
+      this.ownReport = ownReport;
+    }
+
+    @Override
+    public void outcomeChanged(NodeChecks.Outcome outcome) {
+      ownReport.tell(new OwnReport.Checked(outcome));
+    }
+
+    @Override
+    public void podsProbed(List<PodProbe> probes) {
+      podProbes = probes;
+    }
+
+    List<PodProbe> podProbes() {
+      return podProbes;
+    }
+  }
+}
