@@ -63,15 +63,8 @@ import org.slf4j.LoggerFactory;
  * plan. Most messages only update its inputs and request an <em>allocation pass</em>, which decides
  * everything again for all Services. <b>{@link #runPass} lists the steps of a pass.</b>
  *
- * <p><b>States.</b> The actor handles the same messages in every state. Its state decides how much
- * a pass does:
- *
- * <pre>
- * starting    It lacks the Services, a configuration or the previous plan: it decides nothing.
- * planning    It does not hold the Lease: it only chooses nodes for addresses that Services have.
- * allocating  It holds the Lease: it also assigns addresses, and writes the Services' statuses.
- * cut off     The API server does not answer: it leaves its last decisions as they are.
- * </pre>
+ * <p><b>States.</b> The actor handles the same messages in every state. Its {@link AllocatorState}
+ * decides how much a pass does, and {@link #state} derives it.
  *
  * <p><b>What makes it a singleton.</b> Every speaker runs an {@link Elector}. On the oldest live
  * speaker, the elector starts an {@link AllocatorSupervisor}, which contends for a Kubernetes Lease
@@ -82,10 +75,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>When its node dies,</b> the other electors see that the node's heartbeats have stopped, and
  * the next oldest speaker contends. That speaker starts a new actor as soon as the Lease has missed
- * a renewal, after about 3 s, and acquires the Lease when it expires, after 15 s. No state is
- * handed over: the new actor reads the Services' statuses and the replicated plan, and registers
- * with the receptionist, where each speaker's {@link AllocatorRelay} finds it. Failover of the
- * addresses does not wait for any of this, because every speaker has a copy of the plan.
+ * a renewal, and acquires the Lease when it expires. No state is handed over: the new actor reads
+ * the Services' statuses and the replicated plan, and registers with the receptionist, where each
+ * speaker's {@link AllocatorRelay} finds it. Failover of the addresses does not wait for any of
+ * this, because every speaker has a copy of the plan.
  *
  * <p><b>Without the Lease,</b> the actor still chooses owners, standbys and BGP routes, which needs
  * no write to the API server. So addresses follow their pods even while writes fail, and only new
@@ -478,34 +471,55 @@ final class AllocatorActor {
 
   /**
    * Runs one allocation pass: decides the addresses, routes, owners and conditions of all Services,
-   * and publishes what has changed. Nothing is decided while the API server does not answer,
-   * because the snapshot may be stale, and a speaker that reaches the server may be planning.
+   * and publishes what has changed.
    */
   private void runPass() {
-    boolean mayAllocate = watch.mayAllocate();
+    boolean holdsLease = watch.mayAllocate();
+    AllocatorState state = state(holdsLease);
     pausePoolDemand();
-    if (!hasReadClusterAndPlan() || !inputs.isConfigured()) {
-      outcome = ServiceReconciler.Outcome.NOTHING;
-    } else if (inputs.isApiReachable()) {
-      ClusterSnapshot snapshot = observeCluster(mayAllocate);
-      ServiceReconciler.Pass pass = beginPass(snapshot, mayAllocate);
-      ServiceReconciler.Allocated addresses = reconciler.allocateAddresses(pass);
-      RoutingResult routes = reconciler.routeOverBgp(pass, addresses);
-      Optional<ServiceReconciler.Placed> owners = reconciler.chooseOwners(pass, addresses, routes);
-      reconciler.writeConditions(pass, addresses, owners);
-      outcome = reconciler.summarize(pass, addresses, routes, owners);
-      updateDhcpLeases(pass);
-      scheduleSharingConflicts(pass);
-      scheduleProbes();
-      publishPoolDemand();
-      planNodeRules(pass);
+    switch (state) {
+      case STARTING -> outcome = ServiceReconciler.Outcome.NOTHING;
+      case CUT_OFF -> {}
+      case PLANNING, ALLOCATING -> {
+        ClusterSnapshot snapshot = observeCluster(state);
+        ServiceReconciler.Pass pass = beginPass(snapshot, state);
+        ServiceReconciler.Allocated addresses = reconciler.allocateAddresses(pass);
+        RoutingResult routes = reconciler.routeOverBgp(pass, addresses);
+        Optional<ServiceReconciler.Placed> owners =
+            reconciler.chooseOwners(pass, addresses, routes);
+        reconciler.writeConditions(pass, addresses, owners);
+        outcome = reconciler.summarize(pass, addresses, routes, owners);
+        updateDhcpLeases(pass);
+        scheduleSharingConflicts(pass);
+        scheduleProbes();
+        publishPoolDemand();
+        planNodeRules(pass);
+      }
     }
     publishStatus();
     updateStatusResources();
     inputs.snapshot().ifPresent(reporter::reportChecks);
-    if (mayAllocate) {
+    // The Lease's holder publishes in every state, because it must also report an invalid
+    // configuration that keeps it in STARTING.
+    if (holdsLease) {
       publishConfigurationAndNodes();
     }
+  }
+
+  /**
+   * Derives the state for one pass.
+   *
+   * @param holdsLease whether this actor holds the Lease, and has read the Services since it
+   *     acquired the Lease
+   */
+  private AllocatorState state(boolean holdsLease) {
+    if (!hasReadClusterAndPlan() || !inputs.isConfigured()) {
+      return AllocatorState.STARTING;
+    }
+    if (!inputs.isApiReachable()) {
+      return AllocatorState.CUT_OFF;
+    }
+    return holdsLease ? AllocatorState.ALLOCATING : AllocatorState.PLANNING;
   }
 
   /**
@@ -521,7 +535,7 @@ final class AllocatorActor {
    * nodes and kube-proxies, cordons, and the current ranges of dynamic pools. Also quarantines the
    * pool addresses that nodes use.
    */
-  private ClusterSnapshot observeCluster(boolean mayAllocate) {
+  private ClusterSnapshot observeCluster(AllocatorState state) {
     ClusterSnapshot observed = inputs.addObservations(inputs.snapshot().orElseThrow());
     reporter.reportKubeProxies(observed);
     Collection<SpeakerReport> speakers = inputs.speakers().values();
@@ -532,7 +546,7 @@ final class AllocatorActor {
             quarantine.ofOtherHosts(),
             pool -> Allocation.holders(observed, pool, settings.loadBalancerClass()),
             Instant.now());
-    dynamicPools.update(observed, facts, mayAllocate);
+    dynamicPools.update(observed, facts, state == AllocatorState.ALLOCATING);
     Plan plan = planner.orElseThrow().plan();
     ClusterSnapshot snapshot =
         dynamicPools.resolve(
@@ -541,12 +555,12 @@ final class AllocatorActor {
     return snapshot;
   }
 
-  private ServiceReconciler.Pass beginPass(ClusterSnapshot snapshot, boolean mayAllocate) {
+  private ServiceReconciler.Pass beginPass(ClusterSnapshot snapshot, AllocatorState state) {
     return new ServiceReconciler.Pass(
         snapshot,
         planner.orElseThrow(),
         inputs.speakers().values(),
-        mayAllocate,
+        state,
         tryStartPlacing(snapshot),
         inputs.routing().routers(),
         new AllocationSettings(
@@ -672,7 +686,10 @@ final class AllocatorActor {
     nodeList.publish(NodeList.of(api.lease().term(), snapshot.nodes().values()));
   }
 
-  /** Runs the allocation pass that is due every 5 s, and the work that needs no faster reaction. */
+  /**
+   * Runs the allocation pass that is due once per {@code PassSchedule.RESYNC_INTERVAL}, and the
+   * work that needs no faster reaction.
+   */
   private void runPeriodicPass() {
     Optional<ClusterSnapshot> snapshot = inputs.snapshot();
     snapshot.ifPresent(read -> speakerWatch.tell(new SpeakerWatch.Nodes(read.nodes().keySet())));
@@ -698,7 +715,7 @@ final class AllocatorActor {
 
   /**
    * Tells the other speakers, through the receptionist, whether this actor holds the Lease. If it
-   * lacks the Lease for 10 s, another speaker contends too.
+   * lacks the Lease for {@link Election#ESCALATION_DELAY}, another speaker contends too.
    */
   private void updateLeaseListing() {
     if (listedAsLeaseHolder == api.lease().isHeld()) {

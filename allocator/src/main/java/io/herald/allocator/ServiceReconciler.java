@@ -54,7 +54,7 @@ final class ServiceReconciler {
    *
    * @param snapshot the state of the cluster, which must include a valid configuration
    * @param speakers the reports of the live speakers
-   * @param mayAllocate whether the allocator holds the Lease, so that it may write statuses
+   * @param state {@link AllocatorState#PLANNING} or {@link AllocatorState#ALLOCATING}
    * @param mayPlace whether enough speakers have reported to choose owners
    * @param routers the nodes' BGP routers and the state of their sessions
    */
@@ -62,11 +62,17 @@ final class ServiceReconciler {
       ClusterSnapshot snapshot,
       Planner planner,
       Collection<SpeakerReport> speakers,
-      boolean mayAllocate,
+      AllocatorState state,
       boolean mayPlace,
       Routers routers,
       AllocationSettings allocationSettings,
-      long nanos) {}
+      long nanos) {
+
+    /** Returns whether this pass may assign addresses and write the Services' statuses. */
+    boolean mayAllocate() {
+      return state == AllocatorState.ALLOCATING;
+    }
+  }
 
   /**
    * The addresses that an allocation pass has given to the Services.

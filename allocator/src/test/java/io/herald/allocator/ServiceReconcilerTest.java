@@ -113,7 +113,7 @@ class ServiceReconcilerTest {
             snapshot,
             planner,
             SPEAKERS,
-            true,
+            AllocatorState.ALLOCATING,
             true,
             Routers.of(Map.of()),
             new AllocationSettings(Optional.empty(), "a", Map.of(), MultiAddressGate.ALLOW),
