@@ -33,7 +33,6 @@ import io.herald.packets.link.LinkScanner;
 import io.herald.packets.link.SenderThread;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -93,49 +92,71 @@ public final class Wire implements LanHostProbes, AutoCloseable {
   private final ProbePorts probePorts = new ProbePorts();
   private volatile List<Link> links = List.of();
 
-  // These fields hold the components, in the order in which the constructor creates them.
+  // These fields hold the components, in the groups in which the constructor creates them.
+  private final SenderThread thread;
+  private final LinkPorts ports;
+  private final LinkMonitor monitor;
+  private final Subscriptions subscriptions;
+  private final GroupReports reports;
+
   private final AddressProbes probes;
   private final Announcements announcements;
   private final ArpNdpResponder responder;
-  private final LinkPorts ports;
+
   private final SynProber synProber;
-  private final GroupReports reports;
-  private final LinkMonitor monitor;
-  private final Subscriptions subscriptions;
   private final ProbeBudget budget;
   private final NeighborChecks checks;
   private final StandIn standIn;
-  private final SenderThread thread;
+
   private final AddressWire addresses;
 
   /**
-   * Creates and connects the components. None of them calls back into this object before {@link
-   * #openPorts} starts the threads, so a callback may use a field that is assigned further down.
+   * Creates and connects the components. Each one follows the components that it takes as
+   * arguments, which the compiler checks. Nothing else depends on the order, because no component
+   * calls back into this object before {@link #open} starts the threads.
    */
   private Wire(WireSettings settings, WireListener listener) {
     this.listener = listener;
-
-    // Create the components that probe for, announce and answer for this node's addresses.
     PacketCeiling ceiling = new PacketCeiling(settings.packetsPerSecond(), System.nanoTime());
-    probes = new AddressProbes(ceiling);
-    var sender = new GratuitousSender(settings.refreshInterval(), ceiling, System.nanoTime());
-    announcements = new Announcements(entries, this::openPorts, sender, virtualMacs::isWanted);
-    responder = newResponder(probes, announcements);
 
-    // Create the components that manage the network interfaces or work directly on them.
+    // Create the sender thread, and the components that manage the network interfaces.
+    thread = new SenderThread(this::pump);
     ports = new LinkPorts(settings.promiscuous(), this::onFrame, new LinkEvents(), problems);
-    synProber = new SynProber(ports::openPorts, probePorts::next, System::nanoTime);
-    reports = new GroupReports(ports.groups());
     monitor = new LinkMonitor(LinkScanner.ofNode(settings.excludedInterfaces()), this::onLinkScan);
     subscriptions = new Subscriptions(ports, monitor::execute, entries::containsKey);
+    reports = new GroupReports(ports.groups());
+
+    // Create the components that probe for, announce and answer for this node's addresses.
+    probes = new AddressProbes(ceiling);
+    var sender = new GratuitousSender(settings.refreshInterval(), ceiling, System.nanoTime());
+    announcements = new Announcements(entries, ports::openPorts, sender, virtualMacs::isWanted);
+    var captured =
+        new CaptureHandler(
+            entries,
+            ports::openPorts,
+            speakers,
+            probes,
+            announcements,
+            thread::executeMerged,
+            this::notifyListener);
+    responder =
+        new ArpNdpResponder(entries, this::isWatched, this::isSpeaker, captured, System::nanoTime);
 
     // Create the components that probe other nodes, and answer for those whose speaker is down.
+    synProber = new SynProber(ports::openPorts, probePorts::next, System::nanoTime);
     budget = new ProbeBudget(ceiling.forNodeProbes());
     checks = new NeighborChecks(budget, this::send);
-    standIn = newStandIn(budget);
+    standIn =
+        new StandIn(
+            this::isSpeaker,
+            this::isAnnounced,
+            TcpProbe::start,
+            budget,
+            thread,
+            new StandInEvents(),
+            System::nanoTime);
 
-    // Create the thread that sends announcements and probes, and the API that gives it work.
-    thread = new SenderThread(this::pump);
+    // Create the API through which the speaker gives these components work.
     addresses =
         new WireAddresses(
             entries,
@@ -148,30 +169,6 @@ public final class Wire implements LanHostProbes, AutoCloseable {
             ports,
             monitor,
             thread);
-  }
-
-  private ArpNdpResponder newResponder(AddressProbes probes, Announcements announcements) {
-    var events =
-        new CaptureHandler(
-            entries,
-            this::openPorts,
-            speakers,
-            probes,
-            announcements,
-            this::executeMerged,
-            this::notifyListener);
-    return new ArpNdpResponder(entries, this::isWatched, this::isSpeaker, events, System::nanoTime);
-  }
-
-  private StandIn newStandIn(ProbeBudget budget) {
-    return new StandIn(
-        this::isSpeaker,
-        this::isAnnounced,
-        TcpProbe::start,
-        budget,
-        this::execute,
-        new StandInEvents(),
-        System::nanoTime);
   }
 
   /**
@@ -362,8 +359,8 @@ public final class Wire implements LanHostProbes, AutoCloseable {
   }
 
   /**
-   * Opens and closes interfaces to match their latest state, and retries in a second if one cannot
-   * be opened. The {@link LinkMonitor} calls this method.
+   * Opens and closes interfaces to match their latest state, and retries after {@code
+   * LinkMonitor.POLL_INTERVAL} if one cannot be opened. The {@link LinkMonitor} calls this method.
    */
   private void onLinkScan(LinkScanner.Scan scan) {
     if (!ports.reconcile(scan)) {
@@ -396,26 +393,6 @@ public final class Wire implements LanHostProbes, AutoCloseable {
             log.error("an event of the packet I/O could not be handled", e);
           }
         });
-  }
-
-  /**
-   * Queues a command for the {@link SenderThread}. The constructor passes this method to the
-   * components that it creates before that thread.
-   */
-  private void execute(Runnable command) {
-    thread.execute(command);
-  }
-
-  private void executeMerged(Object key, Runnable command) {
-    thread.executeMerged(key, command);
-  }
-
-  /**
-   * Returns the open interfaces. The constructor passes this method to the components that it
-   * creates before {@link LinkPorts}.
-   */
-  private Collection<LinkCapture> openPorts() {
-    return ports.openPorts();
   }
 
   private void send(String link, EthernetFrame frame) {
