@@ -54,19 +54,29 @@ final class ProbeHistory {
   /** The number of bits in {@link #outcomes} that hold a result. */
   private int count;
 
-  private int missesInARow;
   private boolean erratic;
+
+  // These fields describe the current run of misses, and when its first and last probes were sent.
+  private int missesInARow;
   private long silentSince;
   private long missedAt;
+
+  // These fields describe the current run of resets, and when its first probe was sent.
   private int refusalsInARow;
   private long refusedSince;
 
   /** The time of the first answer that followed more than {@link #MAX_GAP} without any answer. */
   private long answeringSince;
 
+  /** The time of the latest answer. */
   private Optional<Long> answeredAt = Optional.empty();
+
+  /** The time of the latest answer that showed that the probed node passed the probe on. */
   private Optional<Long> forwardedAt = Optional.empty();
+
   private Optional<Long> firstAnsweredAt = Optional.empty();
+
+  /** The time of the latest answer that ended a run of at least {@link #MANY_MISSES} misses. */
   private Optional<Long> recoveredAt = Optional.empty();
 
   /**
