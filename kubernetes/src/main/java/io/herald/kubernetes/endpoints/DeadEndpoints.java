@@ -90,9 +90,10 @@ public final class DeadEndpoints implements AutoCloseable {
         return new Outcome(
             List.of(), skippedPods, "its kubelet declares its pods ready again", false);
       }
-      PolicyCheck policyCheck = policyCheck(pods);
-      if (!policyCheck.reason().isEmpty()) {
-        return new Outcome(List.of(), skippedPods, policyCheck.reason(), policyCheck.retryable());
+      Optional<Failure> obstacle = findObstacle(pods);
+      if (obstacle.isPresent()) {
+        return new Outcome(
+            List.of(), skippedPods, obstacle.get().message(), obstacle.get().retryable());
       }
       if (!pods.isEmpty()) {
         try {
@@ -105,13 +106,12 @@ public final class DeadEndpoints implements AutoCloseable {
         }
       }
       List<Write> writes = write(pods, pod -> ReadyPatch.withdraw(pod.uid(), Instant.now()));
-      Optional<String> problem =
-          writes.stream().map(Write::problem).filter(text -> !text.isEmpty()).findFirst();
+      List<Failure> failures = writes.stream().flatMap(write -> write.failure().stream()).toList();
       return new Outcome(
           done(writes),
           skippedPods,
-          problem.orElse(""),
-          writes.stream().anyMatch(Write::retryable));
+          failures.stream().map(Failure::message).findFirst().orElse(""),
+          failures.stream().anyMatch(Failure::retryable));
     }
   }
 
@@ -143,7 +143,7 @@ public final class DeadEndpoints implements AutoCloseable {
   }
 
   private int revertMarks(List<ObjectRef> pods) {
-    return policyCheck(pods).reason().isEmpty()
+    return findObstacle(pods).isEmpty()
         ? done(write(pods, pod -> ReadyPatch.revertMarks(Instant.now()))).size()
         : 0;
   }
@@ -172,46 +172,43 @@ public final class DeadEndpoints implements AutoCloseable {
     }
   }
 
-  /**
-   * The result of the dry run that checks whether Herald's admission policy restricts its writes to
-   * pods.
-   *
-   * @param reason why no pod may be patched, or an empty string if the policy is in force
-   */
-  private record PolicyCheck(String reason, boolean retryable) {
-    static final PolicyCheck NONE = new PolicyCheck("", false);
-  }
+  /** Why pods were not patched, and whether another attempt may succeed. */
+  private record Failure(String message, boolean retryable) {}
 
-  private PolicyCheck policyCheck(List<ObjectRef> pods) {
+  /**
+   * Returns why no pod may be patched, or empty if Herald's admission policy is active or none of
+   * the pods exists. The test is a dry run of a patch that the policy must reject.
+   */
+  private Optional<Failure> findObstacle(List<ObjectRef> pods) {
     for (ObjectRef pod : pods) {
       try {
         send(pod, Map.of("dryRun", "All"), ReadyPatch.forbidden());
-        return new PolicyCheck(NO_POLICY_MESSAGE, false);
+        return Optional.of(new Failure(NO_POLICY_MESSAGE, false));
       } catch (ApiException e) {
         ApiProblem problem = ApiProblem.of(e);
         switch (WriteRejection.of(problem)) {
           case BY_POLICY -> {
-            return PolicyCheck.NONE;
+            return Optional.empty();
           }
           case NO_PERMISSION -> {
-            return new PolicyCheck(NO_PERMISSION_MESSAGE, false);
+            return Optional.of(new Failure(NO_PERMISSION_MESSAGE, false));
           }
           case POD_IS_GONE -> log.atDebug().addKeyValue("pod", pod).log("the pod is gone");
           case OTHER -> {
-            return new PolicyCheck(problem.message(), problem.isTransient());
+            return Optional.of(new Failure(problem.message(), problem.isTransient()));
           }
         }
       }
     }
-    return PolicyCheck.NONE;
+    return Optional.empty();
   }
 
   /**
    * The result of patching one pod's status. If the pod no longer exists, or the admission policy
    * denied the patch because it was not needed or not allowed, {@code done} is false and {@code
-   * problem} is empty.
+   * failure} is empty.
    */
-  private record Write(ObjectRef pod, boolean done, String problem, boolean retryable) {}
+  private record Write(ObjectRef pod, boolean done, Optional<Failure> failure) {}
 
   private List<Write> write(List<ObjectRef> pods, Function<ObjectRef, JsonObject> patch) {
     ThreadPoolExecutor threads = Threads.pool("herald-endpoints", MAX_IN_FLIGHT, Integer.MAX_VALUE);
@@ -229,17 +226,18 @@ public final class DeadEndpoints implements AutoCloseable {
   private Write write(ObjectRef pod, Function<ObjectRef, JsonObject> patch) {
     try {
       send(pod, Map.of(), patch.apply(pod));
-      return new Write(pod, true, "", false);
+      return new Write(pod, true, Optional.empty());
     } catch (ApiException e) {
       ApiProblem problem = ApiProblem.of(e);
       return switch (WriteRejection.of(problem)) {
-        case BY_POLICY, POD_IS_GONE -> new Write(pod, false, "", false);
+        case BY_POLICY, POD_IS_GONE -> new Write(pod, false, Optional.empty());
         case NO_PERMISSION, OTHER -> {
           log.atWarn()
               .addKeyValue("pod", pod)
               .addKeyValue("reason", problem.message())
               .log("could not write a pod's status");
-          yield new Write(pod, false, pod + ": " + problem.message(), problem.isTransient());
+          var failure = new Failure(pod + ": " + problem.message(), problem.isTransient());
+          yield new Write(pod, false, Optional.of(failure));
         }
       };
     }
