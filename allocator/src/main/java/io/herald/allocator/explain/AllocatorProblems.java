@@ -1,7 +1,6 @@
 package io.herald.allocator.explain;
 
 import io.herald.allocator.allocation.Annotations;
-import io.herald.allocator.allocation.Unassigned;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.model.config.AddressPool;
 import io.herald.model.config.ConfigurationProblem;
@@ -24,6 +23,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,6 +32,9 @@ import java.util.stream.Stream;
 /**
  * Derives the problems of the configuration, the Services and the nodes from the allocator's last
  * decision. It does no I/O.
+ *
+ * <p>Each method whose name starts with {@code of} returns the problems of one subject. {@link
+ * #ofService} lists the subjects of a Service, and {@link #all} lists those of a decision.
  *
  * <p>These problems appear in {@code /state}, next to those that the other components of a speaker
  * supply. To add a kind of problem, create the {@link Problem} where it is noticed, and add its
@@ -73,7 +76,7 @@ public final class AllocatorProblems {
             .collect(Collectors.toSet());
   }
 
-  static Problem of(ConfigurationProblem found) {
+  static Problem ofConfiguration(ConfigurationProblem found) {
     return found.isError()
         ? Problem.error(
             ProblemCode.INVALID_CONFIGURATION,
@@ -126,10 +129,7 @@ public final class AllocatorProblems {
   Stream<Problem> all() {
     return Stream.of(
             pass.snapshot().services().values().stream()
-                .flatMap(
-                    service ->
-                        Stream.concat(
-                            withOwnEvents(service).stream(), needingEvents(service).stream())),
+                .flatMap(service -> ofService(service).stream()),
             pass.snapshot().configuration().stream()
                 .flatMap(known -> known.pools().stream())
                 .flatMap(pool -> ofLeases(pool.network().state())),
@@ -157,82 +157,98 @@ public final class AllocatorProblems {
         "delete some of these %s, or make them smaller (see docs/security.md)".formatted(objects));
   }
 
-  /**
-   * Returns the Service's problems {@code NoAddress}, {@code NotAnnounced} and {@code
-   * NodeAddressInUse}. {@link ProblemEvents} leaves these out, because allocation and placement
-   * already publish events for them.
-   */
-  private List<Problem> withOwnEvents(Service service) {
+  /** Returns all problems of a Service. */
+  List<Problem> ofService(Service service) {
     List<Problem> problems = new ArrayList<>();
-    Unassigned unassigned = pass.allocation().unassigned().get(service.key());
-    if (unassigned != null) {
-      problems.add(
-          Problem.error(
-              ProblemCode.NO_ADDRESS,
-              name(service),
-              "no address: " + unassigned.reason(),
-              unassigned.fix()));
-    }
-    Unannounced why = pass.unannounced().get(service.key());
-    if (why != null && why.cause() != Unannounced.Cause.NO_ENDPOINTS) {
-      // Report only a warning while the condition Announced is still true. It stays true for a
-      // grace period, so that pods and speakers can be replaced without an error.
-      ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
-      problems.add(
-          Problem.error(ProblemCode.NOT_ANNOUNCED, name(service), why.message(), why.fix())
-              .warningIf(shown != null && shown.holds()));
-    }
-    for (IpAddress address : service.ingress()) {
-      if (nodeAddresses.containsKey(address) && pass.isOurs(service)) {
-        problems.add(
-            Problem.warning(
-                ProblemCode.NODE_ADDRESS_IN_USE,
-                name(service),
-                "its address %s is on an interface of node %s, so it cannot fail over, and the Service's ports hide those of the node"
-                    .formatted(address, nodeAddresses.get(address)),
-                "if that is not intended, remove the address from spec.addresses of "
-                    + poolOf(address)
-                    + ", and from the Service if it requests it"));
-      }
-    }
-    return problems;
-  }
-
-  /**
-   * Returns the Service's problems that no other event reports, and that {@link ProblemEvents}
-   * therefore publishes.
-   */
-  List<Problem> needingEvents(Service service) {
+    ofAllocation(service).ifPresent(problems::add);
+    ofAnnouncement(service).ifPresent(problems::add);
     if (!pass.isOurs(service)) {
-      return service.loadBalancer() ? ofOtherClass(service) : ofFields(service);
+      problems.addAll(service.loadBalancer() ? ofOtherClass(service) : ofFields(service));
+      return problems;
     }
-    List<Problem> problems = ofConditions(service);
-    problems.addAll(notShownByConditions(service));
-    Unannounced why = pass.unannounced().get(service.key());
-    if (why != null && why.cause() == Unannounced.Cause.NO_ENDPOINTS) {
-      problems.add(
-          Problem.warning(ProblemCode.NO_ENDPOINTS, name(service), why.message(), why.fix()));
-    }
-    for (String cause : pass.leftOut().getOrDefault(service.key(), List.of())) {
-      problems.add(
-          Problem.warning(
-              ProblemCode.NOT_SPREAD,
-              name(service),
-              "a node is left out: " + cause,
-              "correct that on the node (see docs/spreading.md)"));
-    }
+    problems.addAll(ofNodeAddressesInUse(service));
+    problems.addAll(ofConditions(service));
+    problems.addAll(ofSetup(service));
+    ofEndpoints(service).ifPresent(problems::add);
+    problems.addAll(ofLeftOutNodes(service));
     return problems;
   }
 
   /**
-   * Returns the problems that none of the Service's conditions shows, such as a misspelled
-   * annotation, a wrong {@code targetPort}, or an address outside the nodes' subnets.
+   * Returns the mistakes in how a Service and its pool are set up, such as a misspelled annotation,
+   * a wrong {@code targetPort}, or an address outside the nodes' subnets. None of the Service's
+   * conditions shows them.
    */
-  List<Problem> notShownByConditions(Service service) {
+  List<Problem> ofSetup(Service service) {
     List<Problem> problems = new ArrayList<>(ofFields(service));
     problems.addAll(targetPorts(service).problems());
+    ofPreferredNode(service).ifPresent(problems::add);
+    problems.addAll(ofSubnets(service));
+    return problems;
+  }
+
+  private Optional<Problem> ofAllocation(Service service) {
+    return Optional.ofNullable(pass.allocation().unassigned().get(service.key()))
+        .map(
+            why ->
+                Problem.error(
+                    ProblemCode.NO_ADDRESS,
+                    name(service),
+                    "no address: " + why.reason(),
+                    why.fix()));
+  }
+
+  private Optional<Problem> ofAnnouncement(Service service) {
+    // Report only a warning while the condition Announced is still true. It stays true for a grace
+    // period, so that pods and speakers can be replaced without an error.
+    ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
+    return Optional.ofNullable(pass.unannounced().get(service.key()))
+        .filter(why -> why.cause() != Unannounced.Cause.NO_ENDPOINTS)
+        .map(
+            why ->
+                Problem.error(ProblemCode.NOT_ANNOUNCED, name(service), why.message(), why.fix())
+                    .warningIf(shown != null && shown.holds()));
+  }
+
+  private Optional<Problem> ofEndpoints(Service service) {
+    return Optional.ofNullable(pass.unannounced().get(service.key()))
+        .filter(why -> why.cause() == Unannounced.Cause.NO_ENDPOINTS)
+        .map(
+            why ->
+                Problem.warning(ProblemCode.NO_ENDPOINTS, name(service), why.message(), why.fix()));
+  }
+
+  private List<Problem> ofNodeAddressesInUse(Service service) {
+    return service.ingress().stream()
+        .filter(nodeAddresses::containsKey)
+        .map(
+            address ->
+                Problem.warning(
+                    ProblemCode.NODE_ADDRESS_IN_USE,
+                    name(service),
+                    "its address %s is on an interface of node %s, so it cannot fail over, and the Service's ports hide those of the node"
+                        .formatted(address, nodeAddresses.get(address)),
+                    "if that is not intended, remove the address from spec.addresses of "
+                        + poolOf(address)
+                        + ", and from the Service if it requests it"))
+        .toList();
+  }
+
+  private List<Problem> ofLeftOutNodes(Service service) {
+    return pass.leftOut().getOrDefault(service.key(), List.of()).stream()
+        .map(
+            cause ->
+                Problem.warning(
+                    ProblemCode.NOT_SPREAD,
+                    name(service),
+                    "a node is left out: " + cause,
+                    "correct that on the node (see docs/spreading.md)"))
+        .toList();
+  }
+
+  private Optional<Problem> ofPreferredNode(Service service) {
     Set<String> nodes = pass.snapshot().nodes().keySet();
-    Annotations.preferredNode(service)
+    return Annotations.preferredNode(service)
         .filter(node -> !nodes.isEmpty() && !nodes.contains(node))
         .map(
             node ->
@@ -241,8 +257,11 @@ public final class AllocatorProblems {
                     name(service),
                     "the annotation %s names the node \"%s\", which does not exist"
                         .formatted(ServiceAnnotation.PREFERRED_NODE, node),
-                    "write a name that kubectl get nodes lists, or remove the annotation"))
-        .ifPresent(problems::add);
+                    "write a name that kubectl get nodes lists, or remove the annotation"));
+  }
+
+  private List<Problem> ofSubnets(Service service) {
+    List<Problem> problems = new ArrayList<>();
     for (IpAddress address : service.ingress()) {
       if (isOutsideNetworks(address)) {
         problems.add(

@@ -61,7 +61,7 @@ public final class LastDecision {
 
   public List<Problem> problems() {
     List<Problem> all = new ArrayList<>(nodes);
-    configuration.forEach(problem -> all.add(AllocatorProblems.of(problem)));
+    configuration.forEach(problem -> all.add(AllocatorProblems.ofConfiguration(problem)));
     pass.ifPresent(last -> new AllocatorProblems(last).all().forEach(all::add));
     return all;
   }

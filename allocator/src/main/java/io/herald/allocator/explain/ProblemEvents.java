@@ -4,6 +4,7 @@ import io.herald.model.api.Event;
 import io.herald.model.api.EventReason;
 import io.herald.model.meta.ObjectRef;
 import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.snapshot.Service;
 import java.time.Duration;
 import java.util.HashMap;
@@ -64,8 +65,10 @@ public final class ProblemEvents {
                         problem.message()),
                     problem));
     for (Service service : pass.snapshot().services().values()) {
-      for (Problem problem : problems.needingEvents(service)) {
-        current.putIfAbsent(new Key(service.ref(), problem.code(), problem.message()), problem);
+      for (Problem problem : problems.ofService(service)) {
+        if (!hasOwnEvent(problem)) {
+          current.putIfAbsent(new Key(service.ref(), problem.code(), problem.message()), problem);
+        }
       }
     }
     int budget = MAX_PER_UPDATE;
@@ -87,5 +90,11 @@ public final class ProblemEvents {
     }
     firstSeen.keySet().retainAll(current.keySet());
     published.retainAll(current.keySet());
+  }
+
+  /** Returns whether allocation or placement already publishes an event for the problem. */
+  private static boolean hasOwnEvent(Problem problem) {
+    return problem.is(
+        ProblemCode.NO_ADDRESS, ProblemCode.NOT_ANNOUNCED, ProblemCode.NODE_ADDRESS_IN_USE);
   }
 }

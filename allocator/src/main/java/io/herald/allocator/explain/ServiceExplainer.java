@@ -94,7 +94,7 @@ public final class ServiceExplainer {
             : pass.snapshot().nodes().values().stream().map(this::eligibility).toList(),
         pools(),
         pass.leftOut().getOrDefault(key, List.of()),
-        pass.isOurs(service) ? problems.notShownByConditions(service) : List.of(),
+        pass.isOurs(service) ? problems.ofSetup(service) : List.of(),
         pass.isOurs(service) && problems.targetPorts(service).allWrong());
   }
 
