@@ -37,6 +37,7 @@ import io.herald.model.api.PodWithdrawal;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.state.StateDocument.UnreachableMember;
+import io.herald.model.state.StateSection;
 import io.herald.model.threads.Threads;
 import io.herald.packets.capture.PolledCaptures;
 import io.herald.speaker.Relays.CheckRelay;
@@ -343,7 +344,7 @@ public final class SpeakerGuardian {
     speaker
         .state()
         .section(
-            "unreachable",
+            StateSection.UNREACHABLE,
             () ->
                 Json.array(
                     cluster.state().getUnreachable(),

@@ -29,6 +29,7 @@ import io.herald.bootstrap.lifecycle.StartException;
 import io.herald.bootstrap.merge.ClusterView;
 import io.herald.bootstrap.merge.SummaryFormat;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.model.state.StateSection;
 import io.herald.speaker.http.Health;
 import io.herald.speaker.http.ManagementPort;
 import io.herald.speaker.http.MetricsPort;
@@ -115,7 +116,7 @@ public final class SpeakerProcess implements SpeakerControl {
             new SpeakerKeys(settings),
             this);
     this.metrics = new ClusterMetrics(context.metrics(), context.cluster());
-    context.state().section("cluster", () -> SummaryFormat.write(context.cluster().own()));
+    context.state().section(StateSection.CLUSTER, () -> SummaryFormat.write(context.cluster().own()));
   }
 
   public SpeakerContext context() {

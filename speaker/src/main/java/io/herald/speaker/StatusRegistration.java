@@ -15,6 +15,7 @@ import io.herald.kubernetes.pods.PodList;
 import io.herald.model.api.EventReason;
 import io.herald.model.net.IpAddress;
 import io.herald.model.spread.SpreadAddress;
+import io.herald.model.state.StateSection;
 import io.herald.speaker.events.NodeEvents;
 import io.herald.speaker.events.PrematureTakeovers;
 import io.herald.speaker.http.BgpFormat;
@@ -168,7 +169,7 @@ final class StatusRegistration {
   private void bgp(NodeBgp bgp) {
     speakerState.routed(bgp::announced);
     BgpMetrics.register(registrar, bgp);
-    state.section("bgp", () -> BgpFormat.write(bgp));
+    state.section(StateSection.BGP, () -> BgpFormat.write(bgp));
     state.problems(
         "bgp", new RouterProblems(bgp, node, settings.node().namespace(), System::nanoTime));
   }

@@ -19,6 +19,7 @@ import io.herald.model.api.KubernetesApi;
 import io.herald.model.api.WriteProblem;
 import io.herald.model.json.Records;
 import io.herald.model.state.StateDocument.WriteFault;
+import io.herald.model.state.StateSection;
 import io.herald.model.threads.Threads;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.metrics.ApiTraffic;
@@ -63,7 +64,7 @@ public final class AllocatorWiring {
       return system.ignoreRef();
     }
     state.section(
-        "apiWrites",
+        StateSection.API_WRITES,
         () ->
             Records.write(traffic.writeProblem().map(AllocatorWiring::toEntry).stream().toList()));
     state.problems("api", traffic::problems);

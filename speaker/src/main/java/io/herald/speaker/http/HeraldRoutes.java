@@ -27,6 +27,7 @@ import io.herald.bootstrap.merge.SummaryFormat;
 import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.snapshot.ServiceKey;
+import io.herald.model.state.StateSection;
 import io.herald.model.threads.Threads;
 import io.herald.speaker.metrics.Exposition;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -136,7 +137,8 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
 
   private Route state(List<String> names) {
     JsonObject sections = new JsonObject();
-    (names.isEmpty() ? state.state() : state.state(Set.copyOf(names))).forEach(sections::add);
+    (names.isEmpty() ? state.state() : state.state(StateSection.withLabels(names)))
+        .forEach(sections::add);
     return json(sections);
   }
 
@@ -167,7 +169,8 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
    * router.
    */
   private Route bgp() {
-    return state.state(Set.of("bgp")).get("bgp") instanceof JsonObject router
+    return state.state(Set.of(StateSection.BGP)).get(StateSection.BGP.label())
+            instanceof JsonObject router
         ? json(router)
         : complete(StatusCodes.NOT_FOUND);
   }

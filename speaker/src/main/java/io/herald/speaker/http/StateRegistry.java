@@ -3,17 +3,18 @@ package io.herald.speaker.http;
 import com.google.gson.JsonElement;
 import io.herald.allocator.explain.DecisionPass;
 import io.herald.model.problem.Problem;
+import io.herald.model.state.StateSection;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The contents of {@code /state}, {@code /ready} and {@code /alive}. Components register a named
@@ -22,9 +23,9 @@ import java.util.function.Supplier;
  * none remains from a previous actor system. Thread-safe.
  */
 public final class StateRegistry {
-  private final Map<String, Supplier<JsonElement>> sections = new ConcurrentSkipListMap<>();
+  private final Map<StateSection, Supplier<JsonElement>> sections =
+      new ConcurrentSkipListMap<>(Comparator.comparing(StateSection::label));
   private final Map<String, Supplier<String>> readiness = new ConcurrentSkipListMap<>();
-  private final Set<String> expensiveSections = ConcurrentHashMap.newKeySet();
   private final Map<String, Supplier<String>> liveness = new ConcurrentSkipListMap<>();
 
   private final Map<String, Supplier<List<Problem>>> problems = new ConcurrentSkipListMap<>();
@@ -50,20 +51,9 @@ public final class StateRegistry {
     return lastAllocationPass.get();
   }
 
-  /**
-   * Registers a section, which is a top-level field of the JSON object that {@code /state} serves.
-   */
-  public void section(String name, Supplier<JsonElement> value) {
-    sections.put(name, value);
-  }
-
-  /**
-   * Registers a section of {@code /state} that is expensive to compute, and is therefore served
-   * only to requests that name it.
-   */
-  void expensiveSection(String name, Supplier<JsonElement> value) {
-    section(name, value);
-    expensiveSections.add(name);
+  /** Registers the supplier of a section of {@code /state}. */
+  public void section(StateSection section, Supplier<JsonElement> value) {
+    sections.put(section, value);
   }
 
   /**
@@ -83,22 +73,21 @@ public final class StateRegistry {
     liveness.put(name, problem);
   }
 
-  /**
-   * Computes and returns all sections of {@code /state} by name, except those that were registered
-   * as expensive.
-   */
+  /** Computes the sections for a request that names none, and returns them by label. */
   SortedMap<String, JsonElement> state() {
-    Set<String> names = new HashSet<>(sections.keySet());
-    names.removeAll(expensiveSections);
-    return state(names);
+    return state(
+        sections.keySet().stream()
+            .filter(section -> !section.isOnRequest())
+            .collect(Collectors.toSet()));
   }
 
-  public SortedMap<String, JsonElement> state(Set<String> names) {
+  /** Computes those of the wanted sections that are registered, and returns them by label. */
+  public SortedMap<String, JsonElement> state(Set<StateSection> wanted) {
     var state = new TreeMap<String, JsonElement>();
     sections.forEach(
-        (name, value) -> {
-          if (names.contains(name)) {
-            state.put(name, value.get());
+        (section, value) -> {
+          if (wanted.contains(section)) {
+            state.put(section.label(), value.get());
           }
         });
     return Collections.unmodifiableSortedMap(state);

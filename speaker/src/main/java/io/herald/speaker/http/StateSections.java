@@ -42,6 +42,7 @@ import io.herald.model.state.StateDocument.Share;
 import io.herald.model.state.StateDocument.Skipped;
 import io.herald.model.state.StateDocument.Spread;
 import io.herald.model.state.StateDocument.WireFault;
+import io.herald.model.state.StateSection;
 import io.herald.speaker.metrics.SpeakerState;
 import io.herald.speaker.status.ReplacedSpeakers;
 import java.util.Collection;
@@ -61,9 +62,7 @@ import java.util.stream.Stream;
 
 /**
  * Registers the sections of {@code /state}, and converts the state of the speaker's components to
- * their JSON form. {@link StateDocument} describes most sections. Two others, {@code connections}
- * and {@code connectionsByAddress}, count the open client connections through this node, and are
- * served only to requests that name them.
+ * their JSON form. {@link StateSection} lists the sections.
  */
 public final class StateSections {
 
@@ -83,34 +82,34 @@ public final class StateSections {
       Optional<Wire> wire,
       Supplier<List<PeerView>> peers) {
     ClusterState cluster = speaker.cluster();
-    state.section("plan", () -> write(PlanEntry.of(cluster.plan())));
-    state.section("announced", () -> each(speaker.announced(), StateSections::announced));
-    state.expensiveSection(
-        "connections",
+    state.section(StateSection.PLAN, () -> write(PlanEntry.of(cluster.plan())));
+    state.section(StateSection.ANNOUNCED, () -> each(speaker.announced(), StateSections::announced));
+    state.section(
+        StateSection.CONNECTIONS,
         () -> connections(node, speaker, wire).map(StateSections::total).orElse(JsonNull.INSTANCE));
-    state.expensiveSection(
-        "connectionsByAddress",
+    state.section(
+        StateSection.CONNECTIONS_BY_ADDRESS,
         () ->
             connections(node, speaker, wire)
                 .map(StateSections::byAddress)
                 .orElse(JsonNull.INSTANCE));
-    state.section("speakers", () -> each(cluster.speakers().values(), ReportEntry::of));
-    state.section("peers", () -> write(peers(peers.get(), cluster)));
+    state.section(StateSection.SPEAKERS, () -> each(cluster.speakers().values(), ReportEntry::of));
+    state.section(StateSection.PEERS, () -> write(peers(peers.get(), cluster)));
     state.section(
-        "standsInFor", () -> write(new TreeSet<>(cluster.nodes().names(NodeView.Entry::standIn))));
-    state.section("downNodes", () -> write(downNodes(cluster.nodes())));
-    state.section("ready", () -> write(state.notReady().isEmpty()));
+        StateSection.STANDS_IN_FOR, () -> write(new TreeSet<>(cluster.nodes().names(NodeView.Entry::standIn))));
+    state.section(StateSection.DOWN_NODES, () -> write(downNodes(cluster.nodes())));
+    state.section(StateSection.READY, () -> write(state.notReady().isEmpty()));
     state.section(
-        "failedNodes",
+        StateSection.FAILED_NODES,
         () ->
             each(
                 new TreeMap<>(cluster.nodes().failures()).entrySet(),
                 entry -> FailedNode.of(entry.getKey(), entry.getValue())));
-    state.section("allocator", () -> AllocatorFormat.write(speaker.allocator()));
+    state.section(StateSection.ALLOCATOR, () -> AllocatorFormat.write(speaker.allocator()));
     state.section(
-        "wire", () -> each(wire.map(Wire::problems).orElse(List.of()), StateSections::problem));
+        StateSection.WIRE, () -> each(wire.map(Wire::problems).orElse(List.of()), StateSections::problem));
     state.section(
-        "defaultRoutes",
+        StateSection.DEFAULT_ROUTES,
         () ->
             each(
                 wire.map(Wire::defaultLinks).orElse(Map.of()).entrySet(),
@@ -130,7 +129,7 @@ public final class StateSections {
       SpeakerState speaker,
       Optional<Wire> wire,
       PeerViews peers) {
-    state.section("problems", () -> write(Problem.summarize(state.problems())));
+    state.section(StateSection.PROBLEMS, () -> write(Problem.summarize(state.problems())));
     state.lastAllocationPass(() -> speaker.allocator().decision().pass());
     state.problems("allocator", () -> speaker.allocator().decision().problems());
     state.problems("conflicts", () -> speaker.conflicts(node));
@@ -163,8 +162,8 @@ public final class StateSections {
    */
   public static void registerNodeRules(
       StateRegistry state, String node, NodeRules rules, Supplier<String> spreadProblem) {
-    state.section("rings", () -> write(rings(rules.connectionRules().ringStatus())));
-    state.section("rules", () -> write(rules(rules)));
+    state.section(StateSection.RINGS, () -> write(rings(rules.connectionRules().ringStatus())));
+    state.section(StateSection.RULES, () -> write(rules(rules)));
     state.problems(
         "rules",
         () ->
@@ -184,11 +183,11 @@ public final class StateSections {
   }
 
   public static void registerReplacedSpeakers(StateRegistry state, ReplacedSpeakers replaced) {
-    state.section("replacedSpeakers", () -> write(replaced.nodes()));
+    state.section(StateSection.REPLACED_SPEAKERS, () -> write(replaced.nodes()));
   }
 
   public static void registerDeadNodes(StateRegistry state, WithdrawnPods withdrawnPods) {
-    state.section("deadNodes", () -> each(withdrawnPods.dead(), StateSections::deadNode));
+    state.section(StateSection.DEAD_NODES, () -> each(withdrawnPods.dead(), StateSections::deadNode));
   }
 
   public static void registerSpeakerInfo(StateRegistry state, Settings settings) {
@@ -203,7 +202,7 @@ public final class StateSections {
                 settings.services().honourExcludeLabelStrictly(),
                 settings.services().configMap(),
                 settings.kubernetes().withdrawDeadEndpoints()));
-    state.section("speaker", () -> speaker);
+    state.section(StateSection.SPEAKER, () -> speaker);
   }
 
   /**
@@ -212,8 +211,8 @@ public final class StateSections {
    * is undone with these values, because the ConfigMap keeps no earlier ones.
    */
   public static void registerVariables(StateRegistry state, Map<String, String> environment) {
-    state.expensiveSection(
-        "variables",
+    state.section(
+        StateSection.VARIABLES,
         () -> {
           JsonObject variables = new JsonObject();
           SettingsLoader.variables()
@@ -231,7 +230,7 @@ public final class StateSections {
   public static void registerSpread(
       StateRegistry state, Supplier<List<Shares.Share>> shares, Supplier<String> problem) {
     state.section(
-        "spread",
+        StateSection.SPREAD,
         () ->
             write(
                 new Spread(
@@ -243,7 +242,7 @@ public final class StateSections {
    * probes of the forwarding check.
    */
   public static void registerPodProbes(StateRegistry state, Supplier<List<PodProbe>> probes) {
-    state.section("podProbes", () -> write(probes.get()));
+    state.section(StateSection.POD_PROBES, () -> write(probes.get()));
   }
 
   private static StateDocument.Rings rings(RingStatus status) {

@@ -9,6 +9,7 @@ import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import io.herald.model.state.ClusterState;
 import io.herald.model.state.StateDocument;
+import io.herald.model.state.StateSection;
 import io.herald.speaker.status.ClusterProblems;
 import io.herald.speaker.status.SpeakerPod;
 import io.herald.speaker.status.SpeakerView;
@@ -29,8 +30,14 @@ import java.util.stream.Stream;
  */
 public final class ProblemMetrics {
 
-  private static final Set<String> SECTIONS =
-      Set.of("downNodes", "failedNodes", "deadNodes", "standsInFor", "replacedSpeakers", "peers");
+  private static final Set<StateSection> SECTIONS =
+      Set.of(
+          StateSection.DOWN_NODES,
+          StateSection.FAILED_NODES,
+          StateSection.DEAD_NODES,
+          StateSection.STANDS_IN_FOR,
+          StateSection.REPLACED_SPEAKERS,
+          StateSection.PEERS);
 
   /**
    * Maps the codes of the problems about a missing speaker to the value of the label {@code cause}
@@ -41,7 +48,7 @@ public final class ProblemMetrics {
 
   private final String node;
   private final Supplier<List<Problem>> componentProblems;
-  private final Function<Set<String>, Map<String, JsonElement>> state;
+  private final Function<Set<StateSection>, Map<String, JsonElement>> state;
   private final ClusterState cluster;
   private final Supplier<PodList> pods;
 
@@ -49,13 +56,13 @@ public final class ProblemMetrics {
    * Creates the metrics for the speaker on {@code node}.
    *
    * @param componentProblems returns the problems that this speaker's components report
-   * @param state returns the sections of this speaker's {@code /state} that have the given names
+   * @param state returns the given sections of this speaker's {@code /state}, by label
    * @param pods returns the speakers' pods if this speaker has listed them recently
    */
   public ProblemMetrics(
       String node,
       Supplier<List<Problem>> componentProblems,
-      Function<Set<String>, Map<String, JsonElement>> state,
+      Function<Set<StateSection>, Map<String, JsonElement>> state,
       ClusterState cluster,
       Supplier<PodList> pods) {
     this.node = node;

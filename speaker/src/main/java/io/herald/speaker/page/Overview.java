@@ -14,6 +14,7 @@ import io.herald.model.json.Json;
 import io.herald.model.json.Records;
 import io.herald.model.plan.MemberId;
 import io.herald.model.state.StateDocument;
+import io.herald.model.state.StateSection;
 import io.herald.speaker.http.StateRegistry;
 import io.herald.speaker.status.ClusterProblems;
 import io.herald.speaker.status.SpeakerPod;
@@ -39,31 +40,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class Overview {
   /** The sections of {@code /state} that are requested from each speaker. */
-  private static final Set<String> MEMBER_SECTIONS =
+  private static final Set<StateSection> MEMBER_SECTIONS =
       Set.of(
-          "speaker",
-          "announced",
-          "allocator",
-          "apiWrites",
-          "wire",
-          "bgp",
-          "spread",
-          "ready",
-          "downNodes",
-          "failedNodes",
-          "standsInFor",
-          "replacedSpeakers",
-          "deadNodes",
-          "peers",
-          "cluster",
-          "unreachable",
-          "problems");
+          StateSection.SPEAKER,
+          StateSection.ANNOUNCED,
+          StateSection.ALLOCATOR,
+          StateSection.API_WRITES,
+          StateSection.WIRE,
+          StateSection.BGP,
+          StateSection.SPREAD,
+          StateSection.READY,
+          StateSection.DOWN_NODES,
+          StateSection.FAILED_NODES,
+          StateSection.STANDS_IN_FOR,
+          StateSection.REPLACED_SPEAKERS,
+          StateSection.DEAD_NODES,
+          StateSection.PEERS,
+          StateSection.CLUSTER,
+          StateSection.UNREACHABLE,
+          StateSection.PROBLEMS);
 
   /**
    * The sections of {@code /state} that are the same on all speakers. The page gets one copy of
    * them, from this speaker.
    */
-  private static final Set<String> SHARED_SECTIONS = Set.of("plan", "speakers", "deadNodes");
+  private static final Set<StateSection> SHARED_SECTIONS =
+      Set.of(StateSection.PLAN, StateSection.SPEAKERS, StateSection.DEAD_NODES);
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
   private static final long CACHE_NANOS = Duration.ofSeconds(1).toNanos();
@@ -200,14 +202,18 @@ final class Overview {
         .collect(Collectors.toSet());
   }
 
-  private JsonObject sections(Set<String> names) {
+  private JsonObject sections(Set<StateSection> wanted) {
     JsonObject sections = new JsonObject();
-    registry.state(names).forEach(sections::add);
+    registry.state(wanted).forEach(sections::add);
     return sections;
   }
 
   private CompletableFuture<JsonObject> fetch(String host, AtomicLong allowedBytes) {
-    String sections = MEMBER_SECTIONS.stream().sorted().collect(Collectors.joining("&section="));
+    String sections =
+        MEMBER_SECTIONS.stream()
+            .map(StateSection::label)
+            .sorted()
+            .collect(Collectors.joining("&section="));
     HttpRequest unauthenticated = HttpRequest.GET("/state?section=" + sections);
     HttpRequest request =
         keys.areUsed()

@@ -15,6 +15,7 @@ import io.herald.model.problem.ProblemCode;
 import io.herald.model.routing.RouterReport;
 import io.herald.model.routing.RouterReport.SessionState;
 import io.herald.model.state.StateDocument;
+import io.herald.model.state.StateSection;
 import io.herald.model.threads.Threads;
 import io.herald.speaker.allocation.AllocatorWiring;
 import io.herald.speaker.http.StateRegistry;
@@ -109,7 +110,7 @@ final class TrialChecks {
 
   private Map<String, String> ownWithoutBgp() {
     JsonObject sections = new JsonObject();
-    state.state(Set.of("rings", "rules")).forEach(sections::add);
+    state.state(Set.of(StateSection.RINGS, StateSection.RULES)).forEach(sections::add);
     Map<String, String> own = ofState(StateDocument.read(Tree.of(sections).fields()));
     own.put(ALLOCATOR, allocatorFault);
     return own;

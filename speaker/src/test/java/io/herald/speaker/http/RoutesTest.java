@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonPrimitive;
 import io.herald.bootstrap.testing.Loopback;
+import io.herald.model.state.StateSection;
 import io.herald.speaker.SpeakerThread;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import java.io.IOException;
@@ -79,9 +80,9 @@ class RoutesTest {
 
   @Test
   void state_sectionOfAComponent_isShown() throws Exception {
-    speaker.process().context().state().section("test", () -> new JsonPrimitive("here"));
+    speaker.process().context().state().section(StateSection.SPREAD, () -> new JsonPrimitive("here"));
 
-    assertThat(get("state").body()).contains("\"test\":\"here\"", "\"cluster\":{");
+    assertThat(get("state").body()).contains("\"spread\":\"here\"", "\"cluster\":{");
   }
 
   @Test
@@ -114,7 +115,7 @@ class RoutesTest {
   void alive_whileOtherRequestsAreBlocked_answers(String path) throws Exception {
     var context = speaker.process().context();
     var value = new CompletableFuture<Integer>();
-    context.state().section("slow", () -> new JsonPrimitive(value.join()));
+    context.state().section(StateSection.RINGS, () -> new JsonPrimitive(value.join()));
     GaugeWithCallback.builder()
         .name("slow_" + path)
         .callback(gauge -> gauge.call(value.join()))

@@ -33,7 +33,10 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.NodeFailure;
 import io.herald.model.snapshot.ServiceKey;
 import io.herald.model.state.ClusterState;
+import io.herald.model.state.StateDocument;
+import io.herald.model.state.StateSection;
 import io.herald.speaker.metrics.SpeakerState;
+import java.lang.reflect.RecordComponent;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
@@ -41,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,7 +70,21 @@ class StateSectionsTest {
   @Test
   void connections_areCountedOnlyOnRequest() {
     assertThat(state.state()).containsKey("announced").doesNotContainKey("connections");
-    assertThat(state.state(Set.of("connections"))).containsOnlyKeys("connections");
+    assertThat(state.state(Set.of(StateSection.CONNECTIONS))).containsOnlyKeys("connections");
+  }
+
+  @Test
+  void labels_includeEveryFieldOfTheStateDocument() {
+    assertThat(Stream.of(StateSection.values()).map(StateSection::label))
+        .containsAll(
+            Stream.of(StateDocument.class.getRecordComponents())
+                .map(RecordComponent::getName)
+                .toList());
+  }
+
+  @Test
+  void withLabels_unknownLabel_isIgnored() {
+    assertThat(StateSection.withLabels(List.of("plan", "later"))).containsOnly(StateSection.PLAN);
   }
 
   @Test

@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import io.herald.bootstrap.testing.Loopback;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
+import io.herald.model.state.StateSection;
 import io.herald.speaker.SpeakerThread;
 import io.herald.speaker.http.StateRegistry;
 import java.nio.file.Path;
@@ -200,7 +201,7 @@ class PageTest {
   void unreachableSpeaker_isUnknown_andNotAnOutage() {
     state(second)
         .section(
-            "announced",
+            StateSection.ANNOUNCED,
             () -> {
               throw new IllegalStateException("makes the request fail");
             });
