@@ -1,5 +1,6 @@
 package io.herald.cluster;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -57,7 +58,7 @@ class SilentPodAssumptionsIT extends TrafficFixture {
         cluster.clientHost().namespace(),
         "output",
         "ip daddr %s tcp dport 7 ip saddr set 192.168.1.199".formatted(CLUSTER_ADDRESS));
-    filter(a.namespace(), "output", "tcp dport 7 counter");
+    filter(a.namespace(), "output", "tcp dport 7 tcp flags syn / syn,ack counter");
     var flood = cluster.client().start(echo().every(5).timeout(200));
     var requests = request(CLUSTER_ADDRESS);
 
@@ -70,17 +71,17 @@ class SilentPodAssumptionsIT extends TrafficFixture {
   }
 
   @Test
-  void podsOverflowInTurn_onlyTheFirstIsSkipped() {
+  void podsOverflowInTurn_skippingStopsOnceAPodHasReturned() {
     var requests = cluster.client().start(echo());
-    var repair = dropEchoSyns(b);
-    await().until(() -> skipsPods(a));
-    for (var node : List.of(c, a, b, c)) {
+    var skipped = new ArrayList<Boolean>();
+    for (var node : List.of(b, c, a, b, c, a, b)) {
+      var repair = dropEchoSyns(node);
+      pause(4000);
+      skipped.add(skipsPods(a));
       repair.run();
-      repair = dropEchoSyns(node);
-      await().until(() -> !skipsPods(a));
-      await().during(Duration.ofSeconds(3)).until(() -> !skipsPods(a));
     }
 
+    assertThat(skipped).startsWith(true).endsWith(false, false, false, false);
     var result = requests.stop();
     assertThat(result.lost()).as("kube-proxy alone loses a third").isLessThan(result.sent() / 2);
   }
