@@ -567,8 +567,8 @@ final class AllocatorActor {
             settings.loadBalancerClass(),
             settings.node(),
             quarantine.addresses(),
-            inputs.multiAddressGate()),
-        System.nanoTime());
+            inputs.multiAddressGate(), Optional.of(settings.namespace())),
+ System.nanoTime());
   }
 
   /**

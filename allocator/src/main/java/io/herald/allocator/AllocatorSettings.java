@@ -11,6 +11,7 @@ import java.util.Optional;
  * The allocator's settings.
  *
  * @param node the name of this speaker's Node, which events name as their source
+ * @param namespace the namespace in which Herald runs, and from which it reads its configuration
  * @param loadBalancerClass the class of the Services that Herald manages; empty for no class
  * @param ignoreExcludeLabel whether to disregard the Node label {@code
  *     node.kubernetes.io/exclude-from-external-load-balancers}
@@ -22,6 +23,7 @@ import java.util.Optional;
  */
 public record AllocatorSettings(
     String node,
+ String namespace,
     Optional<String> loadBalancerClass,
     boolean ignoreExcludeLabel,
     boolean honourExcludeLabelStrictly,

@@ -52,8 +52,7 @@ class ServiceReconcilerTest {
           event -> {});
   private final ServiceReconciler reconciler =
       new ServiceReconciler(
-          new AllocatorSettings(
-              "a",
+          new AllocatorSettings("a", "herald-system",
               Optional.empty(),
               false,
               false,
@@ -116,7 +115,7 @@ class ServiceReconcilerTest {
             AllocatorState.ALLOCATING,
             true,
             Routers.of(Map.of()),
-            new AllocationSettings(Optional.empty(), "a", Map.of(), MultiAddressGate.ALLOW),
+            new AllocationSettings(Optional.empty(), "a", Map.of()),
             Duration.ofSeconds(second).toNanos());
     ServiceReconciler.Allocated addresses = reconciler.allocateAddresses(pass);
     reconciler.chooseOwners(pass, addresses, reconciler.routeOverBgp(pass, addresses));

@@ -63,8 +63,7 @@ public final class TestSpeaker {
           .withFallback(ConfigFactory.load());
 
   static final AllocatorSettings SETTINGS =
-      new AllocatorSettings(
-          "n1",
+      new AllocatorSettings("n1", "herald-system",
           Optional.empty(),
           false,
           false,

@@ -48,7 +48,11 @@ final class AddressChooser {
   private final DynamicPoolRules dynamicPools;
   private final Set<String> namespacesOverBudget;
 
-  AddressChooser(PoolIndex pools, ClusterSnapshot snapshot, AddressTable table) {
+  /** The namespace in which an operator must create pools, as messages name it. */
+ private final String poolNamespace;
+
+ AddressChooser(PoolIndex pools, ClusterSnapshot snapshot, AddressTable table, Optional<String> namespace) {
+ poolNamespace = namespace.map(name -> "the namespace " + name).orElse("Herald's namespace");
     this.pools = pools;
     services = snapshot.services().values();
     pendingPools = new PendingPools(snapshot);
@@ -128,7 +132,7 @@ final class AddressChooser {
           Cause.NO_POOL,
           "no available IPs",
           "there is no configuration with a usable pool",
-          "create an IPAddressPool and an L2Advertisement in Herald's namespace");
+          "create an IPAddressPool and an L2Advertisement in " + poolNamespace);
     }
     Cause cause = shortage(service, stack);
     String fix =
@@ -315,7 +319,7 @@ final class AddressChooser {
           "unknown pool " + MetalLbFormat.quoted(name),
           "correct the annotation "
               + POOL_ANNOTATION
-              + ", or create the pool in Herald's namespace; pools in other namespaces are ignored");
+              + ", or create the pool in " + poolNamespace + "; pools in other namespaces are ignored");
     }
     if (!pools.allows(pool.get(), service)) {
       return incompatible(pool.get());

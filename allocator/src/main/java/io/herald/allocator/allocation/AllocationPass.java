@@ -63,7 +63,7 @@ final class AllocationPass {
     this.settings = settings;
     pools = new PoolIndex(configuration.pools(), snapshot.namespaceLabels());
     table = new AddressTable(settings.quarantined());
-    chooser = new AddressChooser(pools, snapshot, table);
+    chooser = new AddressChooser(pools, snapshot, table, settings.namespace());
     events = new EventRecorder(previous.publishedEvents(), settings.node());
     foreignAddresses = new ForeignAddresses(settings, chooser, table, events);
     additionalAddresses = new AdditionalAddresses(settings.gate(), chooser, events);

@@ -212,7 +212,7 @@ class AllocationTest {
                 + " add it to a pool, or ask for an address of a pool in spec.loadBalancerIP or"
                 + " metallb.io/loadBalancerIPs",
             "Failed to allocate IP for \"default/lost\": unknown pool \"q\"; correct the annotation"
-                + " metallb.io/address-pool, or create the pool in Herald's namespace; pools in other"
+                + " metallb.io/address-pool, or create the pool in the namespace herald-system; pools in other"
                 + " namespaces are ignored",
             "Failed to allocate IP for \"default/taken\": can't change sharing key for"
                 + " \"default/taken\", address also in use by default/first; this Service has no"
