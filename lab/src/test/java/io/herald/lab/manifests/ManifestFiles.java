@@ -60,6 +60,11 @@ final class ManifestFiles {
         .toList();
   }
 
+  /** The alerting rules of all groups. */
+  static List<JsonNode> alerts() {
+    return documents(ROOT.resolve("monitoring/prometheus-rules.yaml")).get(0).findParents("alert");
+  }
+
   /**
    * Returns the documents of a file. Duplicate keys are rejected. So are aliases, because the Java
    * client and Jackson cannot read them everywhere.

@@ -1,5 +1,6 @@
 package io.herald.lab.manifests;
 
+import static io.herald.lab.manifests.ManifestFiles.alerts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -38,12 +39,6 @@ final class MonitoringTest {
 
   private static JsonNode read(String file) throws IOException {
     return Json.read(Files.readString(FOLDER.resolve(file)));
-  }
-
-  private static List<JsonNode> alerts() throws IOException {
-    List<JsonNode> alerts = new ArrayList<>();
-    read("prometheus-rules.yaml").at("/groups").forEach(g -> g.path("rules").forEach(alerts::add));
-    return alerts;
   }
 
   private static List<JsonNode> panels() throws IOException {
@@ -97,7 +92,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void alerts_everyExpression_usesExistingMetricsAndLabels() throws IOException {
+  void alerts_everyExpression_usesExistingMetricsAndLabels() {
     assertThat(alerts()).hasSizeGreaterThan(10);
     for (JsonNode alert : alerts()) {
       assertKnown(alert.path("expr").asText(), alert.path("annotations").toString());
@@ -109,7 +104,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void alerts_shippedByMetalLb_existUnderTheSameNames() throws IOException {
+  void alerts_shippedByMetalLb_existUnderTheSameNames() {
     assertThat(alerts())
         .extracting(alert -> alert.path("alert").asText())
         .contains(
@@ -123,7 +118,7 @@ final class MonitoringTest {
   }
 
   @Test
-  void alerts_failedNodeCheck_namesNodeAndCheck() throws IOException {
+  void alerts_failedNodeCheck_namesNodeAndCheck() {
     assertThat(alerts())
         .filteredOn(alert -> alert.path("alert").asText().equals("HeraldNodeCheckFailed"))
         .singleElement()
