@@ -92,7 +92,10 @@ final class AllocatorActor {
     NOW
   }
 
-  /** The replicated plan: first the one found at the start, then any newer one of another actor. */
+  /**
+   * Delivers the replicated plan to the allocator. The first message has the plan that existed when
+   * the actor started, and later ones have the newer plans of other allocators.
+   */
   private record PlanReceived(Plan plan) implements AllocatorCommand {}
 
   private record SpeakersChanged(SpeakerWatch.Speakers speakers) implements AllocatorCommand {}
@@ -369,8 +372,8 @@ final class AllocatorActor {
   }
 
   /**
-   * Records that a node announces addresses. A provisional claim comes from a takeover that the
-   * plan does not show yet, so it requests a pass that updates the plan.
+   * Records a node's report that it announces addresses. If the node has taken an address over and
+   * the plan does not show that yet, this requests an allocation pass to update the plan.
    */
   private Behavior<AllocatorCommand> onAnnounced(Announced announced) {
     if (hasReadClusterAndPlan()) {
@@ -499,15 +502,15 @@ final class AllocatorActor {
     publishStatus();
     updateStatusResources();
     inputs.snapshot().ifPresent(reporter::reportChecks);
-    // The Lease's holder publishes in every state, because it must also report an invalid
-    // configuration that keeps it in STARTING.
+    // Publish the configuration's problems even if this pass has decided nothing, because an
+    // invalid configuration may be what keeps the allocator from starting.
     if (holdsLease) {
       publishConfigurationAndNodes();
     }
   }
 
   /**
-   * Derives the state for one pass.
+   * Returns the allocator's current state, which decides how much an allocation pass does.
    *
    * @param holdsLease whether this actor holds the Lease, and has read the Services since it
    *     acquired the Lease
@@ -523,8 +526,9 @@ final class AllocatorActor {
   }
 
   /**
-   * Stops rewriting the replicated requests for DHCP leases and prefixes until {@link
-   * #publishPoolDemand} runs. If a pass decides nothing, another allocator can then replace them.
+   * Lets another allocator overwrite the replicated requests for DHCP leases and IPv6 prefixes
+   * while this one makes no decisions. Otherwise this actor would keep restoring its own requests.
+   * The pause ends when {@link #publishPoolDemand} runs.
    */
   private void pausePoolDemand() {
     poolDemand.tell(new ReplicaWriter.Pause<>());
@@ -595,7 +599,10 @@ final class AllocatorActor {
     }
   }
 
-  /** Requests a later pass if a conflict between Services that share an address is still open. */
+  /**
+   * Requests a later allocation pass if Services that share an address have become incompatible,
+   * and the choice of which one keeps it was postponed to wait for further edits.
+   */
   private void scheduleSharingConflicts(ServiceReconciler.Pass pass) {
     if (pass.mayAllocate() && reconciler.hasDeferredConflicts()) {
       schedule.requestLater();
@@ -617,7 +624,10 @@ final class AllocatorActor {
             demand.equals(PoolDemand.NONE) ? Optional.empty() : Optional.of(demand)));
   }
 
-  /** Sends the pass's results to the child actor that plans spreading and virtual MAC addresses. */
+  /**
+   * Sends the results of an allocation pass to the child actor that decides how connections are
+   * spread over the nodes, and which addresses get a virtual MAC address.
+   */
   private void planNodeRules(ServiceReconciler.Pass pass) {
     if (placementStart.hasStarted()) {
       nodeRules.tell(
@@ -694,7 +704,8 @@ final class AllocatorActor {
     Optional<ClusterSnapshot> snapshot = inputs.snapshot();
     snapshot.ifPresent(read -> speakerWatch.tell(new SpeakerWatch.Nodes(read.nodes().keySet())));
     runPass();
-    // Quarantines and DHCP leases expire without any input changing, so no pass may be skipped.
+    // Keep the periodic passes at their full rate while there are quarantined addresses or DHCP
+    // leases. These expire with time, and no change of an input would trigger a pass for that.
     if (!quarantine.ofOtherHosts().isEmpty() || !dynamicPools.demand().equals(PoolDemand.NONE)) {
       schedule.recordActivity();
     }

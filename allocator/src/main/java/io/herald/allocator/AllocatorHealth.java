@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks whether this speaker's allocator works, across restarts of the allocator. After a single
- * failure, the allocator simply starts over. Three failures within five minutes, or a minute
- * without a sign of life, are a problem.
+ * failure, the allocator simply starts over. It has a problem if it fails {@link #MAX_FAILURES}
+ * times within {@link #FAILURE_WINDOW}, or gives no sign of life for {@link #HEARTBEAT_TIMEOUT}.
  *
  * <p>While there is a problem, the speaker is not ready, which stops a rolling update at the first
  * bad node, and the event {@code AllocatorFailed} names the cause. The speaker stays alive, because
@@ -23,13 +23,14 @@ public final class AllocatorHealth {
 
   /**
    * How long the allocator may go without calling {@link #heartbeat} before it counts as stuck. A
-   * working allocator calls it every 5 s, and no allocation pass takes a minute.
+   * working allocator calls it once per {@code AllocatorSupervisor.HEARTBEAT_INTERVAL}, and no
+   * allocation pass takes as long as this timeout.
    */
   static final Duration HEARTBEAT_TIMEOUT = Duration.ofMinutes(1);
 
   private final LongSupplier nanoTime;
 
-  /** The times of the allocator's last three failures, the newest last. */
+  /** The times of the allocator's last {@link #MAX_FAILURES} failures, the newest last. */
   private final Deque<Long> recentFailures = new ArrayDeque<>();
 
   private String lastFailure = "";
@@ -101,7 +102,7 @@ public final class AllocatorHealth {
 
   /**
    * Returns whether this speaker should leave the Lease to another one, because its allocator is
-   * stuck or has failed three times since it began to contend.
+   * stuck or has failed {@link #MAX_FAILURES} times since it began to contend.
    */
   synchronized boolean shouldStepDown() {
     return runningSince != null

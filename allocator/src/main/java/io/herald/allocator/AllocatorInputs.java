@@ -60,8 +60,9 @@ final class AllocatorInputs {
   }
 
   /**
-   * Stores a new snapshot of the Kubernetes objects. Returns the health checks to start, which ask
-   * kube-proxies whether they send traffic to the new pods in it yet.
+   * Stores a new snapshot of the Kubernetes objects, and returns the health checks that the caller
+   * must start. Each check asks a node's kube-proxy whether it already sends traffic to a pod that
+   * has just become ready on that node.
    */
   Collection<LocalTraffic.ProxyCheck> updateSnapshot(ClusterSnapshot next) {
     snapshot = Optional.of(next);
@@ -82,8 +83,8 @@ final class AllocatorInputs {
   }
 
   /**
-   * Records a kube-proxy's answer about a new pod. Returns false if the kube-proxy has to be asked
-   * again.
+   * Records a kube-proxy's answer to whether it sends a Service's traffic to a new local pod.
+   * Returns false if the kube-proxy has to be asked again.
    */
   boolean recordProxyAnswer(LocalTraffic.ProxyCheck check, boolean serves) {
     return localTraffic.recordAnswer(check, serves, System.nanoTime());

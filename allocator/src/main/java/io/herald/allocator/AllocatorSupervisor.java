@@ -30,9 +30,10 @@ import org.slf4j.LoggerFactory;
  * not have to wait for one.
  *
  * <p>If the child or any of its own children fails, the supervisor releases the Lease and starts
- * over after 1 to 15 s. Only the plan and the Services' statuses survive that, and the announcers
- * continue meanwhile. The supervisor blocks while it opens and closes connections to the API
- * server, so it runs on the dispatcher for blocking work.
+ * over after a back-off between {@link #MIN_BACKOFF} and {@link #MAX_BACKOFF}. Only the plan and
+ * the Services' statuses survive that, and the announcers continue meanwhile. The supervisor blocks
+ * while it opens and closes connections to the API server, so it runs on the dispatcher for
+ * blocking work.
  */
 final class AllocatorSupervisor {
 
@@ -207,9 +208,9 @@ final class AllocatorSupervisor {
               ? "another speaker's allocator is planning"
               : "the Lease is renewed elsewhere or unreadable");
       if (acquired) {
-        // Give up the Lease and contend again on a new connection. The stopped actor may have
-        // status writes under way, and the next actor must not allocate under the same Lease
-        // without knowing them.
+        // Give up the Lease and contend again on a new connection. The stopped allocator may still
+        // have status writes under way. A new allocator under the same Lease would not know of
+        // them, and could give out the same addresses again.
         reconnect();
       }
     }

@@ -7,8 +7,8 @@ import java.util.Set;
 /**
  * Decides which speakers contend for the Lease, and which one plans while nobody holds it. Normally
  * only the oldest live speaker contends, so that only one speaker watches the API server. If nobody
- * holds the Lease for 10 s, the second oldest contends as well, and after 20 s the third. Nobody
- * starts to contend while a live speaker holds the Lease.
+ * holds the Lease for {@link #ESCALATION_DELAY}, the second oldest contends as well, and after
+ * twice that time the third. Nobody starts to contend while a live speaker holds the Lease.
  *
  * <p>The election does not have to be exact, because the Lease ensures that only one speaker
  * allocates addresses. This class does no I/O.

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * An actor on every speaker that starts an {@link AllocatorSupervisor} while {@link Election} says
  * that this speaker should contend for the Lease, and stops it otherwise. A speaker whose allocator
- * keeps failing or is stuck stops contending for a minute, so that another one takes over.
+ * keeps failing or is stuck stops contending for {@link #STEP_DOWN_TIME}, so that another one takes
+ * over.
  */
 public final class Elector {
 

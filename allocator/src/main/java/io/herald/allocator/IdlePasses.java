@@ -9,14 +9,17 @@ import java.time.Duration;
  */
 final class IdlePasses {
 
-  /** The allocator is idle after this long without activity. Every grace period ends sooner. */
+  /**
+   * How long the allocator's inputs must stay unchanged before it counts as idle and may skip
+   * periodic passes. This is longer than any grace period that a pass has to end.
+   */
   static final Duration IDLE_AFTER = Duration.ofSeconds(150);
 
   static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
   /**
-   * An idle allocator pauses for this many times the CPU time of its last pass. The passes of a
-   * small cluster are so short that none is skipped.
+   * An idle allocator waits this many times the CPU time of its last allocation pass before it runs
+   * the next periodic one. In a small cluster, passes are so short that none is skipped.
    */
   private static final int PAUSE_RATIO = 500;
 
@@ -28,7 +31,10 @@ final class IdlePasses {
     nextPassAt = now;
   }
 
-  /** Records that an input has changed, or that the allocator waits for something to expire. */
+  /**
+   * Records that the allocator is not idle, because an input has changed or it waits for something
+   * to expire. No periodic pass is then skipped for {@link #IDLE_AFTER}.
+   */
   void recordActivity(long now) {
     activeAt = now;
   }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A child actor of the allocator that computes and replicates the two tables from which the
- * speakers build their node rules. It plans again after each allocation pass.
+ * speakers build their nftables rules. It plans again after each allocation pass.
  *
  * <ul>
  *   <li>The <em>spread table</em> divides the connections of each spread address among nodes
@@ -45,16 +45,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A spread table builds on the one before, so that existing connections keep their nodes. The
  * actor therefore starts by reading the previous allocator's table: it refreshes the local replica,
- * waits a second for the replica to deliver the table, and only then plans.
+ * waits {@link #READ_DELAY} for the replica to deliver the table, and only then plans.
  */
 final class NodeRulesPublisher {
 
   sealed interface Command {}
 
-  /** The results of an allocation pass, from which the tables for the node rules are computed. */
+  /**
+   * The results of an allocation pass, from which the tables for the speakers' nftables rules are
+   * computed.
+   */
   record Update(SpreadInput input) implements Command {}
 
-  /** The spread table in this speaker's replica, which is sent whenever it changes. */
+  /** Delivers the table of spread addresses from this speaker's replica, whenever that changes. */
   private record SpreadTableRead(List<SpreadAddress> table) implements Command {}
 
   private enum Step implements Command {
@@ -74,7 +77,7 @@ final class NodeRulesPublisher {
       Map<ServiceKey, List<ServiceCondition>> conditions, Map<ServiceKey, List<String>> leftOut) {}
 
   /**
-   * Creates the actor that computes the tables for the node rules.
+   * Creates the actor that computes the tables from which the speakers build their nftables rules.
    *
    * @param term supplies the Lease's term number, which becomes part of each table's version
    * @param listener receives the Services' conditions each time the tables have been computed
@@ -91,7 +94,10 @@ final class NodeRulesPublisher {
   /** How long to wait for the local replica to deliver the previous allocator's spread table. */
   private static final Duration READ_DELAY = Duration.ofSeconds(1);
 
-  /** How often to plan again while the spread table can change merely because time passes. */
+  /**
+   * How often the table of spread addresses is computed again while a timeout is running whose end
+   * can change the table.
+   */
   private static final Duration REPLAN_INTERVAL = Duration.ofSeconds(1);
 
   private final TimerScheduler<Command> timers;
@@ -141,7 +147,10 @@ final class NodeRulesPublisher {
         .build();
   }
 
-  /** Stores the input and plans on a timer, so that a burst of updates is planned only once. */
+  /**
+   * Stores the results of an allocation pass, and starts a timer to compute the tables for the
+   * speakers' nftables rules. The timer makes a burst of updates cause only one computation.
+   */
   private Behavior<Command> onUpdate(Update update) {
     input = update.input();
     timers.startSingleTimer(Step.PLAN, throttle.requiredPause(System.nanoTime()));
@@ -152,9 +161,9 @@ final class NodeRulesPublisher {
     if (planner == null) {
       spreadTable = read.table();
     } else if (!hasPublishedSpreadTable && !read.table().equals(spreadTable)) {
-      // Start over from the previous allocator's table, which has arrived after planning began.
-      // Once this actor has published a table of its own, its publisher overwrites a late one
-      // instead.
+      // The previous allocator's table of spread addresses has arrived late. Start over from it, so
+      // that open connections keep their nodes. This is done only until this actor has published a
+      // table of its own.
       spreadTable = read.table();
       return start();
     }

@@ -14,8 +14,9 @@ import java.time.Duration;
  *
  * <p>A pass normally follows a change at once. When changes keep coming, passes pause so that they
  * use at most a fifth of a CPU core ({@link CpuThrottle}), and for up to a second while many
- * statuses wait to be written ({@link WriteBacklog}). A periodic pass runs every 5 s, or less often
- * in a large cluster in which nothing changes ({@link IdlePasses}).
+ * statuses wait to be written ({@link WriteBacklog}). A periodic pass runs once per
+ * {@link #RESYNC_INTERVAL}, or less often in a large cluster in which nothing changes
+ * ({@link IdlePasses}).
  */
 final class PassSchedule {
 
@@ -37,8 +38,8 @@ final class PassSchedule {
     /** The wait for further speakers' reports is over, so the allocator makes its first plan. */
     FIRST_PLACEMENT,
     /**
-     * An allocation pass that was put off for a second, because it was not urgent, is to be
-     * requested.
+     * A timer message to request an allocation pass that was not urgent, and was therefore put off
+     * for {@link PassSchedule#PASS_DELAY}.
      */
     DELAYED_REQUEST,
     /**
@@ -94,9 +95,9 @@ final class PassSchedule {
   }
 
   /**
-   * Runs the allocation pass that {@link #request} has scheduled, and charges its CPU time to the
-   * budget that throttles passes. Periodic passes are not charged: in a cluster so large that a
-   * pass takes a second, they alone would use up the budget.
+   * Runs the allocation pass that {@link #request} has scheduled, and records its CPU time, which
+   * determines how long the next pass must wait. Periodic passes are not counted, because in a very
+   * large cluster they alone would use all the CPU time that passes are allowed.
    */
   void runRequested(Runnable pass) {
     state = State.IDLE;
@@ -115,7 +116,10 @@ final class PassSchedule {
     }
   }
 
-  /** Keeps the periodic passes at their usual interval for the next few minutes. */
+  /**
+   * Records that the allocator is not idle, so that it skips no periodic allocation pass for
+   * {@link IdlePasses#IDLE_AFTER}.
+   */
   void recordActivity() {
     idle.recordActivity(System.nanoTime());
   }

@@ -129,8 +129,9 @@ final class ServiceReconciler {
   private final RefusedStatuses refusedStatuses;
 
   /**
-   * The addresses that were found in a Service's status, not allocated here, since the last plan
-   * was made. Clients may use them already, so placement must not treat them as new to the LAN.
+   * The addresses that this allocator has found in Services' statuses since its last plan, and did
+   * not allocate itself. Clients may use them already, so the next plan must not mark them as new
+   * to the LAN.
    */
   private final Set<IpAddress> adopted = new HashSet<>();
 

@@ -38,8 +38,8 @@ public final class UnannouncedReasons {
   }
 
   /**
-   * Returns the reasons, with the first invalid configuration object named in those that say that
-   * no advertisement or BGP peer matches. The invalid object may be the one that would have
+   * Adds a hint about the first invalid configuration object to each reason that says that no
+   * advertisement or BGP peer matches a Service. The invalid object may be the one that would have
    * matched.
    */
   public static Map<ServiceKey, Unannounced> withInvalidObject(

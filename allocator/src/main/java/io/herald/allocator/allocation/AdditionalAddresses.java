@@ -87,8 +87,9 @@ final class AdditionalAddresses {
   }
 
   /**
-   * Returns the addresses that the Service keeps, in the order of its status: those in {@code
-   * held}, and as many of its other current addresses as it still requests and may still use.
+   * Returns the addresses that a Service with several addresses per IP family keeps, in the order
+   * of its status. These are the ones in {@code held}, and as many of its other current addresses
+   * as it still requests and may still use.
    *
    * @param managed the Service with all its current addresses
    * @param held the addresses that this allocation pass has already given it, from {@code pool}

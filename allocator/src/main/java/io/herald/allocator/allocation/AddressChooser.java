@@ -96,8 +96,9 @@ final class AddressChooser {
   }
 
   /**
-   * Returns whether the Service gets no new address because of its namespace's budget. A Service
-   * can stay reduced for a moment after its namespace fits again.
+   * Returns whether the Service gets no new address because the objects in its namespace need more
+   * memory than Herald allows. Herald then reads the Service only in part, so its requests are
+   * unknown. That can last for a moment after the namespace is within the limit again.
    */
   private boolean isOverBudget(Service service) {
     return service.isReduced() || namespacesOverBudget.contains(service.key().namespace());
@@ -329,10 +330,10 @@ final class AddressChooser {
   }
 
   /**
-   * Tries the candidate pools in order, and returns the result of the first one that has an address
-   * or expects one from the network (a DHCP lease or an IPv6 prefix). In the latter case, the
-   * Service waits instead of using the next pool. A Service with {@code PreferDualStack} does not
-   * wait if the pool has an address of either family, and gets the other family later.
+   * Searches the candidate pools in order for addresses for the Service. If a pool has no address
+   * but expects one from a DHCP lease or an IPv6 prefix, the Service waits for that pool instead of
+   * using the next one. A Service with {@code PreferDualStack} does not wait if the pool has an
+   * address of one IP family: it takes that address, and gets the other family later.
    */
   private Optional<Choice> search(
       Service service, Request request, Supplier<Stream<AddressPool>> candidates, IpStack stack) {

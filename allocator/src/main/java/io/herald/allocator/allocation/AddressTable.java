@@ -79,12 +79,15 @@ final class AddressTable {
   private final Map<AddressPool, Optional<String>> occupantMessages = new IdentityHashMap<>();
 
   /**
-   * The free addresses that a waiting Service had before. Others get them only if the pool has no
-   * other.
+   * The free addresses that used to belong to Services which now wait for an address. Other
+   * Services get them only if the pool has no other free address.
    */
   private final NavigableSet<IpAddress> formerlyUsed = new TreeSet<>();
 
-  /** The free addresses that a node has itself. They are given out after {@link #formerlyUsed}. */
+  /**
+   * The nodes' own IP addresses. Where they may be allocated at all, as in a single-node cluster,
+   * they are given out last, even after {@link #formerlyUsed}.
+   */
   private final NavigableSet<IpAddress> ofNodes = new TreeSet<>();
 
   private final Set<IpAddress> awaited = new HashSet<>();
@@ -95,7 +98,9 @@ final class AddressTable {
   }
 
   /**
-   * Sets the addresses that are given out last. Call this method before any address is reserved.
+   * Sets the addresses that are allocated only if their pool has no other: the {@code former}
+   * addresses of Services that wait for one, and the nodes' {@code own} addresses. Call this method
+   * before any address is reserved.
    */
   void keepForLast(Collection<IpAddress> former, Collection<IpAddress> own) {
     formerlyUsed.addAll(former);

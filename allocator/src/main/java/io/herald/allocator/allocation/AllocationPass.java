@@ -174,9 +174,9 @@ final class AllocationPass {
 
   /**
    * Reserves the addresses that Herald has not allocated: those of other load-balancer classes, and
-   * the {@code externalIPs} that Services want announced. Other classes' Services without {@code
-   * herald.io/announce-foreign} come first, so that no other Service can make Herald announce their
-   * addresses.
+   * the {@code externalIPs} that Services want announced. The addresses of other classes' Services
+   * without {@code herald.io/announce-foreign} are reserved first. Otherwise a Service could list
+   * such an address in its {@code externalIPs} and make Herald announce it.
    */
   private void reserveForeignAddresses(List<Service> others) {
     others.stream()
@@ -297,7 +297,8 @@ final class AllocationPass {
   private void warnOfOversizedFields(ManagedService managed) {
     Service service = managed.service();
     if (service.isReduced()) {
-      // The event of the namespace covers all of its Services, of which there can be thousands.
+      // Herald has read this Service only in part, because its namespace exceeds its memory limit.
+      // One event on the namespace reports that for all of its Services.
       return;
     }
     if (Labels.areUnread(service.labels())) {
@@ -540,8 +541,9 @@ final class AllocationPass {
     if (choice instanceof Choice.Found found) {
       IpAddress added = found.addresses().get(0);
       List<IpAddress> all = new ArrayList<>(allocated.addresses());
-      // With RequireDualStack, only the IPv4 address can be missing, and it belongs first in the
-      // status. With PreferDualStack, append the new address, so that the first one stays first.
+      // Choose the position of the added address in the status. A Service with RequireDualStack can
+      // lack only its IPv4 address, which belongs first. With PreferDualStack, append the address,
+      // so that the Service's first address stays the same.
       all.add(required ? 0 : all.size(), added);
       hold(managed, new Choice.Found(all, found.pool()));
       events.oneTime(
@@ -628,9 +630,9 @@ final class AllocationPass {
    */
   private void updateStatus(ManagedService managed) {
     AllocatedAddresses allocated = allocations.get(managed.key());
-    // Write nothing while an earlier write is under way, or while the Service's sharing conflict is
-    // in its grace period. In the latter case, a pending write would give the conflicting Service
-    // the highest priority for its addresses in the next allocation pass.
+    // Do not write the Service's status while an earlier write is under way. Also do not write it
+    // while the Service is allowed to conflict with others that share its address. A Service with a
+    // pending write wins conflicts, so it would take the address from the others.
     if (managed.priority() == ManagedService.Priority.IN_FLIGHT
         || (allocated != null && allocated.deferredAt().isPresent())) {
       return;

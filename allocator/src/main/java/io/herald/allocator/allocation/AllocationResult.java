@@ -69,8 +69,8 @@ public record AllocationResult(
   }
 
   /**
-   * Returns the addresses of each Service that this allocation pass writes an address for, and of
-   * each Service that shares such an address.
+   * Returns the addresses of the Services that this allocation pass's status writes affect: those
+   * that get a write with an address, and those that share an address with one of them.
    */
   public Map<ServiceKey, List<IpAddress>> heldBeingWritten() {
     Set<IpAddress> addresses =

@@ -34,9 +34,10 @@ public record AllocationState(
       new AllocationState(Map.of(), Map.of(), Map.of(), Map.of());
 
   /**
-   * Returns the initial state of an allocator that takes over from another one. The state has only
-   * the addresses of the last plan, because nothing else records for which of several competing
-   * Services Herald announces an address that it did not allocate, such as an external IP.
+   * Returns the initial state of an allocator that takes over from another one. The state records
+   * only which Services the last plan lists for each address. Several Services can request the same
+   * address that Herald does not allocate, such as an external IP, and only the plan shows which of
+   * them had it.
    */
   public static AllocationState fromPlan(Plan plan) {
     Map<ServiceKey, List<IpAddress>> planned = new HashMap<>();

@@ -74,7 +74,10 @@ public final class Annotations {
     return key.startsWith(DEPRECATED_DOMAIN);
   }
 
-  /** Rewrites the annotation names in a message to the prefix that the Service uses. */
+  /**
+   * Rewrites the names of MetalLB's annotations in a message to their deprecated prefix if the
+   * Service uses that prefix, so that users see the names that they wrote.
+   */
   public static String asSpelled(Service service, String message) {
     Set<String> present = service.annotations().keySet();
     if (present.stream().noneMatch(key -> isDeprecated(key))) {
@@ -94,7 +97,10 @@ public final class Annotations {
     return spelled;
   }
 
-  /** Returns the field path of an annotation, with the prefix that the Service uses. */
+  /**
+   * Returns the field path of an annotation, with MetalLB's current or deprecated prefix, whichever
+   * the Service uses.
+   */
   static String path(Service service, ServiceAnnotation annotation) {
     boolean current = service.annotations().containsKey(annotation.key());
     return "metadata.annotations." + (current ? annotation.key() : annotation.deprecatedKey());

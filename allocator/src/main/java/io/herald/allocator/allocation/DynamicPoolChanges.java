@@ -46,8 +46,9 @@ final class DynamicPoolChanges {
             .map(
                 old -> pools.covering(old).isPresent() ? old : network.successorOf(old).orElse(old))
             .toList();
-    // Mark a renumbered Service as CHANGED, so that its new address does not count as found in its
-    // status. Such an address would be announced without a probe for other hosts that use it.
+    // Give the priority CHANGED to a Service whose address was replaced after a change of its DHCP
+    // lease or IPv6 prefix. The new address could otherwise count as already in use by the Service,
+    // and be announced without first probing whether another host has it.
     return new ManagedService(
         service,
         managed.request().withPrefixes(pools, service),

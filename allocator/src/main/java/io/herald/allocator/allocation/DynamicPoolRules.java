@@ -30,8 +30,8 @@ final class DynamicPoolRules {
   private final Map<String, Integer> newLeases = new HashMap<>();
 
   /**
-   * Why Services wait for a DHCP lease, by pool name and sharing key. Only the first Service with a
-   * sharing key requests a lease, since the others may be able to share its address.
+   * The reasons why Services wait for a DHCP lease, by pool name and sharing key. Only the first
+   * Service with a sharing key requests a lease, since the others may be able to share its address.
    */
   private final Map<Map.Entry<String, SharingKey>, Choice.None> sharedWaits = new HashMap<>();
 

@@ -48,9 +48,9 @@ final class ForeignAddresses {
   }
 
   /**
-   * Reserves the foreign addresses that Herald may announce. If several Services want one address
-   * and cannot share it, the Service that had it {@code before} keeps it. Otherwise the oldest
-   * Service gets it.
+   * Reserves the addresses that Services ask Herald to announce although it has not allocated them,
+   * such as {@code externalIPs}. If several Services want one address and cannot share it, the
+   * Service that had it {@code before} keeps it. Otherwise the oldest Service gets it.
    */
   void reserve(
       Collection<Service> services,
@@ -138,8 +138,9 @@ final class ForeignAddresses {
   }
 
   /**
-   * Returns the advice for a foreign address that Herald refuses to announce. The usual advice,
-   * such as to request another address, often suits only addresses that Herald allocates.
+   * Returns the advice for users when Herald refuses to announce an address that it has not
+   * allocated, such as an external IP. The usual advice, such as to request another address, often
+   * suits only addresses that Herald allocates.
    */
   private static String fix(Unassigned why) {
     return switch (why.cause()) {

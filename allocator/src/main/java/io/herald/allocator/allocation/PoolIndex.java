@@ -86,9 +86,9 @@ public final class PoolIndex {
   }
 
   /**
-   * Returns whether a dual-stack Service may have {@code addresses} without an IPv4 address. That
-   * requires a single IPv6 address or suffix of a dual-stack pool that uses DHCP or an IPv6 prefix,
-   * because such a pool gains and loses the addresses of each family separately.
+   * Returns whether a dual-stack Service may have just the one IPv6 address in {@code addresses},
+   * without an IPv4 address. It may if the address is from a dual-stack pool that uses DHCP or an
+   * IPv6 prefix, because such a pool gains and loses the addresses of each family separately.
    */
   boolean isIndependentIpv6(
       List<IpAddress> addresses, Service service, Optional<String> requested) {

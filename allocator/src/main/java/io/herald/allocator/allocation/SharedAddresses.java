@@ -28,8 +28,9 @@ final class SharedAddresses {
   private final Map<Search, Progress> progress = new HashMap<>();
 
   /**
-   * For each IP family, how many addresses were added below the highest one. A search starts over
-   * when this count changes, since it may have gone past the new address.
+   * For each IP family, how often a shared address was added below the highest one so far. The
+   * search for an address to share normally resumes where it last ended. It starts over when this
+   * count changes, since it may have gone past the new address.
    */
   private final Map<IpFamily, Integer> additionsBelow = new EnumMap<>(IpFamily.class);
 

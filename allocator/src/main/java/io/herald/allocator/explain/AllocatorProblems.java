@@ -95,9 +95,10 @@ public final class AllocatorProblems {
   }
 
   /**
-   * Returns a problem for each speaker that is {@code missing} from the cluster and used an address
-   * that its Node object no longer lists. Returns none if no speaker uses an address of its Node,
-   * since the speakers are then set up to use another network.
+   * Returns a problem for each node whose IP address has changed under its speaker: the speaker is
+   * {@code missing} from the cluster, and used an address that its Node object no longer lists.
+   * Returns none if no speaker uses an address of its Node, since the speakers are then set up to
+   * use another network.
    */
   static List<Problem> ofChangedNodeAddresses(
       Map<String, Node> nodes, Collection<SpeakerReport> reports, Set<String> missing) {
@@ -138,7 +139,10 @@ public final class AllocatorProblems {
         .flatMap(stream -> stream);
   }
 
-  /** Returns a problem for each namespace that is over budget, by the namespace's name. */
+  /**
+   * Returns a problem for each namespace whose objects need more memory than Herald allows one
+   * namespace, by the namespace's name.
+   */
   Map<String, Problem> ofNamespaces() {
     Map<String, Problem> problems = new HashMap<>();
     pass.snapshot()
@@ -199,8 +203,9 @@ public final class AllocatorProblems {
   }
 
   private Optional<Problem> ofAnnouncement(Service service) {
-    // Report only a warning while the condition Announced is still true. It stays true for a grace
-    // period, so that pods and speakers can be replaced without an error.
+    // Report an unannounced Service as a warning instead of an error while its condition Announced
+    // is still true. The condition stays true for a grace period, so replacing a pod or a speaker
+    // causes no error.
     ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
     return Optional.ofNullable(pass.unannounced().get(service.key()))
         .filter(why -> why.cause() != Unannounced.Cause.NO_ENDPOINTS)

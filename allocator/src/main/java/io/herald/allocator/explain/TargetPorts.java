@@ -29,7 +29,8 @@ public record TargetPorts(List<Problem> problems, boolean allWrong) {
   /**
    * Compares a Service's ports with those of its ready endpoints.
    *
-   * @param refused the ports whose pods refuse the probes of the forwarding check
+   * @param refused the ports whose pods refuse the connections with which speakers test that nodes
+   *     forward traffic
    */
   public static TargetPorts of(Service service, Endpoints endpoints, Set<ProbeTarget> refused) {
     Map<Long, ServicePort> ports = service.exposure().ports();

@@ -27,21 +27,24 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Builds the table of addresses and pods that the node rules need. The table lists each announced
- * address with its ports, ready pods, source ranges and gateway, and is replicated to all speakers
- * beside the plan. The node rules use it to skip the pods of dead nodes, answer ping, use virtual
- * MAC addresses, and send replies through a gateway. The table is rebuilt for each update.
+ * Builds the table of addresses and pods from which the speakers derive their nftables rules. The
+ * table lists each announced address with its ports, ready pods, source ranges and gateway, and is
+ * replicated to all speakers beside the plan. The rules use it to send no traffic to the pods of
+ * dead nodes, answer ping, use virtual MAC addresses, and send replies through a gateway. The table
+ * is rebuilt for each update.
  */
 public final class NodeRulesAddressTable {
   /**
-   * The most source ranges and combinations of a pod and a port in each of the 16 parts in which
-   * the table is replicated. The limit makes a part fit into one Akka message.
+   * The size limit for each of the parts in which the table of announced addresses is replicated,
+   * so that a part fits into one Akka message. Each source range counts as one, and so does each
+   * combination of a pod and a port.
    */
   public static final int MAX_PER_PART = 3000;
 
   /**
-   * The most combinations of a pod and a port that the table lists for one Service. A larger
-   * Service is listed without pods, so the node rules do not skip its dead pods.
+   * The most combinations of a pod and a port that the table of announced addresses lists for one
+   * Service. A larger Service is listed without pods, so Herald's nftables rules cannot steer its
+   * traffic away from pods on dead nodes.
    */
   public static final int MAX_PER_SERVICE = 1000;
 
@@ -70,7 +73,8 @@ public final class NodeRulesAddressTable {
   }
 
   /**
-   * Returns what the node rules need to know about each announced address, sorted by address.
+   * Returns what the speakers' nftables rules need to know about each announced address, sorted by
+   * address.
    *
    * @param virtual the addresses that get a virtual MAC address
    */
@@ -79,9 +83,9 @@ public final class NodeRulesAddressTable {
   }
 
   /**
-   * Returns an entry for each announced address. If one of the table's replicated parts would
-   * exceed {@link #MAX_PER_PART}, its largest entries get no pods and no source ranges. Those
-   * addresses then neither skip dead pods nor answer ping.
+   * Returns the table entry of each announced address. The table is replicated in parts, and if a
+   * part would exceed {@link #MAX_PER_PART}, its largest entries get no pods and no source ranges.
+   * For those addresses, the nodes neither avoid pods on dead nodes nor answer ping.
    */
   private List<NodeRulesAddress> entries() {
     Map<IpAddress, Integer> sizes = new HashMap<>();
@@ -129,9 +133,9 @@ public final class NodeRulesAddressTable {
   }
 
   /**
-   * Returns the Service's ready pods of one IP family, by EndpointSlice. Returns none if they
-   * exceed {@link #MAX_PER_SERVICE}, or with {@code externalTrafficPolicy: Local}, where a node
-   * uses only its own pods and so never has to skip those of a dead node.
+   * Returns the Service's ready pods of one IP family, by EndpointSlice, so that nodes can avoid
+   * pods on a dead node. Returns none if they exceed {@link #MAX_PER_SERVICE}. It also returns none
+   * with {@code externalTrafficPolicy: Local}, where a node uses only its own pods.
    */
   private List<ReadyPods> slices(Service service, IpFamily family) {
     List<ReadyPods> slices =
@@ -144,9 +148,10 @@ public final class NodeRulesAddressTable {
   }
 
   /**
-   * Returns the client networks whose pings to the address are answered: all that may use one of
-   * the address's Services, without ranges that another one contains. Returns none for an address
-   * on a node's interface, since that node's kernel answers ping itself.
+   * Returns the client networks from which Herald answers pings to the address. These are the
+   * source ranges that the address's Services allow, without ranges that another one contains.
+   * Returns none for an address on a node's interface, since that node's kernel answers ping
+   * itself.
    */
   private List<Cidr> pingSources(IpAddress address, List<Service> services) {
     if (!holders.of(address).isEmpty()) {

@@ -1,6 +1,6 @@
 /**
- * Computes the table of addresses and pods that the node rules need, and the Services' condition
- * {@code VirtualMAC}, without any I/O.
+ * Computes the table of addresses and pods that the speakers' nftables rules need, and the
+ * Services' condition {@code VirtualMAC}, without any I/O.
  */
 @NullMarked
 package io.herald.allocator.noderules;

@@ -24,9 +24,9 @@ public final class Cordons {
   private Map<String, Cordon> byNode = Map.of();
 
   /**
-   * Returns the snapshot with a {@link Cordon} on each cordoned node that has verified that its
-   * node rules can pass packets to other nodes. On any other node, moving an address would cut its
-   * connections, so the cordon is ignored.
+   * Returns the snapshot with a {@link Cordon} on each cordoned node, so that placement moves the
+   * node's addresses away. A cordon is ignored unless the node has confirmed that its nftables
+   * rules can pass packets to other nodes, because a move would otherwise cut open connections.
    */
   public ClusterSnapshot addTo(
       ClusterSnapshot snapshot, Plan plan, Collection<SpeakerReport> speakers) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the speakers that have been unreachable or out of the cluster for ten minutes, so that
+ * Finds the speakers that have been unreachable or out of the cluster for {@link #TIMEOUT}, so that
  * their replicated reports can be deleted. Until then the reports are kept, because they are how a
  * node on the other side of a network partition is found again. Not thread-safe.
  */

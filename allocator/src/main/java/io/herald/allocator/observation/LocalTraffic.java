@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * When a node gets its first pod of such a Service, it drops the traffic until its kube-proxy has
  * processed that pod, which can take a second or more. So the node is used only once it is
  * <em>verified</em>: its kube-proxy reports the pod in each of the Service's IP families, or has
- * failed to for 3 s. Not thread-safe.
+ * failed to for {@link #PROXY_TIMEOUT}. Not thread-safe.
  */
 public final class LocalTraffic {
 
@@ -116,11 +116,11 @@ public final class LocalTraffic {
   }
 
   /**
-   * Returns the Service's nodes whose kube-proxy has passed its check, after removing from {@code
-   * known} those that no longer have a pod.
+   * Returns the nodes whose kube-proxy is known to send the Service's traffic to a local pod. Nodes
+   * that no longer have a pod are first removed from {@code known}.
    *
-   * @param current the nodes that have a pod of the Service; in the first snapshot, all of them
-   *     count as having passed
+   * @param current the nodes that have a pod of the Service; in the first snapshot, their
+   *     kube-proxies are all assumed to be up to date
    */
   private Set<String> verified(
       Map<ServiceKey, Set<String>> known, ServiceKey service, Set<String> current) {
@@ -146,9 +146,9 @@ public final class LocalTraffic {
     }
     markVerified(check);
     if (!serves) {
-      // This check has timed out, so end the Service's other checks that are at least as old. If
-      // each ended only with its own next result, this node would for a moment be the only usable
-      // one, and the address would move to it needlessly.
+      // The node's kube-proxy has not reported its new pod in time, so the node is used anyway. Do
+      // the same for the Service's other nodes that have waited at least as long. Otherwise this
+      // node would briefly be the only usable one, and the address would move to it needlessly.
       List.copyOf(pendingChecks.entrySet()).stream()
           .filter(other -> other.getKey().service().equals(check.service()))
           .filter(other -> other.getValue() - since <= 0)

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Ignores a Node's condition {@code NetworkUnavailable} for its first two minutes. Calico sets that
- * condition whenever its pod is replaced, although the node goes on forwarding. A node that really
- * stops forwarding fails the forwarding check well before the two minutes are over. Not
+ * Ignores a Node's condition {@code NetworkUnavailable} until it has lasted for {@link #GRACE}.
+ * Calico sets that condition whenever its pod is replaced, although the node goes on forwarding. A
+ * node that really stops forwarding is detected much sooner by the speakers' own probes. Not
  * thread-safe.
  */
 final class NetworkGrace {

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * A child actor of the allocator that tracks which speakers it can plan with: those that are
  * cluster members and have replicated a report about their node. It sends a {@link Speakers} to the
  * allocator at the start and after each change. It also deletes the reports of speakers that have
- * been gone for ten minutes.
+ * been gone for {@link DepartedSpeakers#TIMEOUT}.
  *
  * <p>A speaker does not lose its addresses merely because it is unreachable. The allocator's own
  * node may be the one that is stalled or cut off, and if the speaker's node is really dead, a
@@ -55,8 +55,9 @@ public final class SpeakerWatch {
    * The speakers' reports, sorted by whether the allocator can plan with each speaker.
    *
    * @param reports the reports of the live speakers, by node name
-   * @param missingSpeakers the last reports of the speakers that have been unreachable for 5 s, or
-   *     were removed from the cluster, without having announced their shutdown
+   * @param missingSpeakers the last reports of the speakers that have been unreachable for
+   *     {@code SpeakerWatch.UNREACHABLE_TIMEOUT}, or were removed from the cluster, without having
+   *     announced their shutdown
    * @param departed the nodes of those missing speakers that are leaving or have left the cluster
    * @param links the network interfaces of each node that has a report, even if its speaker has
    *     left
@@ -72,10 +73,11 @@ public final class SpeakerWatch {
     public static final Speakers NONE = new Speakers(Map.of(), Map.of(), Set.of(), Map.of(), false);
 
     /**
-     * Returns the reports of the missing speakers whose nodes are still alive. A node counts as
-     * alive if the local speaker is a stand-in for it. It also does if its speaker has left the
-     * cluster and the node is not known to be silent. That covers a rolling update of a large
-     * cluster, where each speaker exchanges heartbeats with only some nodes.
+     * Returns the last reports of the speakers that are missing although their nodes are still
+     * alive, as during an update of Herald. A node counts as alive if the local speaker answers ARP
+     * and NDP on its behalf. It also counts as alive if its speaker has left the cluster and the
+     * node is not known to have stopped responding. That second rule is for large clusters, where
+     * each speaker monitors only some of the nodes.
      */
     public List<SpeakerReport> missingOnLiveNodes(NodeView nodes) {
       Set<String> silent = nodes.silentHosts();
@@ -92,8 +94,8 @@ public final class SpeakerWatch {
   public interface Command {}
 
   /**
-   * The names of all Nodes in Kubernetes. The allocator sends this every 5 s, so that the speakers
-   * of deleted Nodes can be removed from the cluster.
+   * The names of all Nodes in Kubernetes. The allocator sends this in each periodic pass, so that
+   * the speakers of deleted Nodes can be removed from the cluster.
    */
   public record Nodes(Set<String> names) implements Command {}
 
@@ -210,8 +212,9 @@ public final class SpeakerWatch {
   }
 
   /**
-   * Removes from the Akka cluster each speaker that has been unreachable for 5 s and whose Node was
-   * deleted. A mistake does no lasting harm, because a speaker that is still alive rejoins.
+   * Removes from the Akka cluster each speaker that has been unreachable for
+   * {@link #UNREACHABLE_TIMEOUT} and whose Node was deleted. A mistake does no lasting harm,
+   * because a speaker that is still alive rejoins.
    */
   private Behavior<Command> onNodes(Nodes nodes) {
     Set<MemberId> timedOut = timedOut(unreachable());
@@ -282,11 +285,14 @@ public final class SpeakerWatch {
   private enum Presence {
     REACHABLE,
     /**
-     * The speaker has been unreachable for less than 5 s. It still counts as live, because the
-     * allocator's own node may be the one that is cut off.
+     * The speaker has been unreachable for less than {@link SpeakerWatch#UNREACHABLE_TIMEOUT}. It
+     * still counts as live, because the allocator's own node may be the one that is cut off.
      */
     BRIEFLY_UNREACHABLE,
-    /** The speaker has been unreachable for 5 s or more, and counts as missing. */
+    /**
+     * The speaker has been unreachable for at least {@link SpeakerWatch#UNREACHABLE_TIMEOUT}, and
+     * counts as missing.
+     */
     TIMED_OUT,
     /**
      * The speaker is no longer a full cluster member, but has not announced a shutdown. It counts

@@ -34,9 +34,11 @@ final class CordonHandOver {
 
   /**
    * Returns the nodes to which {@code owner} may hand over the address because it is cordoned or
-   * retiring. No client notices a move to these nodes. If the owner is cordoned and not retiring,
-   * nodes that have been cordoned at any time during its cordon are left out. The list is empty if
-   * the address must stay, for example because the owner is not cordoned.
+   * has the label {@code herald.io/retiring}. No client notices a move to these nodes. The list is
+   * empty if the address must stay.
+   *
+   * <p>An owner that is only cordoned does not hand over to a node that was cordoned at the same
+   * time, so that uncordoning that node moves nothing.
    */
   List<EligibleNode> targets(EvaluatedAddress evaluated, String owner) {
     if (evaluated.retiring(owner).isPresent()) {

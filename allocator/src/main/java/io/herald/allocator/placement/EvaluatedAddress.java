@@ -10,10 +10,9 @@ import java.util.Optional;
  *
  * @param users the Services that use the address, sorted by name
  * @param eligibleNodes the nodes that may announce the address, by rank
- * @param reason why no node may announce the address, if {@code eligibleNodes} is empty. If there
- *     are eligible nodes, only the message is used: it says why some Services at the address are
- *     not announced, and is empty if all of them are. Operators see it after the explanation of why
- *     the owner was chosen
+ * @param reason why no node may announce the address, if {@code eligibleNodes} is empty. Otherwise
+ *     its message tells operators why some Services at the address are not announced, and is empty
+ *     if all of them are
  * @param warnings the warning events to publish on the Services
  */
 record EvaluatedAddress(
@@ -32,11 +31,10 @@ record EvaluatedAddress(
   }
 
   /**
-   * Returns the named node's entry in {@code eligibleNodes} if the node is retiring and may keep
-   * this address, and otherwise empty. A retiring node has the label {@code herald.io/retiring}. It
-   * keeps serving the address's existing clients, while the first standby answers new clients. The
-   * result is always empty if {@link #isSpread} is true, because such an address can move without
-   * breaking connections.
+   * Returns the named node if it has the label {@code herald.io/retiring} and may keep this address
+   * for now, and otherwise empty. Such a node keeps serving the address's existing clients, while
+   * the first standby answers new ones. A node never keeps an address whose connections are spread
+   * over several nodes, because that address can move without breaking them.
    */
   Optional<EligibleNode> retiring(String node) {
     return eligibleNodes.retiring(node).filter(eligible -> !isSpread());

@@ -334,9 +334,9 @@ final class LiveNodes {
 
   /**
    * Removes the nodes that can serve fewer of the Services at a shared address than another node
-   * can, and passes them to {@code refused}. A node is compared only with the nodes that have the
-   * same availability and readiness as the best-ranked node. A node that is shutting down, for
-   * example, therefore cannot rule out a healthy one.
+   * can, and passes them to {@code refused}. Only nodes that are as available and ready as the
+   * best-ranked node set the standard, so that a node that is shutting down, for example, cannot
+   * rule out a healthy one.
    */
   private static List<EligibleNode> servingMost(
       List<EligibleNode> eligibleNodes, BiConsumer<String, Refusal> refused) {

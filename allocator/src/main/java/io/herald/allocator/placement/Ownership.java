@@ -239,11 +239,12 @@ final class Ownership {
   }
 
   /**
-   * Chooses the node that the annotation {@code herald.io/preferred-node} names. If a Service has
-   * several addresses of one IP family, the annotation applies only to the first. It overrides
+   * Chooses as the address's owner the node that the annotation {@code herald.io/preferred-node}
+   * names, or returns empty if the annotation does not apply. It overrides
    * {@code preferredNodeSelectors} and {@code PreferSameNode}, but is ignored if the node ranks
    * lower for any other reason. A node whose speaker is unreachable is chosen only if it owns the
-   * address already.
+   * address already. If a Service has several addresses of one IP family, the annotation applies
+   * only to the first.
    */
   private Optional<Choice> preferred(EvaluatedAddress evaluated, Optional<Assignment> before) {
     return evaluated.users().stream()
@@ -412,11 +413,10 @@ final class Ownership {
   }
 
   /**
-   * Returns those of the nodes whose speakers are reachable, or all of them if none is. A node that
-   * has just died would otherwise get new addresses, because others have taken over its addresses
-   * and it owns the fewest. A standby would then take over such a new address. A takeover assumes
-   * that the address was already in use, so the standby would announce it even if another host on
-   * the LAN has it.
+   * Returns those of the nodes whose speakers are reachable, or all of them if none is. New
+   * addresses go to the node that owns the fewest, which is often one that has just died and lost
+   * its addresses. A standby would then take the new address over, and announce it without first
+   * checking whether another host on the LAN has it.
    */
   private List<EligibleNode> preferReachable(List<EligibleNode> nodes) {
     List<EligibleNode> reached =

@@ -29,9 +29,9 @@ final class PodLocality {
   }
 
   /**
-   * Returns the entry of {@code node} if it keeps the address for now, although it has no ready pod
-   * of the Service and other nodes have one. Returns empty otherwise. The node keeps the address
-   * while any of the following is true:
+   * Returns the owner {@code node} if it keeps the address for now, although the Service has
+   * {@code trafficDistribution: PreferSameNode} and only other nodes have ready pods. Returns empty
+   * otherwise. The node keeps the address while any of the following is true:
    *
    * <ul>
    *   <li>Its own pods are terminating.

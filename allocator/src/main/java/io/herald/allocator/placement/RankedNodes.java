@@ -85,14 +85,17 @@ final class RankedNodes {
     return schedulable.isEmpty() ? nodes : schedulable;
   }
 
-  /** Returns the entry of the named node if that node has the highest rank, and empty otherwise. */
+  /**
+   * Returns the named node if it has the highest rank for announcing the address, and otherwise
+   * empty.
+   */
   Optional<EligibleNode> best(String node) {
     return Optional.ofNullable(bestByNode.get(node));
   }
 
   /**
-   * Returns the entry of the named node if that node has the highest rank, or would have it without
-   * {@code trafficDistribution: PreferSameNode} and {@code preferredNodeSelectors}.
+   * Returns the named node if it has the highest rank for announcing the address, or would have it
+   * without {@code trafficDistribution: PreferSameNode} and {@code preferredNodeSelectors}.
    */
   Optional<EligibleNode> bestExceptForPreferences(String node) {
     return all.stream()
@@ -102,14 +105,13 @@ final class RankedNodes {
   }
 
   /**
-   * Returns the entry of the named node if another node outranks it because that node has ready
-   * pods of a Service with {@code trafficDistribution: PreferSameNode}, and the named node has
-   * none. Returns empty if the named node also ranks lower for a more important reason, such as
-   * being excluded.
+   * Returns the named node if it ranks lower because it has no ready pod of a Service with
+   * {@code trafficDistribution: PreferSameNode}, while another node has one. Returns empty if it
+   * also ranks lower for a more important reason, such as being excluded from load balancers.
    */
   Optional<EligibleNode> lackingPods(String node) {
-    // Skip the search for a node of the highest rank. This method runs for each address, and nearly
-    // every owner has the highest rank.
+    // A node of the highest rank cannot be outranked, so return early for it. This method runs for
+    // each address's owner, and nearly every owner has the highest rank.
     return bestByNode.containsKey(node)
         ? Optional.empty()
         : bestExceptForPreferences(node)
@@ -119,10 +121,13 @@ final class RankedNodes {
   }
 
   /**
-   * Returns the entry of the named node if it has the label {@code herald.io/retiring} and a node
-   * of higher rank can take the address's new clients. Returns empty if the node also lacks routes
-   * that the best node has, or if its kubelet has stopped reporting while the best node's has not.
-   * Terminating pods do not disqualify the node, since they continue to serve its existing clients.
+   * Returns the named node if it is being drained with the label {@code herald.io/retiring}, and
+   * can go on serving the address's existing clients while a higher-ranked node takes the new ones.
+   * Pods that are terminating on the node do not prevent that, since they still serve.
+   *
+   * <p>Returns empty if the node may be unable to serve any client, because its network
+   * connectivity is worse than that of the highest-ranked node. The same applies if its kubelet has
+   * stopped reporting and that node's has not.
    */
   Optional<EligibleNode> retiring(String node) {
     return bestByNode.containsKey(node)

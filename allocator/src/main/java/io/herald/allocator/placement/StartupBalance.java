@@ -25,10 +25,10 @@ final class StartupBalance {
   }
 
   /**
-   * Returns the nodes that own less than an even share of the addresses, and to which the address
-   * can move harmlessly. The list is empty unless {@code owner} has more than an even share. A
-   * target is limited to an even share because nodes become possible targets at different times,
-   * and the earliest would otherwise get too many addresses.
+   * Returns the nodes to which the address may move to even out the number of addresses per node.
+   * The list is empty unless {@code owner} has more than an even share. A target must have less
+   * than an even share, and no client may notice the move. Without that limit, the first node that
+   * is ready to take addresses would get too many.
    */
   List<EligibleNode> targets(EvaluatedAddress evaluated, String owner, AddressCounts owned) {
     if (!placedEarly.contains(evaluated.address())

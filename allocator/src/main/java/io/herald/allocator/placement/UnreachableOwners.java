@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 
 /**
  * Corrects the result of {@link Placement} so that missing speakers keep their addresses. A speaker
- * is missing if it has been unreachable for 5 s, or was removed from the cluster, without having
- * announced its shutdown. The allocator cannot tell whether its node is dead, or cut off and still
- * answering clients.
+ * is missing if it has been unreachable for {@code SpeakerWatch.UNREACHABLE_TIMEOUT}, or was
+ * removed from the cluster, without having announced its shutdown. The allocator cannot tell
+ * whether its node is dead, or cut off and still answering clients.
  *
  * <p>The allocator does not have to know. If the node is dead, a standby takes over without waiting
  * for the plan and reports that, and the plan follows. If the standby may itself be cut off, it
@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  *   <li>is not a standby if its node fails a health check, and then loses its addresses to a node
  *       that passes.
  *   <li>counts as dead once its Node is deleted or has the out-of-service or a shutdown taint, or
- *       ten minutes after it has left the cluster ({@code DepartedSpeakers}).
+ *       {@code DepartedSpeakers.TIMEOUT} after it has left the cluster.
  * </ul>
  *
  * <p>These rules make a network partition safe without counting the nodes on each side. The
@@ -150,8 +150,8 @@ public final class UnreachableOwners {
           next.fallbacks(),
           old.formerOwners());
     }
-    // Append the former standbys whose speakers are missing, unless the new assignment has no
-    // owner. The first node of the list is the owner, so one of them would then own the address.
+    // Keep the address's former standbys whose speakers are missing, at the end of its list of
+    // nodes. Add none if the address has no owner, because the first node in the list is the owner.
     return next.candidates().isEmpty()
         ? next
         : next.withCandidates(withAbsent(next.candidates().stream(), old));

@@ -27,12 +27,15 @@ final class UnreachedLinks {
 
   private record NodeLink(String node, String link) {}
 
-  /** For each interface, the nodes whose forwarding probes have never been answered through it. */
+  /**
+   * For each interface of a node, the other nodes that have sent probes through it to test its
+   * forwarding of Service traffic, and have never got an answer.
+   */
   private final Map<NodeLink, Set<String>> unanswered = new HashMap<>();
 
   /**
-   * The reports of the nodes for which the forwarding check cannot tell whether they forward
-   * traffic. A node that has seen its clients get answers is left out, because it evidently does.
+   * The reports of the nodes for which probes have not shown whether they forward Service traffic.
+   * A node that has seen real clients get answers is left out, because it evidently forwards.
    */
   private final Map<String, SpeakerReport> inconclusive = new HashMap<>();
 
@@ -60,11 +63,10 @@ final class UnreachedLinks {
   }
 
   /**
-   * Returns whether a node should rank last, because the other nodes have never reached it on these
-   * interfaces. That finding comes from the probes of the forwarding check, so a firewall that
-   * drops only those probes has the same effect. A node that already owns the address ({@code
-   * owner}) therefore ranks last only with further evidence: Herald's nftables rules must also be
-   * unable to pass packets between it and the other nodes.
+   * Returns whether a node should rank last for an address, because the other nodes' probes have
+   * never been answered through these interfaces of it. A firewall that drops only the probes looks
+   * the same, and should not move an address. So the address's current {@code owner} ranks last
+   * only if Herald's nftables rules also cannot pass packets between it and the other nodes.
    */
   boolean isUnreached(String node, LinkSelection links, boolean owner) {
     SpeakerReport report = inconclusive.get(node);
@@ -90,7 +92,10 @@ final class UnreachedLinks {
             .anyMatch(ring -> !ring.nodes().isEmpty() && !ring.nodes().contains(report.node()));
   }
 
-  /** Returns whether {@link #isUnreached} can be true for a node. */
+  /**
+   * Returns whether the node may have an interface that the other nodes have never reached. If not,
+   * {@link #isUnreached} is false for all its interfaces.
+   */
   boolean concerns(String node) {
     return inconclusive.containsKey(node) && !unanswered.isEmpty();
   }

@@ -21,8 +21,9 @@ final class EarlyPlacements {
   static final Duration JOIN_TIMEOUT = Duration.ofMinutes(1);
 
   /**
-   * The remaining addresses stay for good if none has moved for this long. A speaker of a large
-   * cluster needs up to a minute to report that connections would survive a move.
+   * How long the rebalancing after a cold start goes on without any address moving. After that, the
+   * addresses stay where they are. A speaker of a large cluster needs up to a minute to report that
+   * connections would survive a move.
    */
   static final Duration MOVE_TIMEOUT = Duration.ofMinutes(2);
 
@@ -39,7 +40,7 @@ final class EarlyPlacements {
   private long changedAt;
 
   /**
-   * Creates the tracker for one allocator.
+   * Creates a tracker of the addresses that may move once for balance after a cold start.
    *
    * @param inherited the plan that the allocator found. An address that keeps its owner from that
    *     plan never moves for balance

@@ -6,7 +6,7 @@ import java.time.Duration;
  * Decides when a newly started allocator may make its first plan. It waits for a report from every
  * reachable speaker, because a speaker without one would count as dead and lose its addresses. The
  * very first plan of a cluster waits for a speaker on every Node, because the first speaker would
- * otherwise get all addresses and keep them. Either wait ends after 3 s. Not thread-safe.
+ * otherwise get all addresses and keep them. Either wait ends after {@link #WAIT}. Not thread-safe.
  */
 public final class PlacementStart {
 

@@ -116,8 +116,8 @@ public final class Planner {
   }
 
   /**
-   * Returns the addresses that should move because the forwarding check gets no answer from their
-   * Service through the owner. Each maps to a node through which the Service does answer.
+   * Returns the addresses that should move because their Service does not answer the speakers'
+   * probes through the owner. Each maps to a node through which the Service does answer.
    */
   public Map<IpAddress, String> unservedAddresses(Collection<SpeakerReport> speakers, long nanos) {
     return unserved.update(speakers, plan, nanos);
@@ -138,8 +138,8 @@ public final class Planner {
    * Computes the next plan, and publishes it if it differs from the current one.
    *
    * @param input the input of placement, whose previous plan must be {@link #plan()}
-   * @param routed the addresses that are announced over BGP, which the forwarding check may use as
-   *     targets too
+   * @param routed the addresses that are announced over BGP, which the plan may also list as
+   *     targets for the speakers' probes
    */
   public PlacementResult place(PlacementInput input, List<RoutedAddress> routed, long nanos) {
     PlacementResult placed = Placement.place(input, settings, nextVersion());

@@ -23,14 +23,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Picks the Service ports that the forwarding check probes, which the plan then lists for all
- * speakers.
+ * Picks the Service ports for the forwarding check, in which speakers probe Services through a node
+ * to test whether that node forwards traffic. The plan lists these targets for all speakers.
  *
- * <p>The targets are the API server's Service and, for each IP family, four Services with {@code
- * externalTrafficPolicy: Cluster} and two with {@code Local} on each node; 64 at most. The oldest
- * Services of each namespace are preferred, so that new Services do not change the choice. Services
- * with source ranges or session affinity, or without a TCP port or a ready pod, are not probed. The
- * time taken is linear in the number of Services and their nodes.
+ * <p>The targets are the API server's Service and, for each IP family, {@link #CLUSTER_PER_FAMILY}
+ * Services with {@code externalTrafficPolicy: Cluster} and {@link #LOCAL_PER_NODE} with
+ * {@code Local} on each node; {@link #MAX_TARGETS} at most. The oldest Services of each namespace
+ * are preferred, so that new Services do not change the choice. Services with source ranges or
+ * session affinity, or without a TCP port or a ready pod, are not probed. The time taken is linear
+ * in the number of Services and their nodes.
  */
 final class ProbeTargets {
 
@@ -42,8 +43,8 @@ final class ProbeTargets {
   private record Option(Service service, IpAddress address) {}
 
   /**
-   * A group of Services of one IP family from which a few are picked as targets of the forwarding
-   * check.
+   * A group of Services of one IP family from which a few are picked for the probes that test
+   * whether nodes forward traffic.
    *
    * @param node the node on which the Services with {@code externalTrafficPolicy: Local} have pods;
    *     empty for the Services with {@code Cluster}, which can be probed through any node
@@ -64,8 +65,9 @@ final class ProbeTargets {
   private ProbeTargets() {}
 
   /**
-   * Returns the targets of the forwarding check: the API server's Service, followed by a few of the
-   * Services that are announced on layer 2 or over BGP.
+   * Returns the Service ports that the speakers probe to test whether nodes forward traffic: the
+   * API server's Service, followed by a few of the Services that are announced on layer 2 or over
+   * BGP.
    */
   static List<ProbeTarget> pick(ClusterSnapshot snapshot, Plan plan, List<RoutedAddress> routed) {
     Map<Group, TreeSet<Option>> groups = new HashMap<>();
@@ -137,9 +139,10 @@ final class ProbeTargets {
   }
 
   /**
-   * Returns the probe target for a Service. With {@code externalTrafficPolicy: Local}, the target
-   * lists up to 32 nodes that have a ready pod, starting with those in {@code chosenFor}, which
-   * rely on this Service for their check.
+   * Returns the address and port at which speakers probe a Service to test whether nodes forward
+   * traffic. With {@code externalTrafficPolicy: Local}, the result also lists up to
+   * {@link #MAX_NODES} nodes that have a ready pod. The nodes in {@code chosenFor} come first,
+   * because the Service was picked to test them.
    */
   private static ProbeTarget target(
       ClusterSnapshot snapshot, Option option, Set<String> chosenFor) {

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 /**
  * Delays the move of an address that follows its pods, as with {@code trafficDistribution:
  * PreferSameNode}. When the owner has no pod of the Service, the address moves only to a node that
- * has had one for ten seconds since then. So a pod's restart, a rollout or a briefly failing
- * readiness probe moves nothing. Not thread-safe.
+ * has had one for {@link #STABILIZATION_TIMEOUT} since then. So a pod's restart, a rollout or a
+ * briefly failing readiness probe moves nothing. Not thread-safe.
  */
 final class StablePods {
 

@@ -9,16 +9,16 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Decides which addresses move because the forwarding check gets no answer from their Service
- * through the owner, but does through another node. The cause may be an overload, which would
- * follow the address from node to node. So an address moves only once, and may move again only
- * after ten minutes without such a failure. Not thread-safe.
+ * Decides which addresses move because their Service answers the speakers' probes through another
+ * node, but not through the owner. The cause may be an overload, which would follow the address
+ * from node to node. So an address moves only once, and may move again only after
+ * {@link #QUIET_PERIOD} without such a failure. Not thread-safe.
  */
 final class UnservedAddresses {
 
   /**
-   * How long no owner must have reported that an address's Service fails to answer, before the
-   * address may move again for that reason.
+   * An address that has moved because its Service did not answer probes through the owner may move
+   * for that reason again only after this long without such a failure.
    */
   static final Duration QUIET_PERIOD = Duration.ofMinutes(10);
 

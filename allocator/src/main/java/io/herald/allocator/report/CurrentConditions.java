@@ -48,8 +48,8 @@ final class CurrentConditions {
               "IPAllocated",
               update.pool().map(pool -> "from pool \"" + pool + "\"").orElse("")));
     }
-    // The Service has no address. If there is no reason for that, allocation has not decided yet,
-    // so keep the false condition that the Service may already have.
+    // The Service has no address. If allocation has given no reason, it has postponed its decision,
+    // so keep the false condition Allocated that the Service may already have.
     return unassigned == null
         ? Optional.ofNullable(update.service().conditions().get(ServiceCondition.ALLOCATED))
             .filter(shown -> !shown.holds())

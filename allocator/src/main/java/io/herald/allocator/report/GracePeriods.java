@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delays setting a Service's condition {@code Announced} to false, so that a short problem causes
- * no write. The delay is 5 s, or 15 s if no BGP session is up, or a minute if no pod serves. A
- * failed health check of a node is reported at once. Not thread-safe.
+ * no write. The delay is {@link #GRACE}, or {@link #SESSION_GRACE} if no BGP session is up, or
+ * {@link #POD_START_GRACE} if no pod serves. A failed health check of a node is reported at once.
+ * Not thread-safe.
  */
 final class GracePeriods {
   /**
@@ -51,9 +52,9 @@ final class GracePeriods {
   private final Map<ServiceKey, Pending> pending = new HashMap<>();
 
   /**
-   * Returns the condition {@code Announced} that the Service's status should have. That is the
-   * given one, unless it is false and its grace period is still running. In that case it is the one
-   * that the status has already.
+   * Returns the condition {@code Announced} to write to the Service's status. That is normally
+   * {@code current}. A false condition is held back until its grace period has ended, and the
+   * result is meanwhile the condition that the status already has.
    */
   Optional<ServiceCondition> filter(
       Service service, Optional<ServiceCondition> current, long nanos) {
@@ -67,9 +68,10 @@ final class GracePeriods {
             .next(current.get(), nanos);
     pending.put(service.key(), problem);
     ServiceCondition shown = service.conditions().get(ServiceCondition.ANNOUNCED);
-    // Count the grace period from the last change of the reason, so that a message that keeps
-    // changing cannot hide the problem. Once the status shows that reason, count from the last
-    // change of the message, so that not every change causes a write.
+    // A false condition Announced is written only after it has lasted for a grace period. Count
+    // that period from the last change of the condition's reason, so that a message that keeps
+    // changing cannot delay the write forever. If the status already shows that reason, count from
+    // the last change of the message, so that not every new message causes a write.
     long since =
         shown == null || !shown.reason().equals(current.get().reason())
             ? problem.reasonSince()

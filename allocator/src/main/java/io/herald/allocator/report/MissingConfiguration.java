@@ -49,9 +49,10 @@ public final class MissingConfiguration {
   }
 
   /**
-   * Returns up to 50 status writes that change {@code Announced} from true to false. Call it only
-   * if there is neither a valid configuration nor a plan, as after all speakers have restarted with
-   * an invalid configuration. Nothing is announced then, whatever the statuses say.
+   * Returns up to {@link #MAX_WRITES} status writes that change {@code Announced} from true to
+   * false. Call it only if there is neither a valid configuration nor a plan, as after all speakers
+   * have restarted with an invalid configuration. Nothing is announced then, whatever the statuses
+   * say.
    */
   public static List<StatusUpdate> unannouncedWrites(
       ClusterSnapshot snapshot, Predicate<Service> isManaged) {

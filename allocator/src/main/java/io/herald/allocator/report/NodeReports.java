@@ -60,8 +60,8 @@ public final class NodeReports {
   }
 
   /**
-   * Publishes an event on each Node that has begun to fail the forwarding check or the kubelet
-   * check, or passes it again.
+   * Publishes an event on each Node that has begun to fail a health check, or passes it again. The
+   * checks test whether the node forwards Service traffic and whether its kubelet works.
    *
    * @param nodes the names of all Nodes
    * @param speakers the nodes with a live speaker
@@ -80,8 +80,8 @@ public final class NodeReports {
               }
             });
     for (String node : List.copyOf(failures.keySet())) {
-      // Report a recovery only if the node is alive. A failed check also disappears from the view
-      // when the node dies.
+      // Report that a node passes its health check again only if the node is alive, because a
+      // failure also disappears from the speakers' view when the node dies.
       NodeStatus status = view.status(node);
       boolean alive =
           status == NodeStatus.UNKNOWN ? speakers.contains(node) : status != NodeStatus.NODE_DOWN;

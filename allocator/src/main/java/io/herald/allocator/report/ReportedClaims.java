@@ -30,8 +30,9 @@ public final class ReportedClaims {
   private record Reported(String uid, IpAddress address, String node) {
 
     /**
-     * Returns whether a newer announcement replaces this one, because the same address is on
-     * another node, or the Service was recreated under the same name.
+     * Returns whether this record of a node announcing a Service's address is outdated by
+     * {@code latest}. It is if another node now announces the address, or the Service was recreated
+     * under the same name.
      */
     boolean isSupersededBy(Reported latest) {
       return !uid.equals(latest.uid)
@@ -44,8 +45,9 @@ public final class ReportedClaims {
   }
 
   /**
-   * Returns the nodes' claims on addresses whose epoch is higher than the plan's, and discards all
-   * others. Such a claim comes from a takeover that the plan does not show yet.
+   * Returns the nodes' reports of takeovers that the plan does not show yet, and discards all other
+   * reports. A report is newer than the plan if it has a higher epoch, the number that rises with
+   * each change of an address's owner.
    */
   public Set<Claim> newerThan(Plan plan) {
     claims

@@ -182,7 +182,9 @@ public final class ServiceConditions {
   }
 
   /**
-   * Returns a healthy Service's conditions as they are, unless it is its turn to get missing ones.
+   * Returns the conditions for a Service that has an address and is announced. They stay as they
+   * are, unless {@code Allocated} or {@code Announced} is missing and the rate limit of
+   * {@link ConditionBackfill} allows adding it now.
    */
   private Map<String, ServiceCondition> ofHealthyService(
       Service service, Optional<Map<ServiceKey, Unannounced>> unannounced) {
@@ -217,8 +219,9 @@ public final class ServiceConditions {
   }
 
   /**
-   * Replaces the condition of this type with {@code current} if either of the two is false. Removes
-   * the condition if {@code current} is empty.
+   * Updates one of a Service's conditions to {@code current} if the old or the new value is false,
+   * so that only a change that concerns a problem causes a status write. Removes the condition if
+   * {@code current} is empty.
    */
   private static void updateIfProblem(
       Map<String, ServiceCondition> conditions, String type, Optional<ServiceCondition> current) {

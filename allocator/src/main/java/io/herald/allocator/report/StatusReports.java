@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the desired ServiceL2Status and ServiceBGPStatus objects and the statuses of the
- * IPAddressPools, and passes them on to be written. It does so at most once a second, so a pool
- * costs at most one patch a second for any number of Services.
+ * IPAddressPools, and passes them on to be written. It does so at most once per {@link #INTERVAL},
+ * so a pool costs at most one patch in that time for any number of Services.
  *
  * <p>A ServiceL2Status or ServiceBGPStatus is created or deleted when a node starts or stops
  * announcing a Service, and updated when the node uses other interfaces. Not thread-safe.

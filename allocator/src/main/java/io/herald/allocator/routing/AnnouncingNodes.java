@@ -218,9 +218,9 @@ final class AnnouncingNodes {
       return new Unannounced(Cause.CONFLICTING_ADVERTISEMENTS, all.conflict().get());
     }
     SortedMap<String, BgpRefusal> refusals = new TreeMap<>(all.refusals());
-    // Give the eligible nodes a reason too. Since none of them advertises, each either has the
-    // label that excludes it from load balancers, or lacks a pod. The next statement corrects the
-    // reason for those that lack a pod.
+    // No node advertises the address, so the message needs a reason for the eligible nodes too.
+    // Each of them either is excluded from load balancers by its label, or lacks a local pod.
+    // Assume the label here; the next statement corrects that for the nodes without a pod.
     all.eligible().keySet().forEach(node -> refusals.put(node, BgpRefusal.EXCLUDED));
     local.ifPresent(
         pods ->

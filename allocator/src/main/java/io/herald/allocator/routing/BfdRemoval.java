@@ -74,9 +74,10 @@ final class BfdRemoval {
   }
 
   /**
-   * Returns the BGPPeer with its old BFD profile and the nodes that must keep using it for now. One
-   * node is dropped from them if the previous node has had time to restore its session. A node
-   * whose session is down is dropped at once, since it has no routes to lose.
+   * Takes one step in turning BFD off node by node, and returns the BGPPeer with its old BFD
+   * profile and the nodes that still use it. The next node is removed from that set once the
+   * previous one has had time to restore its BGP session. A node whose session is down is removed
+   * at once, since it has no routes to lose.
    */
   private PeerOfNodes waiting(PeerOfNodes old, PeerOfNodes next, Routers routers, long nanos) {
     String peer = next.peer().name();

@@ -37,7 +37,7 @@ final class SessionEvents {
   /**
    * Returns the events for the changes since the previous call. A node's first report causes no
    * immediate event, since it may describe an old state that the previous allocator has reported. A
-   * session that is down in that report gets an event if it is still down after 10 s.
+   * session that is down in that report gets an event if it is still down after {@link #GRACE}.
    */
   List<Event> update(Map<String, RouterReport> reports, Map<String, ObjectRef> peers, long nanos) {
     List<Event> events = new ArrayList<>();

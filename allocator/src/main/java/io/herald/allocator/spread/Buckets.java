@@ -20,11 +20,11 @@ import java.util.stream.Stream;
  * Assigns the buckets of a spread address to nodes in proportion to their weights, and moves as few
  * buckets as possible.
  *
- * <p>The node rules hash each connection into one of 128 buckets. Each bucket has a list of nodes:
- * first its owner, which gets the new connections, and then its former owners, which may still have
- * open ones. A former owner stays listed as long as it has pods, so nobody has to count
- * connections. A bucket whose list is full moves only if its owner gets no new connections any
- * more.
+ * <p>Herald's nftables rules hash each connection into one of {@link SpreadAddress#BUCKETS}
+ * buckets. Each bucket has a list of nodes: first its owner, which gets the new connections, and
+ * then its former owners, which may still have open ones. A former owner stays listed as long as it
+ * has pods, so nobody has to count connections. A bucket whose list is full moves only if its owner
+ * gets no new connections any more.
  */
 final class Buckets {
   /**
@@ -133,8 +133,9 @@ final class Buckets {
   }
 
   /**
-   * Moves a bucket to the candidate that lacks the most buckets, if any candidate lacks one, and if
-   * the bucket has no owner or its owner has too many.
+   * Moves a hash bucket to the candidate node that is furthest below its share of the buckets. Does
+   * nothing if no candidate is below its share, or if the bucket has an owner that is not above its
+   * own share.
    */
   private void offer(int bucket, Collection<String> candidates) {
     if (bucketDeficits.getOrDefault(owner(lists.get(bucket)), -1) < 0) {

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides which nodes get new connections of one spread address, and which only keep their open
- * ones. From that, it builds the address's entry in the table that tells the node rules how to
- * spread. Each run of {@link SpreadPlanner} creates its own instances.
+ * ones. From that, it builds the address's entry in the table from which the speakers build their
+ * nftables rules for spreading. Each run of {@link SpreadPlanner} creates its own instances.
  */
 final class NodeShares {
   private final SpreadRequest request;
@@ -107,8 +107,9 @@ final class NodeShares {
   }
 
   /**
-   * Returns whether any node is not ready for the address to be spread: its network path is still
-   * being verified, or it has not yet confirmed that it has loaded the resulting nftables rules.
+   * Returns whether spreading the address should still wait for some node. Either probes have yet
+   * to show that packets can be passed to that node, or it has yet to confirm that it has loaded
+   * the nftables rules that follow from their success.
    */
   boolean isAnyLoading() {
     return eligible().stream().anyMatch(this::isPending)
@@ -117,10 +118,10 @@ final class NodeShares {
   }
 
   /**
-   * Returns whether the node gets no connections yet, and has not confirmed that it has loaded the
-   * nftables rules that mark it as verified for the address. Without those rules, it would reset
-   * other nodes' connections instead of passing their packets on, and would not search other nodes
-   * for UDP flows.
+   * Returns whether the node gets no connections of the spread address yet, and has not confirmed
+   * that it has loaded the nftables rules that let it pass packets to other nodes. Without those
+   * rules, it would reset TCP connections that belong to other nodes, and would not look for UDP
+   * flows on them.
    */
   private boolean isLoading(String node) {
     boolean hasShare =
@@ -166,10 +167,10 @@ final class NodeShares {
   }
 
   /**
-   * Returns the entry's buckets, with a replacement appended to the list of each bucket whose owner
-   * is down. The speakers already pass that bucket's new connections to the replacement without
-   * waiting for the allocator, so the replacement must be listed for those connections to be found
-   * later.
+   * Returns the list of nodes for each hash bucket of a spread address, with a replacement appended
+   * where the bucket's first node is down. The speakers already send that bucket's new connections
+   * to the replacement, without waiting for the allocator. It must be listed so that later packets
+   * of those connections still find it.
    */
   private List<List<String>> withReplacements(SpreadAddress entry) {
     Set<String> skipped =

@@ -41,8 +41,9 @@ record PathProbeResults(
   }
 
   /**
-   * Returns a reason to leave the node out of spreading if, for any port, its probes do not reach
-   * its nftables rules, or its firewall keeps it from passing them on to another node.
+   * Returns a reason to give the node no connections of a spread address if, for any port, its test
+   * packets that imitate a client have failed. They fail if they do not reach the node's nftables
+   * rules, or if its firewall keeps it from passing them on to another node.
    */
   Optional<Exclusion> failure() {
     return results.entrySet().stream()

@@ -43,9 +43,9 @@ final class PodNetworks {
             .map(SpreadRequest::address)
             .collect(Collectors.toSet());
     policyCluster = compare(nodes, (address, reach) -> !local.contains(address));
-    // With externalTrafficPolicy Local, ignore the result that only some probes were lost, since
-    // that is a pod's fault and not the network's. If the node lost its share for it, an overload
-    // would move on to the other nodes' pods.
+    // With externalTrafficPolicy Local, a node keeps its share of connections if only some of its
+    // probes to its own pods were lost. That is a pod's fault and not the network's, and taking the
+    // share away would only shift an overload to the other nodes' pods.
     policyLocal =
         compare(nodes, (address, reach) -> local.contains(address) && reach != PodReach.LOCAL_ONLY);
   }
@@ -77,10 +77,10 @@ final class PodNetworks {
   }
 
   /**
-   * Returns a node that reaches the pods better than {@code node} does, if there is one. Only a few
-   * addresses are probed, so an address with {@code externalTrafficPolicy: Cluster} that has no
-   * result uses those of the other addresses. The node then fails if it fails for one of them,
-   * unless it reaches another node's pod for any of them.
+   * Returns evidence that another node reaches the address's pods better than {@code node} does, or
+   * empty if there is none. Only a few addresses are probed. If an address with
+   * {@code externalTrafficPolicy: Cluster} has no probe result, the results for the other addresses
+   * of its IP family decide, since they all use the same pod network.
    */
   private Optional<ReachComparison.Deficit> deficit(SpreadRequest request, String node) {
     IpAddress address = request.address();

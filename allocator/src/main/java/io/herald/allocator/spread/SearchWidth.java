@@ -14,22 +14,25 @@ import java.util.Set;
  * the nodes that the packet's hash bucket lists, and at least three. The wide search tries up to
  * ten.
  *
- * <p>The allocator asks for the wide search for 15 s after an address's table entry changes, and
- * for a day after connections may have been opened on nodes that their buckets do not list. That
- * happens after an upgrade from 0.1.0, when {@code sessionAffinity} changes, when spreading is
- * turned on for a BGP address, and when a bucket's list is full. The speakers also search widely by
- * themselves while a listed node is unreachable.
+ * <p>The allocator asks for the wide search for {@link #SETTLING_TIME} after an address's table
+ * entry changes, and for {@link #UNRECORDED_LIFETIME} after connections may have been opened on
+ * nodes that their buckets do not list. That happens after an upgrade from 0.1.0, when
+ * {@code sessionAffinity} changes, when spreading is turned on for a BGP address, and when a
+ * bucket's list is full. The speakers also search widely by themselves while a listed node is
+ * unreachable.
  */
 final class SearchWidth {
   /**
-   * How long the wide search for connections is used after an address's entry in the table of
-   * spread addresses changes. Every node loads the new entry within this time.
+   * How long after a change of a spread address's table entry the nodes look for a packet's
+   * connection on more nodes than its hash bucket lists. Nodes may disagree about the buckets until
+   * all have loaded the new entry, which takes less than this time.
    */
   static final Duration SETTLING_TIME = Duration.ofSeconds(15);
 
   /**
-   * How long the wide search is used after connections may have been opened on a node that their
-   * hash bucket does not list. Such a connection can be reset if it stays open longer.
+   * How long the nodes look for a packet's connection on more nodes than its hash bucket lists,
+   * after connections may have been opened on an unlisted node. Such a connection can be reset if
+   * it stays open longer.
    */
   static final Duration UNRECORDED_LIFETIME = Duration.ofDays(1);
 
@@ -37,7 +40,8 @@ final class SearchWidth {
 
   /**
    * Returns {@code next} with its flag {@code wideSearch} set if a connection may be on a node that
-   * its hash bucket does not list.
+   * its hash bucket does not list. The flag makes the nodes look for a packet's connection on
+   * additional nodes.
    *
    * @param previous the address's current entry in the table of spread addresses
    * @param bypassed whether new connections currently stay on the node where they arrive, although
@@ -46,8 +50,9 @@ final class SearchWidth {
   SpreadAddress apply(
       SpreadAddress next, Optional<SpreadAddress> previous, boolean bypassed, long now) {
     IpAddress address = next.address();
-    // If the previous allocator turned the wide search on, its reason and its deadline are unknown,
-    // so keep the wide search for the longest period.
+    // The flag wideSearch makes nodes look for a connection on more nodes than usual. If the
+    // previous allocator set it, its reason and deadline are unknown, so keep it for the longest
+    // period.
     boolean inherited =
         !wideUntil.containsKey(address) && previous.filter(SpreadAddress::wideSearch).isPresent();
     boolean rehashed = previous.filter(last -> last.byClient() != next.byClient()).isPresent();
@@ -65,8 +70,10 @@ final class SearchWidth {
   }
 
   /**
-   * Drops the state of all addresses other than the given ones. Returns whether the wide search of
-   * any address ends within {@link #SETTLING_TIME}, so that the planner has to run again soon.
+   * Forgets all spread addresses other than the given ones, and returns whether the planner has to
+   * run again soon. It has to if an address's flag {@link SpreadAddress#wideSearch}, which makes
+   * nodes look for a connection on additional nodes, expires within {@link #SETTLING_TIME}. Only a
+   * run of the planner clears the flag.
    */
   boolean endPass(Set<IpAddress> addresses, long now) {
     wideUntil.keySet().retainAll(addresses);

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The state of the cluster from which the allocator computes the tables for spreading and for the
- * other node rules.
+ * The state of the cluster from which the allocator computes the tables for the speakers' nftables
+ * rules, such as those that spread an address's connections over several nodes.
  *
  * @param speakers the last report of each speaker by node name, including speakers that are
  *     restarting

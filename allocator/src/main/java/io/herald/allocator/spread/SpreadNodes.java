@@ -46,8 +46,8 @@ final class SpreadNodes {
   }
 
   /**
-   * Returns a live node whose speaker does not run the node rules for spreading, if there is one.
-   * No address is spread while such a node exists.
+   * Returns a live node whose speaker does not manage the nftables rules that spread connections
+   * over nodes, if there is one. No address is spread while such a node exists.
    */
   Optional<String> withoutDataPath() {
     return speakers.values().stream()
@@ -57,8 +57,8 @@ final class SpreadNodes {
   }
 
   /**
-   * Returns whether the node is alive and passes the forwarding check. Its speaker may be
-   * restarting. A dead node still counts as up for {@link SpreadPlanner#DOWN_DELAY}.
+   * Returns whether the node is alive and passes its health checks for this IP family. Its speaker
+   * may be restarting. A dead node still counts as up for {@link SpreadPlanner#DOWN_DELAY}.
    */
   boolean isUp(String node, IpFamily family) {
     return speakers.containsKey(node) && !dead.contains(node) && !health.fails(node, family);
@@ -77,9 +77,8 @@ final class SpreadNodes {
   }
 
   /**
-   * Returns whether the speakers pass no packets to the node, because it is down or fails the
-   * forwarding check. They skip a dead node at once, seconds before the allocator reassigns its
-   * share.
+   * Returns whether the speakers pass no packets to the node, because it is down or fails a health
+   * check. They skip a dead node at once, seconds before the allocator reassigns its share.
    */
   boolean isSkipped(String node, IpFamily family) {
     return input.down().contains(node) || !isUp(node, family);
@@ -102,9 +101,10 @@ final class SpreadNodes {
   }
 
   /**
-   * Returns whether the node reports that it has loaded the address's nftables rules, and its
-   * speaker has run long enough for the forwarding check to find a failure. A speaker reports an
-   * address only until it has loaded an entry that marks its node as verified for that address.
+   * Returns whether the node has loaded the nftables rules of a spread address whose packets it may
+   * not receive yet (see {@link VerifiedPaths}). Its speaker must also have run long enough for the
+   * health checks to find a failure. Speakers stop reporting an address once their node may receive
+   * its packets, so the result is then false.
    */
   boolean hasInstalled(String node, IpAddress address) {
     return status(node)
@@ -113,9 +113,10 @@ final class SpreadNodes {
   }
 
   /**
-   * Returns whether the node has loaded the nftables rules that mark it as verified for the
-   * address. Its speaker confirms that by no longer reporting the address as {@code installed}, so
-   * the result is meaningful only for a node that the allocator has verified.
+   * Returns whether the node has loaded the nftables rules that mark it as verified, which means
+   * that it may receive the spread address's packets. Its speaker confirms that by no longer
+   * listing the address as {@code installed}. Call this only for a node that the allocator has
+   * verified, since a node without any rules for the address does not list it either.
    */
   boolean hasLoadedVerification(String node, IpAddress address) {
     return status(node)

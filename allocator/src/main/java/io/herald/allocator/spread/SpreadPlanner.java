@@ -24,21 +24,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Computes the table of spread addresses, which tells the node rules how to divide each address's
- * connections among the nodes, and the condition {@code Spread} of each Service. It does no I/O.
+ * Computes the table of spread addresses, which tells the speakers' nftables rules how to divide
+ * each address's connections among the nodes, and the condition {@code Spread} of each Service. It
+ * does no I/O.
  *
  * <p>An address starts inactive, so that all nodes have its nftables rules before the first packet
- * is passed to them. It becomes active when the announcing nodes are verified (see {@link
- * VerifiedPaths}) and all nodes have confirmed their rules, for which it waits up to 5 s. If an
- * announcing node fails its probes, or only one node remains, the address works as it does without
- * spreading.
+ * is passed to them. It becomes active when the announcing nodes are verified (see
+ * {@link VerifiedPaths}) and all nodes have confirmed their rules, for which it waits up to
+ * {@link #LOADING_TIMEOUT}. If an announcing node fails its probes, or only one node remains, the
+ * address works as it does without spreading.
  *
  * <p>Not thread-safe. Times are those of {@link System#nanoTime}.
  */
 public final class SpreadPlanner {
   /**
-   * The longest time that the start of spreading an address waits for all nodes to be verified and
-   * to confirm that they have loaded their nftables rules.
+   * The longest wait before an address is spread although some nodes are not ready. A node is ready
+   * when probes have shown that it can handle the address's packets, and it has confirmed that it
+   * has loaded its nftables rules.
    */
   static final Duration LOADING_TIMEOUT = Duration.ofSeconds(5);
 
@@ -57,8 +59,9 @@ public final class SpreadPlanner {
   private static final Duration LISTING_MARGIN = Duration.ofSeconds(25);
 
   /**
-   * How long a node's path probes have already been failing when its speaker reports the failure.
-   * This time counts towards the {@code silent-node-timeout} of that node.
+   * How long a node's probes, which imitate a client's packets, have already been failing when its
+   * speaker reports the failure. This time counts towards {@code silent-node-timeout}, after which
+   * the node's connections are reset.
    */
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
 
@@ -247,7 +250,7 @@ public final class SpreadPlanner {
     /**
      * Returns the condition {@code Spread} for an address whose spreading is active. The condition
      * is false if fewer than two nodes get connections because others have failed or are still
-     * being verified. Otherwise it is true, and its message names the nodes that are left out.
+     * being probed. Otherwise it is true, and its message names the nodes that are left out.
      */
     private ServiceCondition condition(
         SpreadRequest request, SpreadAddress entry, NodeShares shares, VerifiedPaths paths) {

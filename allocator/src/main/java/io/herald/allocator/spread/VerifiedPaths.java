@@ -35,8 +35,8 @@ final class VerifiedPaths {
    *
    * @param announcers the nodes that announce the address and are up
    * @param previous the address's current entry in the table of spread addresses
-   * @param admitting whether nodes that are not verified yet may become so; false if the address
-   *     cannot be spread anyway
+   * @param admitting whether nodes that may not receive packets yet can be allowed to; false if the
+   *     address cannot be spread anyway
    */
   VerifiedPaths(
       SpreadRequest request,
@@ -72,8 +72,9 @@ final class VerifiedPaths {
                                   cause ->
                                       new PathProbeResults.Exclusion(Verification.ONE_WAY, cause)));
           exclusion.ifPresent(found -> exclusionReasons.put(node, found.cause()));
-          // Keep the node's previous state if it or the announcing nodes lack probe results, so
-          // that the restart of a speaker changes nothing.
+          // A node may receive a spread address's packets once its probes succeed and compare well
+          // with those of the announcing nodes. If either side has no results, keep the node's
+          // previous state, so that the restart of a speaker changes nothing.
           Verification stateIfNotExcluded =
               own.complete() && comparable
                   ? Verification.VERIFIED
@@ -92,9 +93,9 @@ final class VerifiedPaths {
             admitted.add(node);
           }
         });
-    // Before spreading starts, verify no further node until the announcing nodes are verified. A
-    // node searches for a connection only on verified nodes, so it would miss the open connections
-    // of the announcing nodes.
+    // Before spreading starts, allow no other node to receive packets until the announcing nodes
+    // may. A node looks for a packet's connection only on nodes that may receive packets, so it
+    // would miss the connections that are already open on the announcing nodes.
     if (previous.filter(SpreadAddress::active).isEmpty()
         && !announcers.stream().allMatch(this::isVerified)) {
       admitted.forEach(node -> backends.put(node, backends.get(node).with(Verification.PENDING)));
@@ -102,8 +103,10 @@ final class VerifiedPaths {
   }
 
   /**
-   * Adds each node of the segment that can run the rules for spreading to {@code backends}, as not
-   * yet verified. Returns the probe results of those nodes that are up, by node name.
+   * Records in {@code backends} each node of the layer 2 segment that can load a spread address's
+   * nftables rules, as not yet allowed to receive the address's packets. Returns the probe results
+   * of those that are up, by node name. Each node sends these probes to test whether it can handle
+   * a client's packets.
    */
   private Map<String, PathProbeResults> collect(
       SpreadRequest request, Map<String, Segments.Attachment> segment, SpreadNodes nodes) {
@@ -136,8 +139,9 @@ final class VerifiedPaths {
   }
 
   /**
-   * Returns the segment's nodes by name, each with the result of its verification. None has a share
-   * of the connections yet, since {@link NodeShares} assigns those.
+   * Returns the nodes of the spread address's layer 2 segment by name, each marked with whether
+   * packets may be passed to it. None has a share of the connections yet, since {@link NodeShares}
+   * assigns those.
    */
   SortedMap<String, Backend> backends() {
     return backends;
