@@ -92,8 +92,9 @@ public final class AnnouncementCore {
     } else if (command instanceof ClaimsReceived received) {
       onClaimsReceived(received);
     } else if (command instanceof CompetitorSeen seen) {
-      // Leave the update of the nodes that this speaker stands in for to the next tick. It scans
-      // the whole plan, and thousands of these messages can arrive at once.
+      // Only mark as outdated the set of addresses that this speaker answers for as a stand-in. The
+      // next tick recomputes it, because that scans the whole plan, and thousands of these messages
+      // can arrive at once.
       claims.onCompetitorSeen(seen.address(), seen.mac());
       standIn.markOutdated();
     } else if (command instanceof HandOverRequested requested) {
@@ -158,8 +159,9 @@ public final class AnnouncementCore {
     boolean repeated = received.claims().stream().allMatch(tracker::isRepeated);
     received.claims().forEach(claim -> claims.onClaim(claim, received.viaHeartbeat()));
     peers.confirmClaimants(received.claims());
-    // Skip the costly stand-in update if the message only repeats earlier ones. Around a partition,
-    // every speaker repeats its list of addresses twice a second.
+    // Recompute the addresses that this speaker answers for as a stand-in only if something has
+    // changed, because that is costly. Around a partition, every speaker repeats its list of
+    // announced addresses on each TICK.
     if (!repeated || standIn.isOutdated()) {
       standIn.update();
     }

@@ -26,11 +26,11 @@ import java.util.stream.Stream;
  * at once. A node that receives a lower claim replies with its own, and repeats its gratuitous
  * frames so that clients end up with the right MAC address.
  *
- * <p>Claims travel through the Akka cluster until the plan confirms them: twice a second to the
- * nodes that the plan lists for the address, and less often to all others. They also go over the
- * heartbeat sockets to speakers that the cluster does not reach or that have just returned, because
- * Akka takes seconds to reconnect. A node that was cut off therefore yields about 50 ms after the
- * partition ends.
+ * <p>Claims travel through the Akka cluster until the plan confirms them: on each
+ * {@link AnnouncementCore#TICK} to the nodes that the plan lists for the address, and less often to
+ * all others. They also go over the heartbeat sockets to speakers that the cluster does not reach
+ * or that have just returned, because Akka takes seconds to reconnect. A node that was cut off
+ * therefore yields about 50 ms after the partition ends.
  */
 final class Claims {
 
@@ -42,8 +42,8 @@ final class Claims {
 
   /**
    * How often an unconfirmed takeover is repeated to the nodes that the plan does not list for the
-   * address. They need it only to stop standing in for the previous owner, and remember it for 10
-   * s.
+   * address. They need it only to stop standing in for the previous owner, and remember it for
+   * {@code ReceivedClaims.MAX_PLAN_DELAY}.
    */
   private static final Duration BROADCAST_INTERVAL = Duration.ofSeconds(4);
 
@@ -77,9 +77,9 @@ final class Claims {
   }
 
   /**
-   * Tells the allocator which addresses this node announces. Takeovers that are less than a second
-   * old, or were made while this node seemed cut off, are held back: the allocator would move those
-   * addresses here even if their owners were still alive.
+   * Tells the allocator which addresses this node announces. A takeover is held back if this node
+   * seemed cut off when it made it, or if it is too recent to rule that out. The allocator would
+   * otherwise move the address here although its owner may still be alive.
    */
   private void tellAllocator(List<Claim> claims) {
     OtherSpeakers.messages(claims.stream().filter(tracker.own()::isCertain).toList())
@@ -149,8 +149,9 @@ final class Claims {
 
   /**
    * Handles a frame in which another speaker, with MAC address {@code mac}, announces an address
-   * that this node answers for. This node sends that speaker its own epoch, or guesses the
-   * speaker's epoch if the two cannot compare them.
+   * that this node answers for. The higher epoch keeps the address, so this node sends that speaker
+   * its own epoch. If the two cannot exchange messages, this node guesses the other's epoch
+   * instead.
    */
   void onCompetitorSeen(IpAddress address, MacAddress mac) {
     tracker.peers().nodeOf(mac).ifPresent(node -> onCompetitorSeen(address, node));
@@ -166,8 +167,12 @@ final class Claims {
   }
 
   /**
-   * Records which speakers the Akka cluster reaches, and sends the messages of {@link
-   * #tellNewcomers} to those that it did not reach before.
+   * Records which speakers the Akka cluster reaches. Each newly reached speaker is told what it
+   * cannot find in the plan: this node's unconfirmed takeovers, and the nodes that still work
+   * although their speaker is down.
+   *
+   * @param downClaims supplies, for each such node, a message that it announces one of its
+   *     addresses, which keeps the receiver from taking them over
    */
   void onConnected(Set<String> hostPorts, Supplier<List<Claim>> downClaims) {
     connectedSince.keySet().retainAll(hostPorts);
@@ -178,9 +183,9 @@ final class Claims {
   }
 
   /**
-   * Tells the speakers that the Akka cluster began to reach in the last 5 s about this node's
-   * unconfirmed takeovers, and about speakers that are down. A speaker that has just joined cannot
-   * find either in the plan.
+   * Tells the speakers that the Akka cluster began to reach in the last {@link #NEW_MEMBER_PERIOD}
+   * about this node's unconfirmed takeovers, and about speakers that are down. A speaker that has
+   * just joined cannot find either in the plan.
    *
    * @param downClaims supplies one message in the name of each speaker that is down while its node
    *     works
@@ -206,9 +211,13 @@ final class Claims {
   }
 
   /**
-   * Sends this node's takeovers again until the plan confirms them, because the owner and standbys
-   * discard a takeover that is not repeated for 2 s. Those of them that the Akka cluster may not
-   * reach, as after a partition, get the confirmed claims too, over the heartbeat sockets.
+   * Repeats this node's takeovers to the other speakers and the allocator until the plan confirms
+   * them. An address's owner and standbys forget a takeover that is not repeated within
+   * {@code ReceivedClaims.CLAIM_TTL}.
+   *
+   * <p>After a partition, the Akka cluster may not reach a node whose heartbeats already arrive.
+   * Such a node is told over the heartbeat sockets about all addresses that it shares with this
+   * node, including the confirmed ones.
    */
   void repeat() {
     List<Claim> provisional = tracker.own().provisional();

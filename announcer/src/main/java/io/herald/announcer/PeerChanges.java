@@ -91,10 +91,9 @@ final class PeerChanges {
   }
 
   /**
-   * Tells the failure detector that the nodes named in these messages are up, since a message that
-   * they announce an address has just arrived. Nodes whose uptime is already known are left out.
-   * The message would change nothing for them, but would make the failure detector recompute its
-   * view.
+   * Tells the failure detector that the nodes named in these claims are up, because a node that
+   * announces an address must be. This is done only for nodes whose uptime the failure detector
+   * does not know yet. For the others, it would recompute its view for nothing.
    */
   void confirmClaimants(List<Claim> received) {
     received.stream()

@@ -157,8 +157,8 @@ final class Reconciliation {
           .addKeyValue("address", address)
           .addKeyValue("sender", sender)
           .log("ignoring a hand-over: another node announces the address, or the plan lacks it");
-      // Let the announcer that received the request stop, unless it was started in advance for a
-      // probe that is still running.
+      // Tell the announcer that passed on the outdated hand-over request, so that it can stop. Keep
+      // it running if it was started in advance to announce the address after a pending probe.
       waiting
           .filter(announcer -> !announcer.equals(prestartedAnnouncers.get(address)))
           .ifPresent(announcer -> announcer.tell(AnnouncerActor.RefuseHandOver.INSTANCE));
@@ -235,9 +235,9 @@ final class Reconciliation {
     if (tracker.ownerMayLive(address) || tracker.mayBeWithLaterOwner(address)) {
       return ProbePlan.RECHECK;
     }
-    // Probe twice if this process has no history of the address, and only once in a takeover. The
-    // first case is not urgent, and a process that has just started may be too busy to read a reply
-    // in time.
+    // Probe twice if this node owns the address but knows of no earlier announcement of it. That is
+    // not urgent, and a process that has just started may read a reply late. Probe only once in a
+    // takeover, because clients are waiting.
     return situation.isOwnedWithoutHistory() ? ProbePlan.FIRST_CLAIM : ProbePlan.TAKEOVER;
   }
 

@@ -62,9 +62,9 @@ final class StandInDuty {
   }
 
   /**
-   * Returns one message in the name of each node whose speaker is down, saying that the node
-   * announces one of its addresses. A speaker that has just started concludes from it that the node
-   * still works, and does not take its addresses over.
+   * Returns one claim on behalf of each node whose speaker is down. The claim is a message that the
+   * node announces one of its addresses. A speaker that has just started concludes from it that the
+   * node still works, and does not take its addresses over.
    */
   List<Claim> claimsOfDownSpeakers() {
     return targets.claims(tracker.plan());

@@ -60,9 +60,10 @@ final class AnnouncementSchedule {
   }
 
   /**
-   * Returns the index of the step to send after the one at index {@code step}, or the size of the
-   * list at the end. A step that only repeats the gratuitous announcement is skipped if the next
-   * repeat is also due at {@code elapsedMillis}, so that a sender that is late does not send both.
+   * Returns the index of the step of the announcement schedule to send after {@code step}, or the
+   * size of the list at the end. If the sender is so late that two repeats of the gratuitous
+   * announcement are due at {@code elapsedMillis}, the earlier one is skipped, unless its step has
+   * other frames too.
    */
   static int after(List<Step> steps, int step, long elapsedMillis) {
     int next = step + 1;

@@ -98,7 +98,8 @@ public final class GratuitousSender {
   public GratuitousSender(Duration refresh, PacketCeiling ceiling, long now) {
     this.ceiling = ceiling;
     refreshNanos = refresh.toNanos();
-    // The bucket holds the frames of 10 ms, which keeps the bursts short.
+    // The token bucket that limits repeated announcements holds only 10 ms worth of frames, which
+    // keeps bursts short.
     budget = new TokenBucket(REPEATS_PER_SECOND, REPEATS_PER_SECOND * 0.01, now);
   }
 
@@ -176,8 +177,8 @@ public final class GratuitousSender {
 
   /**
    * Defends an address against a conflicting host with one gratuitous announcement, at most once in
-   * 10 s for each interface (RFC 5227, 2.4 c). Nothing is sent if this node does not announce the
-   * address on {@code port}.
+   * {@link #DEFENSE_INTERVAL_NANOS} for each interface (RFC 5227, 2.4 c). Nothing is sent if this
+   * node does not announce the address on {@code port}.
    */
   public void defend(WireEntry entry, FramePort port, long now) {
     Key key = new Key(entry.address, port);

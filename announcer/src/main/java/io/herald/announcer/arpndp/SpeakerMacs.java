@@ -8,10 +8,10 @@ import java.util.Set;
 
 /**
  * The MAC addresses of the speakers' nodes, by which their frames are distinguished from those of
- * other hosts. An address stays in the set for a minute after the speakers have stopped reporting
- * it. After the actor system restarts, the speakers' reports arrive one by one, and a speaker whose
- * report is still missing must not be mistaken for a conflicting host. Addresses do expire, because
- * a machine may be removed from the cluster.
+ * other hosts. An address stays in the set for {@link #RETENTION} after the speakers have stopped
+ * reporting it. After the actor system restarts, the speakers' reports arrive one by one, and a
+ * speaker whose report is still missing must not be mistaken for a conflicting host. Addresses do
+ * expire, because a machine may be removed from the cluster.
  *
  * <p>Thread-safe. Times are those of {@link System#nanoTime}.
  */

@@ -18,8 +18,9 @@ import java.util.concurrent.atomic.LongAdder;
 public final class WireEntry {
 
   /**
-   * The minimum time between two conflict reports for the address. The same interval applies
-   * separately to liveness signals; see {@link #allowsLivenessSignalAt}.
+   * The minimum time between two reports that another host uses this address. It is also the
+   * minimum time between two of the requests that show a conflicting speaker that this node is
+   * alive.
    */
   private static final long CONFLICT_INTERVAL_NANOS = 1_000_000_000;
 
@@ -122,7 +123,7 @@ public final class WireEntry {
 
   /**
    * Returns whether a conflict for this address may be reported at {@code now}. After it has
-   * returned true, this method returns false for a second.
+   * returned true, this method returns false for {@link #CONFLICT_INTERVAL_NANOS}.
    */
   boolean reportsConflictAt(long now) {
     return isDue(nextReport, now);
@@ -130,9 +131,9 @@ public final class WireEntry {
 
   /**
    * Records that another speaker used this address at {@code now}, and returns whether it has been
-   * doing so for at least 10 s, which is longer than any move of an address takes. Frames in the
-   * first 10 s after this node took the address are not recorded. Otherwise the overlaps of two
-   * moves in quick succession would look like one long conflict.
+   * doing so for at least {@link #OVERLAP_NANOS}, which is longer than any move of an address
+   * takes. Frames within that same time after this node took the address are not recorded.
+   * Otherwise the overlaps of two moves in quick succession would look like one long conflict.
    */
   synchronized boolean recordCompetitorAt(long now) {
     if (now - announcedAt < OVERLAP_NANOS) {

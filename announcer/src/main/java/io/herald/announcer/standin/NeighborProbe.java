@@ -45,9 +45,10 @@ final class NeighborProbe {
   private static final long MAX_LATENESS = Duration.ofMillis(5).toNanos();
 
   /**
-   * The time without a reply for which the strict {@link #MAX_LATENESS} applies. After that, a
-   * probe's timeout counts as a missed reply even if it is handled up to 55 ms late, so that a busy
-   * speaker still detects a dead node.
+   * The time without a reply from the probed node after which this speaker accepts that it handles
+   * timeouts late. Until then, a timeout that is handled more than {@link #MAX_LATENESS} late does
+   * not count as a missed reply. Afterwards the limit is {@link ProbeBudget#REPLY_TIMEOUT}, so that
+   * a busy speaker still detects a dead node.
    */
   private static final long BUSY_GRACE = Duration.ofSeconds(1).toNanos();
 
@@ -114,7 +115,10 @@ final class NeighborProbe {
     dueAt = time;
   }
 
-  /** Starts the timeout for a reply from the probed node, without sending a probe. */
+  /**
+   * Starts to wait for a reply from the probed node without sending a probe. This is used when the
+   * rate limit allows no new probe, but earlier ones are still unanswered.
+   */
   void await(long now) {
     if (answered) {
       unansweredSince = now;

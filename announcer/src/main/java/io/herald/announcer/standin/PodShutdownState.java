@@ -73,8 +73,9 @@ public record PodShutdownState(Step step, long since) {
         }
         yield isFirstToLeave(node, others) ? new PodShutdownState(Step.STANDING_IN, now) : this;
       }
-      // Keep standing in until another speaker can, even if no other node responds any more. This
-      // node's own link may be what has failed, and this speaker holds the only copy of the plan.
+      // Keep answering for the other nodes until one of their speakers is back, even if none of
+      // those nodes responds any more. This node's own link may be what has failed, and as the last
+      // running speaker, this one holds the only copy of the plan.
       case STANDING_IN -> hasStandIn ? new PodShutdownState(Step.LEAVING, now) : this;
       case READY_TO_STOP -> this;
     };

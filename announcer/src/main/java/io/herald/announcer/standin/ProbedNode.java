@@ -102,10 +102,11 @@ final class ProbedNode {
   }
 
   /**
-   * Returns whether the probed node counts as dead. That is the case if it is silent on all probed
-   * interfaces, on one where it has replied before, or on those in the subnet of an address that it
-   * owns. Silence on any other interface means nothing, because that interface may be a node-local
-   * bridge or a tunnel that this node cannot reach.
+   * Returns whether the probed node counts as dead. That is the case if it has stopped replying on
+   * an interface where it replied before, or replies on no interface at all. It is also the case if
+   * the node replies on none of its interfaces in the subnet of an address that it owns. Any other
+   * silent interface is ignored, because it may be a node-local bridge or a tunnel that this node
+   * cannot reach.
    */
   boolean isGone() {
     return probes.stream().allMatch(NeighborProbe::isSilent)
@@ -124,10 +125,11 @@ final class ProbedNode {
   }
 
   /**
-   * Returns whether this speaker is unable to stand in for a client that has requested {@code
-   * address} on {@code port}. That is the case if no probe reaches the node through {@code port},
-   * and the node serves the address on an interface that no probe reaches. The client may be on
-   * that interface's segment, so the address has to be taken over instead.
+   * Returns whether this speaker cannot answer on behalf of the probed node when a client requests
+   * {@code address} on {@code port}. That is the case if the node replies to no probe through
+   * {@code port}, and serves the address on an interface from which no probe gets a reply. The
+   * client may be on that interface's segment, where this speaker cannot confirm that the node is
+   * up, so the address has to be taken over instead.
    */
   boolean cannotBeAnsweredFor(Port port, IpAddress address) {
     return !silent

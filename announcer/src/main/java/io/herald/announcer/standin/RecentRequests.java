@@ -9,15 +9,17 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Buffers the broadcast and multicast frames of the last 2 s. When a speaker goes down, ARP and NDP
- * requests for its addresses are unanswered until the other speakers detect that, and clients retry
- * only after a second. A new stand-in therefore answers the buffered requests at once. Thread-safe.
+ * Buffers the broadcast and multicast frames of the last {@link #MAX_AGE}. When a speaker goes
+ * down, ARP and NDP requests for its addresses are unanswered until the other speakers detect that,
+ * and clients retry only after a second. A new stand-in therefore answers the buffered requests at
+ * once. Thread-safe.
  */
 final class RecentRequests {
 
   /**
-   * The age at which a buffered request is discarded. It exceeds the 1.5 s that it takes to detect
-   * a hung speaker, so the requests that such a speaker left unanswered are still available.
+   * The age at which a buffered request is discarded. It exceeds the time that it takes to detect a
+   * hung speaker with {@code HeartbeatSettings.DEFAULTS}, so the requests that such a speaker left
+   * unanswered are still available.
    */
   private static final long MAX_AGE = Duration.ofSeconds(2).toNanos();
 
@@ -49,8 +51,8 @@ final class RecentRequests {
   }
 
   /**
-   * Calls {@code action} for each buffered frame that is valid ARP or NDP and at most 2 s old,
-   * oldest first, with the interface that received it.
+   * Calls {@code action} for each buffered frame that is valid ARP or NDP and no older than
+   * {@link #MAX_AGE}, oldest first, with the interface that received it.
    */
   void forEach(BiConsumer<Port, EthernetFrame> action) {
     long now = nanoTime.getAsLong();

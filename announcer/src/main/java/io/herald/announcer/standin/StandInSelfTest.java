@@ -20,16 +20,16 @@ final class StandInSelfTest {
   private boolean reported;
 
   /**
-   * Starts a test whose first ARP request is due after 2 s, so that the other stand-ins have begun
-   * to answer by then.
+   * Starts a test of whether other stand-ins' ARP replies reach this node. Its first request is due
+   * after {@link #INTERVAL}, so that they have begun to answer by then.
    */
   StandInSelfTest(long now) {
     requestedAt = now;
   }
 
   /**
-   * Returns whether the test's next ARP request is due. If so, the request is counted, and the
-   * caller must send it.
+   * Returns whether it is time to send another ARP request that tests whether other stand-ins'
+   * replies reach this node. If so, the request is counted, and the caller must send it.
    */
   boolean startRequest(long now) {
     if (passed || requests == MAX_REQUESTS || now - requestedAt < INTERVAL) {
@@ -40,15 +40,18 @@ final class StandInSelfTest {
     return true;
   }
 
-  /** Records that another stand-in's reply has arrived, which passes the test. */
+  /**
+   * Records that another stand-in's ARP reply has arrived, so the network delivers such replies.
+   */
   void onReply() {
     passed = true;
   }
 
   /**
-   * Calls {@code result} with true if the test has passed, or with false if the third request has
-   * been unanswered for 2 s. Does nothing while the test is running, or if the result was reported
-   * before.
+   * Tells {@code result}, only once, whether the network delivers the ARP replies of other
+   * stand-ins. The result is true as soon as such a reply has arrived. It is false if this speaker
+   * has sent {@link #MAX_REQUESTS} ARP requests, and got no reply within {@link #INTERVAL} of the
+   * last. Until then, this method does nothing.
    */
   void reportOnce(long now, Consumer<Boolean> result) {
     if (!reported && (passed || (requests == MAX_REQUESTS && now - requestedAt >= INTERVAL))) {

@@ -110,8 +110,9 @@ public final class StandInTargets {
       Predicate<Assignment> isWithItsOwner) {
     Map<IpAddress, LinkSelection> addresses = new HashMap<>();
     Set<List<String>> candidates = new HashSet<>();
-    // Rely on other stand-ins only while the node's speaker is down. After it is back, they stop at
-    // slightly different times, and a StandInSelfTest that expects their replies would fail.
+    // Expect replies from other stand-ins only while the node's speaker is down. After it is back,
+    // they stop at slightly different times, and StandInSelfTest would wrongly conclude that the
+    // network drops their replies.
     boolean othersStandIn = states.get(node).isSpeakerDown();
     Predicate<IpAddress> isNew = newSinceReturn(node, states.get(node));
     for (Assignment planned : plan.assignments().values()) {
@@ -120,9 +121,9 @@ public final class StandInTargets {
           planned.owner().ifPresent(owner -> addresses.put(planned.address(), owner.links()));
           candidates.add(planned.candidates().stream().map(Candidate::node).toList());
         } else {
-          // Leave the address out, because another speaker has taken it over. That speaker
-          // considers the node dead and sends no stand-in replies, so a StandInSelfTest must not
-          // expect any.
+          // Do not stand in for this address, because another speaker has taken it over. That
+          // speaker considers the owner dead and sends no replies on its behalf, so do not test
+          // whether such replies arrive (StandInSelfTest).
           othersStandIn = false;
         }
       }
@@ -161,9 +162,10 @@ public final class StandInTargets {
   }
 
   /**
-   * Returns a test for the addresses that the plan has given to {@code node} since its speaker came
-   * back. Stand-ins, which keep answering for 10 s after that return, leave these addresses out.
-   * The returned speaker must probe for a new address first, because another host may be using it.
+   * Returns a predicate for the addresses that the plan has given to {@code node} since its speaker
+   * came back. Stand-ins keep answering for the node for {@code NodeState.RETURN} after that, but
+   * not for these addresses. Another host may be using a new address, so the returned speaker must
+   * probe for it before anyone answers.
    */
   private Predicate<IpAddress> newSinceReturn(String node, NodeState state) {
     Optional<StandInTarget> before =
@@ -178,9 +180,12 @@ public final class StandInTargets {
   }
 
   /**
-   * Returns the addresses whose owner is being drained and for which {@code node} is the next
-   * owner, so that stand-ins direct new clients to {@code node}. An address is left out if {@code
-   * node} is dead or the owner's speaker is down, in which case all clients go to the owner.
+   * Returns the addresses for which this speaker, as a stand-in for {@code node}, directs new
+   * clients to that node. These are the addresses that {@code node} will get from an owner that is
+   * being drained. The result is empty if {@code node} is dead.
+   *
+   * <p>An address is left out if its owner's speaker is down too. The owner's node still forwards
+   * traffic, and stand-ins then give all clients the owner's MAC address.
    */
   private Map<IpAddress, LinkSelection> newClients(
       String node, Map<String, NodeState> states, Plan plan, Predicate<Assignment> isWithItsOwner) {

@@ -13,9 +13,10 @@
  * <p>Every stand-in gives the answer that the owner would give. Stand-ins therefore cannot conflict
  * with each other, and need no epochs or other coordination.
  *
- * <p>A speaker stops standing in 10 s after the node's speaker is back, when another node takes the
- * address over, or when the node stops answering probes or fails a health check. After five
- * minutes, the first standby takes over, and the other speakers keep answering until it does.
+ * <p>A speaker stops standing in {@code NodeState.RETURN} after the node's speaker is back, when
+ * another node takes the address over, or when the node stops answering probes or fails a health
+ * check. After {@code NodeState.MAX_STAND_IN}, the first standby takes over, and the other speakers
+ * keep answering until it does.
  *
  * <p>While an owner is being drained, the address's next owner answers new clients in the same way,
  * but with its own MAC address: see {@link io.herald.announcer.takeover.Retirement}.

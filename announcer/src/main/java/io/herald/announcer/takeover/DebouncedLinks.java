@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 /**
  * Debounces the state of this node's interfaces before the speaker reports it to the cluster. A new
  * carrier, IP address, route or interface is reported at once, but a lost one only after at least
- * 200 ms. The allocator moves addresses according to these reports and does not move them back, so
- * even a brief loss would move them permanently. Not thread-safe.
+ * {@link IpConnectivity#GRACE_PERIOD}. The allocator moves addresses according to these reports and
+ * does not move them back, so even a brief loss would move them permanently. Not thread-safe.
  */
 public final class DebouncedLinks {
 

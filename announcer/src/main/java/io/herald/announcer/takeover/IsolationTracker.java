@@ -10,7 +10,7 @@ import java.time.Duration;
  * answering. Its takeovers have higher epochs, so those owners would have to yield when the
  * partition ends. The takeovers are therefore marked "in doubt": they lose every conflict with a
  * node that is not in doubt, and are not reported to the allocator until the heartbeats have been
- * back for a second.
+ * back for {@link #GRACE_PERIOD}.
  */
 final class IsolationTracker {
 
@@ -46,7 +46,8 @@ final class IsolationTracker {
 
   /**
    * Returns whether a takeover at the time {@code since} may have been a mistake, because this node
-   * seemed cut off then or shortly afterwards. The doubt ends a second after the isolation does.
+   * seemed cut off then or shortly afterwards. The doubt ends {@link #GRACE_PERIOD} after the
+   * isolation does.
    */
   boolean isInDoubt(long since, long now) {
     return isInOrJustAfterIsolation(now)
@@ -55,8 +56,8 @@ final class IsolationTracker {
   }
 
   /**
-   * Returns whether a takeover at the time {@code since} is less than a second old, so that it
-   * would be suspect if this node turned out to be cut off at {@code now}.
+   * Returns whether a takeover at the time {@code since} is more recent than {@link #GRACE_PERIOD},
+   * so that it would be suspect if this node turned out to be cut off at {@code now}.
    */
   static boolean isRecent(long since, long now) {
     return now - since < GRACE_PERIOD.toNanos();

@@ -159,7 +159,8 @@ public final class PeerFacts {
 
   /**
    * Returns the nodes whose heartbeats arrive, but which the Akka cluster may not reach. They are
-   * in another cluster or in none yet, or their heartbeats resumed less than 3 s ago.
+   * in another cluster or in none yet, or their heartbeats resumed within the last
+   * {@link #RECONNECT_TIME}.
    */
   public Set<String> disconnected() {
     Set<String> disconnected = new HashSet<>();
@@ -239,9 +240,10 @@ public final class PeerFacts {
   }
 
   /**
-   * Returns whether the address's owner is dead, and no standby or fallback ahead of this node can
-   * answer. The result is false while no other node is up. If only the network of the heartbeats
-   * fails, every node would otherwise probe for every address.
+   * Returns whether it falls to this node to answer for an address, because its owner is dead and
+   * no node that the plan lists ahead of this one can answer. The result is false while no other
+   * node is up. Otherwise, a failure of only the heartbeats' network would make every node probe
+   * for every address.
    */
   boolean isLeftToSelf(Assignment planned) {
     IpAddress address = planned.address();
@@ -296,9 +298,10 @@ public final class PeerFacts {
   }
 
   /**
-   * Returns whether another owner or standby of the address has an IP address or a route that this
-   * node lacks, and lacks nothing that this node has. This node is judged by its published report,
-   * in which a loss appears only after 200 ms or more.
+   * Returns whether another owner or standby is better connected for the address's traffic than
+   * this node: it has an IP address or a route that this node lacks, and lacks nothing that this
+   * node has. The comparison uses this node's published report, so it ignores a loss that is more
+   * recent than {@link IpConnectivity#GRACE_PERIOD}.
    */
   boolean hasBetterCandidateByReports(Assignment assignment) {
     return assignment
@@ -346,8 +349,9 @@ public final class PeerFacts {
   }
 
   /**
-   * Returns the owner and standbys, other than this node, that have a carrier and lack only a
-   * strict subset of the IP addresses and routes that are missing in {@code own}.
+   * Returns the owner and standbys, other than this node, that have a carrier and are better
+   * connected for the address's traffic. Such a node has an IP address or a route that is missing
+   * in {@code own}, and lacks nothing that {@code own} has.
    */
   private Set<String> withBetterLinks(IpConnectivity own, Assignment assignment) {
     if (own.missing().isEmpty()) {

@@ -46,16 +46,17 @@ final class ProbeResultCache {
    * The result of the last probe for an address.
    *
    * @param epoch the address's epoch in the plan at the time of the probe
-   * @param proxySince since when probes have got replies in a speaker's name, but not the request
-   *     by which a live speaker shows that it sent them itself
+   * @param proxySince since when the replies may have come from a switch's cache. Such replies have
+   *     a speaker's MAC address, but come without the ARP or NDP request that a live speaker also
+   *     sends when it is probed
    */
   private record Answer(LanProbeState result, long epoch, long at, Optional<Long> proxySince) {}
 
   private final Map<IpAddress, Answer> answers = new HashMap<>();
 
   /**
-   * Stores a probe's start or result, and returns true if nothing was stored for this address and
-   * epoch in the last 2 s.
+   * Stores the start or the result of an ARP or NDP probe for the address. Returns true if nothing
+   * was stored for this address and epoch in the last {@link #TTL}.
    */
   boolean put(IpAddress address, LanProbeState result, long epoch, long now) {
     Optional<Answer> before =
@@ -75,7 +76,7 @@ final class ProbeResultCache {
   /**
    * Returns the result of the last probe for the address, or {@link LanProbeState#NOT_PROBED} if it
    * has expired or the plan's {@code epoch} has changed since. Replies that may come from a
-   * switch's cache count as a live speaker's for the first 2 s.
+   * switch's cache count as a live speaker's until they have lasted for {@link #PROXY_AFTER}.
    */
   LanProbeState of(IpAddress address, long epoch, long now) {
     Answer last = answers.get(address);
@@ -88,8 +89,8 @@ final class ProbeResultCache {
   }
 
   /**
-   * Returns whether a live speaker answered the last probe for the address, less than 2 s ago, and
-   * no speaker has failed since.
+   * Returns whether a live speaker answered the last probe for the address, within the last
+   * {@link #TTL}, and no speaker has failed since.
    */
   boolean hadSpeaker(IpAddress address, long now) {
     Answer last = answers.get(address);
@@ -112,8 +113,9 @@ final class ProbeResultCache {
   }
 
   /**
-   * Discards all results that say that a speaker answered, because a speaker has just failed. The
-   * time after which replies are attributed to a switch's cache keeps running.
+   * Discards all probe results that say that a speaker answered, because a speaker has just failed
+   * and its addresses must be probed again. If the replies for an address seemed to come from a
+   * switch's cache, the time at which that began is kept.
    */
   void invalidateSpeakers() {
     answers.replaceAll(

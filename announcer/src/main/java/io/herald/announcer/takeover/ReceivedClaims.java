@@ -18,7 +18,7 @@ final class ReceivedClaims {
 
   /**
    * How long another node's message that it announces an address stays valid. That node repeats the
-   * message twice a second until the plan confirms its takeover.
+   * message on each {@code AnnouncementCore.TICK} until the plan confirms its takeover.
    */
   static final Duration CLAIM_TTL = Duration.ofSeconds(2);
 
@@ -62,16 +62,17 @@ final class ReceivedClaims {
   }
 
   /**
-   * Returns another node's message that it announces the address, if one arrived in the last 2 s.
+   * Returns another node's message that it announces the address, if one arrived in the last
+   * {@link #CLAIM_TTL}.
    */
   Optional<Claim> current(IpAddress address) {
     return receivedWithin(CLAIM_TTL, address);
   }
 
   /**
-   * Returns another node's message that it announces the address, if one arrived in the last 10 s.
-   * Unlike {@link #current}, this covers a takeover that has been confirmed by a plan which has not
-   * reached this node yet.
+   * Returns another node's message that it announces the address, if one arrived in the last
+   * {@link #MAX_PLAN_DELAY}. Unlike {@link #current}, this covers a takeover that has been
+   * confirmed by a plan which has not reached this node yet.
    */
   Optional<Claim> recent(IpAddress address) {
     return receivedWithin(MAX_PLAN_DELAY, address);

@@ -20,9 +20,10 @@ public final class Retirement {
   private Retirement() {}
 
   /**
-   * Returns the plan's assignment, but with its {@code retiring} flag cleared if the standby that
-   * should answer new clients during a drain is dead or unusable. The owner then announces the
-   * address again and answers all clients, since some have only that standby's MAC address.
+   * Returns the assignment by which an owner that is being drained acts. Normally that is the
+   * plan's, and the first standby answers new clients. If that standby is dead or unusable, the
+   * {@code retiring} flag is cleared. The owner then announces the address again and answers all
+   * clients, because some of them have only that standby's MAC address.
    */
   public static Assignment ownersView(Situation situation, Assignment planned) {
     return planned.retiring(

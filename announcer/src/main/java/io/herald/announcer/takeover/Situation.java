@@ -21,7 +21,7 @@ import java.util.Set;
  * @param unableCandidates the other candidates that fail a health check, or report no interface
  *     with a carrier for the address
  * @param ownerSettled whether the owner has been {@link NodeStatus#UP} with unchanged interfaces
- *     for 15 s, so that it may get the address back after a takeover
+ *     for {@code PeerFacts.SETTLE_TIME}, so that it may get the address back after a takeover
  * @param ownClaim this node's claim, or empty if it does not answer for the address
  * @param resuming whether another node may be answering although the plan does not say so. That is
  *     possible after this node lost its carrier, was paused or restarted, and if the previous owner
@@ -37,7 +37,7 @@ import java.util.Set;
  * @param betterCandidates the other candidates that, by their last reports, have an IP address or a
  *     route that this node lacks, and lack nothing that it has
  * @param lossPersists whether this node has lacked that IP address or route for so long, at least
- *     200 ms, that it should hand the address over
+ *     {@code IpConnectivity.GRACE_PERIOD}, that it should hand the address over
  */
 public record Situation(
     String node,

@@ -204,7 +204,8 @@ public final class SituationTracker {
 
   /**
    * Records that an ARP or NDP probe for the address has started. Returns false if the address was
-   * already probed in the last 2 s, so that the caller can avoid logging each repetition.
+   * already probed in the last {@code ProbeResultCache.TTL}, so that the caller can avoid logging
+   * each repetition.
    */
   public boolean recordProbeStart(IpAddress address) {
     return probeResults.put(
@@ -265,8 +266,9 @@ public final class SituationTracker {
   /**
    * Returns whether the address's owner may be alive although it counts as dead, which calls for a
    * more thorough probe before a takeover. That is the case if a speaker answered a probe for the
-   * address in the last 2 s, or if a restarted speaker sends heartbeats from the owner's node. A
-   * fallback always assumes it, because it has waited for seconds anyway.
+   * address in the last {@code ProbeResultCache.TTL}, or if a restarted speaker sends heartbeats
+   * from the owner's node. A node that is not a standby, and steps in only because no standby can,
+   * always assumes so, because it has waited for seconds anyway.
    */
   public boolean ownerMayLive(IpAddress address) {
     return plan.assignment(address)
@@ -303,10 +305,10 @@ public final class SituationTracker {
   }
 
   /**
-   * Returns whether to ignore a hand-over request from the speaker at {@code host:port}. A
-   * partition or an overloaded speaker can delay a request until a third node answers for the
-   * address, or until the address has left the plan. In the second case this node would withdraw it
-   * right after the sender has stopped answering.
+   * Returns whether to ignore a hand-over request from the speaker at {@code host:port}, because a
+   * partition or an overloaded speaker has delayed it. The request is outdated if a third node now
+   * answers for the address. It is also outdated if the address has left the plan, because this
+   * node would withdraw it right after accepting it.
    */
   public boolean isOutdatedHandOver(IpAddress address, String hostPort) {
     if (!plan.version().equals(PlanVersion.NONE) && plan.assignment(address).isEmpty()) {
@@ -320,7 +322,8 @@ public final class SituationTracker {
 
   /**
    * Returns the addresses for which both this node and {@code other} are the owner or a standby,
-   * and those for which this node is the fallback.
+   * and those for which this node has to step in because neither the owner nor a standby can
+   * answer.
    */
   public List<IpAddress> sharedWith(String other) {
     return plan.assignments().values().stream()
@@ -333,15 +336,19 @@ public final class SituationTracker {
         .toList();
   }
 
-  /** Returns the addresses for which this node is the owner, a standby or the fallback. */
+  /**
+   * Returns the addresses for which this node is the owner or a standby, or has to step in because
+   * none of those can answer.
+   */
   public List<IpAddress> candidacies() {
     return sharedWith(node);
   }
 
   /**
-   * Returns the assignment with this node as its last standby, if this node has to act as the
-   * address's fallback. That begins when the owner is dead and no node ahead of this one can
-   * answer, as in a network partition. This node keeps the role while it announces the address.
+   * Returns the assignment with this node as its last standby, if this node has to step in for the
+   * address although it is not a standby. That begins when the owner is dead, and neither a standby
+   * nor an earlier node in {@link Assignment#fallbacks} can answer, as in a network partition. This
+   * node keeps the role while it announces the address.
    */
   private Optional<Assignment> asFallback(Assignment planned) {
     if (planned.fallbacks().isEmpty()
@@ -408,9 +415,9 @@ public final class SituationTracker {
   }
 
   /**
-   * Returns whether this node began to announce the address less than 2 s ago. Such an address is
-   * not handed back yet, because the previous owner may have handed it over under a plan that has
-   * not reached this node.
+   * Returns whether this node began to announce the address within the last
+   * {@link ReceivedClaims#CLAIM_TTL}. Such an address is not handed back yet, because the previous
+   * owner may have handed it over under a plan that has not reached this node.
    */
   private boolean isFresh(AnnouncedAddress announced) {
     return nanoTime.getAsLong() - announced.since() < ReceivedClaims.CLAIM_TTL.toNanos();

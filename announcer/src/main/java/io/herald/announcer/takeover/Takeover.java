@@ -25,7 +25,7 @@ import java.util.Optional;
  * address unanswered, and if both nodes answer, {@link ClaimOrder} resolves the conflict.
  *
  * <p>After a takeover, this node keeps the address until the plan names it, or until the owner has
- * been back for 15 s.
+ * been back for {@code PeerFacts.SETTLE_TIME}.
  */
 public final class Takeover {
   private final Situation situation;
@@ -87,9 +87,10 @@ public final class Takeover {
   }
 
   /**
-   * Returns the announcement by another node that this node has to yield to. If that node seems
-   * dead, its announcement counts only while this node is answering too. This node then stops,
-   * because the message did arrive, and probes the LAN before it takes the address again.
+   * Returns the claim of another node to which this node has to yield the address, if there is one.
+   * The claim of a node that seems dead is ignored unless this node is answering too. If it is, it
+   * stops, because a node whose message has arrived may well be alive, and it probes the LAN before
+   * it takes the address again.
    */
   private Optional<Claim> winningCompetitor() {
     return outrankingClaim()
@@ -120,8 +121,9 @@ public final class Takeover {
    * standby still has. Clients get replies until another node answers.
    *
    * <p>The loss may have made this node unreachable. The standby then considers it dead and probes
-   * for the address, so this node ignores such probes from the start. If the loss lasts 200 ms and
-   * the standby's heartbeats still arrive, this node hands the address over itself.
+   * for the address, so this node ignores such probes from the start. If the loss lasts for
+   * {@code IpConnectivity.GRACE_PERIOD} and the standby's heartbeats still arrive, this node hands
+   * the address over itself.
    */
   private Decision yieldToBetterNode() {
     String reason = "this node lacks an address or a route that others have";
@@ -190,7 +192,8 @@ public final class Takeover {
 
   /**
    * Returns whether this node should hand an address that it took over back to the owner. The owner
-   * must be usable, and either have been up for 15 s or still answer probes for the address.
+   * must be usable, and either have been up for {@code PeerFacts.SETTLE_TIME} or still answer
+   * probes for the address.
    */
   private boolean shouldGiveBack() {
     boolean back = situation.status(owner()) == NodeStatus.UP && situation.ownerSettled();

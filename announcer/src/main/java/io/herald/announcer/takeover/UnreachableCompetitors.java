@@ -10,8 +10,8 @@ import java.util.Map;
  * Resolves conflicts with speakers that announce the same address as this node, while neither
  * heartbeats nor the Akka cluster connect the two, so that they cannot compare epochs. The speaker
  * whose own plan names the other as the owner yields. If their plans differ and neither does, the
- * one with the lower node name yields after 3 s. Not thread-safe; times are those of {@link
- * System#nanoTime}.
+ * one with the lower node name yields after {@link #TIE_BREAK_AFTER}. Not thread-safe; times are
+ * those of {@link System#nanoTime}.
  */
 final class UnreachableCompetitors {
 
@@ -39,9 +39,10 @@ final class UnreachableCompetitors {
 
   /**
    * Records that the speaker on node {@code competitor} was seen announcing an address of this
-   * node, and guesses its epoch. The guess is lower than this node's at first. It is higher after
-   * 0.5 s if the plan names that node, and otherwise equal after 3 s, so that the node names
-   * decide.
+   * node, and guesses its epoch. At first the guess is below this node's epoch, so this node keeps
+   * the address. If the plan names the competitor as the owner, the guess is higher after
+   * {@link #CLAIM_TIMEOUT}, so this node yields. Otherwise it is equal after
+   * {@link #TIE_BREAK_AFTER}, so the node names decide.
    *
    * @param mine this node's own announcement of the address
    * @param planned whether this node's plan names the competitor as the owner

@@ -282,7 +282,7 @@ final class LinkCapture implements FramePort, AutoCloseable {
     return new LinkStats(received.sum(), dropped, sendFailures.sum());
   }
 
-  /** Stops capturing, and waits up to 2 s for the capture thread to end. */
+  /** Stops capturing, and waits up to {@link #JOIN_MILLIS} for the capture thread to end. */
   @Override
   public void close() {
     closing = true;

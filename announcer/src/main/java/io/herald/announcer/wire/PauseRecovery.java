@@ -12,8 +12,12 @@ import java.util.stream.Collectors;
 
 /**
  * Recovers from a pause of this process that was long enough for other nodes to take its addresses
- * over. The recovery uses no actor, because a paused process is usually overloaded. The other
- * speakers might stop answering on its behalf before its actors have caught up.
+ * over. It withdraws all addresses, probes the LAN for each, and announces again those that no
+ * other host uses.
+ *
+ * <p>The recovery uses no actor, because a process that was paused is usually overloaded. While the
+ * process was paused, other speakers may have answered ARP and NDP for this node as stand-ins, and
+ * they might stop before the actors have caught up.
  */
 public final class PauseRecovery {
 

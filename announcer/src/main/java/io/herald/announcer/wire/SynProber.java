@@ -20,9 +20,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Sends the TCP SYNs of the forwarding check as raw frames, and matches captured SYN-ACKs and
- * resets to them. Each SYN-ACK is answered with a reset, so that the server never accepts a
- * connection.
+ * Sends TCP SYNs as raw frames to test whether other nodes forward Service traffic (the forwarding
+ * check), and matches captured SYN-ACKs and resets to them. Each SYN-ACK is answered with a reset,
+ * so that the server never accepts a connection.
  */
 final class SynProber implements ProbeWire {
 

@@ -81,7 +81,6 @@ public final class Wire implements LanHostProbes, AutoCloseable {
    */
   private static final Duration STUCK_AFTER = Duration.ofSeconds(30);
 
-  // These fields hold the state and the helpers that do not depend on the settings.
   private final WireListener listener;
   private final ConcurrentMap<IpAddress, WireEntry> entries = new ConcurrentHashMap<>();
   private final StallGuard guard = new StallGuard(this::withdrawAllAfterStall);
@@ -92,7 +91,7 @@ public final class Wire implements LanHostProbes, AutoCloseable {
   private final ProbePorts probePorts = new ProbePorts();
   private volatile List<Link> links = List.of();
 
-  // These fields hold the components, in the groups in which the constructor creates them.
+  // The components of the packet I/O, grouped in the order in which the constructor creates them.
   private final SenderThread thread;
   private final LinkPorts ports;
   private final LinkMonitor monitor;
@@ -111,9 +110,9 @@ public final class Wire implements LanHostProbes, AutoCloseable {
   private final AddressWire addresses;
 
   /**
-   * Creates and connects the components. Each one follows the components that it takes as
-   * arguments, which the compiler checks. Nothing else depends on the order, because no component
-   * calls back into this object before {@link #open} starts the threads.
+   * Creates and connects the components of the packet I/O. Each is created after those that it
+   * takes as arguments. The order does not matter otherwise, because no component calls back into
+   * this object before {@link #open} starts the threads.
    */
   private Wire(WireSettings settings, WireListener listener) {
     this.listener = listener;
@@ -245,7 +244,10 @@ public final class Wire implements LanHostProbes, AutoCloseable {
     return () -> guard.beat(System.nanoTime());
   }
 
-  /** Returns the component that sends and receives the TCP segments of the forwarding check. */
+  /**
+   * Returns the component that sends TCP SYNs through other nodes and receives the replies, to test
+   * whether those nodes forward Service traffic.
+   */
   public ProbeWire probeWire() {
     return synProber;
   }

@@ -37,8 +37,8 @@
  *
  * <p><b>Conflicts.</b> If a host that is not a speaker uses an address that Herald has not
  * announced before, that host keeps the address. An address that Herald already uses is announced
- * despite such a host, and defended at most once in 10 s (RFC 5227, 2.4 c). Between two speakers,
- * the higher epoch wins.
+ * despite such a host, and defended at most once in {@code GratuitousSender.DEFENSE_INTERVAL_NANOS}
+ * (RFC 5227, 2.4 c). Between two speakers, the higher epoch wins.
  *
  * <p><b>Warm-up.</b> {@code WarmUp} and {@code TakeoverWarmUp} run the code of a takeover at
  * startup, so that it is loaded and compiled before the first real one. After changing that code,
