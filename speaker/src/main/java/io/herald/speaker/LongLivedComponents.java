@@ -47,9 +47,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The components that live as long as the process: the packet I/O for ARP and NDP, the heartbeats,
- * BGP, the node rules, the last plan, and the counters behind the metrics. They use no actors, so
- * addresses stay announced while {@link SpeakerProcess} replaces the actor system. When the process
- * stops, they are closed in the reverse order of opening.
+ * BGP, Herald's nftables rules ({@link NodeRules}), the last plan, and the counters behind the
+ * metrics. They use no actors, so addresses stay announced while {@link SpeakerProcess} replaces
+ * the actor system. When the process stops, they are closed in the reverse order of opening.
  */
 public final class LongLivedComponents implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LongLivedComponents.class);
@@ -232,7 +232,9 @@ public final class LongLivedComponents implements AutoCloseable {
     return Optional.ofNullable(bgp);
   }
 
-  /** Returns the node rules, or empty if they are turned off. */
+  /**
+   * Returns the manager of Herald's nftables rules on this node, or empty if they are turned off.
+   */
   public Optional<NodeRules> nodeRules() {
     return Optional.ofNullable(nodeRules);
   }
@@ -247,7 +249,10 @@ public final class LongLivedComponents implements AutoCloseable {
     nodeRules().ifPresent(rules -> rules.updateNodes(view));
   }
 
-  /** Passes the names of the nodes that are declared dead to the node rules, without blocking. */
+  /**
+   * Passes the names of the nodes that are declared dead to {@link NodeRules}, whose nftables rules
+   * then send no new connections to the pods on those nodes. This method does not block.
+   */
   void updateDeadNodes(Set<String> declaredDead) {
     nodeRules().ifPresent(rules -> rules.addressRules().updateDeadNodes(declaredDead));
   }

@@ -21,7 +21,7 @@ import java.util.List;
 final class Relays {
   private Relays() {}
 
-  /** Passes evidence about other nodes to the failure detector. */
+  /** Passes evidence of whether other nodes are alive to the failure detector. */
   record EvidenceRelay(ActorRef<NodeFailureDetector.Command> health)
       implements NodeEvidence.Receiver {
     @Override
@@ -45,7 +45,10 @@ final class Relays {
     }
   }
 
-  /** Passes the start of the shard to the takeover gate and to this speaker's report. */
+  /**
+   * Reports that this speaker's shard of announcers is running. {@link TakeoverGate} and
+   * {@link OwnReport} both wait for that before they present this node as able to take addresses.
+   */
   record ShardRelay(TakeoverGate takeover, ActorRef<OwnReport.Command> ownReport)
       implements AnnouncementController.ShardListener {
     @Override
@@ -56,8 +59,9 @@ final class Relays {
   }
 
   /**
-   * Passes the outcome of the forwarding check to this speaker's report, and keeps the results for
-   * the pods, which {@code /state} serves.
+   * Passes on the results of the check of whether nodes forward Service traffic. This node's
+   * outcome goes to {@link OwnReport}, which publishes it. The results that say which pods answered
+   * the probes are kept for {@code /state}.
    */
   static final class CheckRelay implements NodeChecks.Listener {
     private final ActorRef<OwnReport.Command> ownReport;

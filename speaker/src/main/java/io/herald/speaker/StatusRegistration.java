@@ -153,9 +153,9 @@ final class StatusRegistration {
   }
 
   /**
-   * Returns the addresses whose connections other nodes may forward to this node. These are the
-   * spread addresses and, if this node exchanges packets with other nodes to keep connections open
-   * across moves, all addresses in the plan.
+   * Returns the addresses whose connections other nodes may forward to this node. These always
+   * include the addresses whose traffic is spread over several nodes. If this node's nftables rules
+   * keep connections open after an address has moved, they include all addresses in the plan.
    */
   private List<IpAddress> forwardedAddresses(ConnectionRules rules) {
     Stream<IpAddress> planned =

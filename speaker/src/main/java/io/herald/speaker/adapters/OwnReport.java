@@ -27,9 +27,9 @@ import java.util.Optional;
 
 /**
  * An actor that assembles this speaker's {@link SpeakerReport} from the node's interfaces, the
- * results of its health checks and the status of its node rules, and publishes it to the cluster
- * after each change. It publishes nothing until this speaker's shard of announcers runs, because
- * the report makes the node eligible for addresses.
+ * results of its health checks and the status of its nftables rules, and publishes it to the
+ * cluster after each change. It publishes nothing until this speaker's shard of announcers runs,
+ * because the report makes the node eligible for addresses.
  */
 public final class OwnReport {
   public sealed interface Command {}
@@ -46,8 +46,8 @@ public final class OwnReport {
      */
     HANDED_OVER,
     /**
-     * Makes the actor publish the report again, because the status of the node rules has changed or
-     * because an interface's loss may now have lasted long enough to be reported.
+     * Makes the actor publish the report again, because the status of this node's nftables rules
+     * has changed or because an interface's loss may now have lasted long enough to be reported.
      */
     REFRESH
   }

@@ -11,9 +11,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /**
- * Sends the {@link PathProbe}s with which this node tests its node rules, each as a raw TCP segment
- * or an empty UDP datagram. Another node returns the probe, so that it arrives here like a client's
- * packet. Not thread-safe.
+ * Sends the {@link PathProbe}s with which this node tests its nftables rules, each as a raw TCP
+ * segment or an empty UDP datagram. Another node returns the probe, so that it arrives here like a
+ * client's packet. Not thread-safe.
  */
 public final class PathProbeSender implements Consumer<List<PathProbe>> {
   private static final int FIRST_DYNAMIC_PORT = 49152;

@@ -58,7 +58,7 @@ final class AllocatorAlarm {
   }
 
   /**
-   * Creates the actor, which checks {@code health} every 2 s.
+   * Creates the actor, which checks {@code health} once per {@link #INTERVAL}.
    *
    * @param publish sends an event to the API server; it must not block
    */

@@ -18,9 +18,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Detects takeovers that did more harm than good: this node took over an address, which reset its
- * open connections, and the previous owner was back within 10 s. Each case is counted, published as
- * an event and listed as a problem, so that the operator can turn on the node rules or delay
- * takeovers. Thread-safe.
+ * open connections, and the previous owner was back within {@link #WINDOW}. Each case is counted,
+ * published as an event and listed as a problem, so that the operator can delay takeovers, or turn
+ * on the nftables rules that keep connections open when an address moves. Thread-safe.
  */
 public final class PrematureTakeovers implements AnnouncerListener {
 
@@ -51,8 +51,9 @@ public final class PrematureTakeovers implements AnnouncerListener {
   /**
    * Creates a detector that has seen no takeover yet.
    *
-   * @param keepsConnections tests whether this node's rules forward the packets of an IP family to
-   *     the named previous owner. In that case a takeover resets no connection, and is ignored.
+   * @param keepsConnections tests whether this node's nftables rules forward the packets of an IP
+   *     family to the named previous owner. In that case a takeover resets no connection, and is
+   *     ignored.
    * @param warn publishes a Kubernetes event with the given message
    */
   public PrematureTakeovers(

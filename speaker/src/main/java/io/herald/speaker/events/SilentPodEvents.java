@@ -8,8 +8,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Publishes an event when this node begins to skip pods that do not answer. It publishes at most
- * one a minute, because a tenant's pods can cause them. Not thread-safe.
+ * Publishes a Kubernetes event when this node stops sending new connections to a ready pod, because
+ * that pod does not answer them. At most one event is published per {@link #MIN_INTERVAL}, because
+ * a tenant's pods could otherwise cause a flood of events. Not thread-safe.
  */
 public final class SilentPodEvents implements Consumer<List<SilentPod>> {
 

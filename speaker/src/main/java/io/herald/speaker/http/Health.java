@@ -39,7 +39,7 @@ public final class Health {
 
   /**
    * Returns the checks behind {@code /alive}: all liveness conditions must hold, and the root actor
-   * must reply within 1.5 s.
+   * must reply within {@link #PING_TIMEOUT}.
    *
    * @param ping creates the message for the root actor from the reference to reply to
    */

@@ -205,8 +205,8 @@ public final class HeraldRoutes extends AllDirectives implements ManagementRoute
           request
               .getAttribute(AttributeKeys.remoteAddress)
               .flatMap(RemoteAddress::getAddress)
-              // Do not query a link-local address in turn. No speaker has one, and a URL cannot
-              // hold its zone.
+              // Record the client so that this speaker requests its cluster summary in return. Skip
+              // a link-local address, because no speaker has one and a URL cannot hold its zone.
               .filter(asking -> !asking.isLinkLocalAddress())
               .ifPresent(asking -> cluster.recordRequester(asking.getHostAddress()));
           return keys.areUsed()

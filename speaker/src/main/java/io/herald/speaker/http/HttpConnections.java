@@ -49,7 +49,10 @@ final class HttpConnections {
       this.abort = abort;
     }
 
-    /** Records bytes of this connection's response, which count until the connection closes. */
+    /**
+     * Adds to the size of this connection's response, which counts toward {@link #MAX_UNSENT_BYTES}
+     * until the connection closes.
+     */
     void onResponse(long bytes) {
       change(() -> unsentBytes += bytes);
     }
@@ -86,7 +89,10 @@ final class HttpConnections {
     evicted.forEach(connection -> connection.abort.run());
   }
 
-  /** Returns the connection to abort if a limit is exceeded. */
+  /**
+   * Returns the connection to abort if there are too many open connections, or if their responses
+   * are too large in total.
+   */
   private Optional<Connection> surplus() {
     if (open.size() > MAX_CONNECTIONS) {
       List<Connection> candidates = new ArrayList<>(open);

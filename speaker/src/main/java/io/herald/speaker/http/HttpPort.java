@@ -68,7 +68,10 @@ final class HttpPort {
   /** The kernel's send buffer for a connection, which counts toward the container's memory. */
   private static final int SEND_BUFFER_BYTES = 64 << 10;
 
-  /** The kernel's accept queue is short, because a probe must wait for every connection in it. */
+  /**
+   * The length of the kernel's accept queue. It is short, because a probe from the kubelet has to
+   * wait for every connection ahead of it.
+   */
   private static final int BACKLOG = 100;
 
   private static final int HANDSHAKES_PER_SECOND = 10;
@@ -127,10 +130,11 @@ final class HttpPort {
             client.isLoopbackAddress() || client.equals(socket.localAddress().getAddress()),
             () -> reset.abort(new IOException("too many connections")));
     var inbound = guard(reset).limitWeighted(MAX_REQUEST_BYTES, bytes -> (long) bytes.size());
-    // The connection counts until the kernel has taken the whole response. The appended lazy source
-    // keeps the stream open until Akka requests another element. With a write buffer of one byte,
-    // Akka does so only after the kernel has taken all earlier bytes. Otherwise the response to a
-    // client that never reads would stay in memory without being counted.
+    // Count the connection against the limits of HttpConnections until the kernel has taken the
+    // whole response. Otherwise the response to a client that never reads would stay in memory
+    // uncounted. The appended lazy source keeps the stream open until Akka requests another
+    // element. With a write buffer of one byte, Akka does so only after the kernel has taken all
+    // earlier bytes.
     var outbound =
         Flow.of(ByteString.class)
             .concatLazy(Source.lazySource(Source::<ByteString>empty))
@@ -167,7 +171,8 @@ final class HttpPort {
 
   /**
    * Returns a flow from the bytes of a request to those of its response. The flow reads on until
-   * the client closes the connection, so that a client that does not close still counts.
+   * the client closes the connection, so that a client that does not close still counts toward the
+   * limit of open connections.
    */
   private Flow<ByteString, ByteString, ?> exchange(
       InetSocketAddress client, HttpConnections.Connection connection) {
@@ -207,7 +212,8 @@ final class HttpPort {
             .via(plain)
             .<SslTlsOutbound>map(SendBytes::new)
             .join(TLS.create(tls.get(), TLSClosing.eagerClose()));
-    // A handshake is counted when its first bytes arrive, so silent connections use up none.
+    // Count a TLS handshake against HANDSHAKES_PER_SECOND only when its first bytes arrive, so that
+    // clients that connect and send nothing cannot use up that rate limit.
     return Flow.of(ByteString.class)
         .initialTimeout(ConnectionLimiter.GRACE_PERIOD)
         .flatMapPrefix(1, first -> admitHandshake().prepend(Source.from(first)).via(encrypted));

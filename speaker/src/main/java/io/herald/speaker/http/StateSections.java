@@ -155,10 +155,12 @@ public final class StateSections {
   }
 
   /**
-   * Registers the sections {@code rings} and {@code rules}, which describe the node rules, and the
-   * problems that follow from them.
+   * Registers the sections {@code rings} and {@code rules} of {@code /state}, and the problems that
+   * follow from them. Both describe Herald's nftables rules on this node; {@code rings} is about
+   * those that pass packets to other nodes to keep connections open after an address has moved.
    *
-   * @param spreadProblem returns why this node cannot spread addresses, or an empty string
+   * @param spreadProblem returns why this node cannot take part in spreading an address's traffic
+   *     over several nodes, or an empty string
    */
   public static void registerNodeRules(
       StateRegistry state, String node, NodeRules rules, Supplier<String> spreadProblem) {
@@ -206,9 +208,10 @@ public final class StateSections {
   }
 
   /**
-   * Registers the section {@code variables}, which is served only to requests that name it. It has
-   * the variable of every setting, with its value in {@code environment} or null. A stopped update
-   * is undone with these values, because the ConfigMap keeps no earlier ones.
+   * Registers the section {@code variables} of {@code /state}, which is served only to requests
+   * that name it. It has the environment variable of every setting, with its value in
+   * {@code environment} or null. Undoing a failed rolling update restores the settings from a
+   * speaker that was not updated yet, because the ConfigMap keeps no earlier values.
    */
   public static void registerVariables(StateRegistry state, Map<String, String> environment) {
     state.section(
@@ -223,7 +226,7 @@ public final class StateSections {
 
   /**
    * Registers the section {@code spread} of {@code /state}, which has this node's share of the
-   * traffic of each spread address.
+   * traffic of each address that is spread over several nodes.
    *
    * @param problem returns why this node cannot spread addresses, or an empty string
    */
@@ -238,8 +241,8 @@ public final class StateSections {
   }
 
   /**
-   * Registers the section {@code podProbes} of {@code /state}, which says which pods answer the
-   * probes of the forwarding check.
+   * Registers the section {@code podProbes} of {@code /state}, which says which pods answer the TCP
+   * SYNs with which this speaker tests whether other nodes forward Service traffic.
    */
   public static void registerPodProbes(StateRegistry state, Supplier<List<PodProbe>> probes) {
     state.section(StateSection.POD_PROBES, () -> write(probes.get()));

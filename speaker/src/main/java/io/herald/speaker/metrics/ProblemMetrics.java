@@ -100,8 +100,9 @@ public final class ProblemMetrics {
   private Map<String, String> missingSpeakers() {
     SpeakerView view = ownView();
     Map<String, String> causes = new TreeMap<>();
-    // Add the pods that cannot start, because the heartbeats forget a missing speaker after ten
-    // minutes, and Prometheus may have no target for a pending pod.
+    // Also count a speaker as missing if its pod has been pending for too long. Nothing else may
+    // show that: the heartbeats forget a missing speaker after ten minutes, and Prometheus may have
+    // no target for a pending pod.
     Instant due = Instant.now().minus(SpeakerPod.START_TIME);
     scheduledNodes(
             pods.get().unready().stream()

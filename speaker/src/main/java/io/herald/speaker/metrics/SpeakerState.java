@@ -79,8 +79,8 @@ public final class SpeakerState implements AnnouncerListener {
   }
 
   /**
-   * Returns the addresses whose connections other nodes may forward to this node with the node
-   * rules. This node can have clients of these addresses without announcing them.
+   * Returns the addresses whose connections other nodes may forward to this node with Herald's
+   * nftables rules. This node can have clients of these addresses without announcing them.
    */
   public List<IpAddress> forwardedAddresses() {
     return forwardedAddresses.get();
@@ -137,8 +137,8 @@ public final class SpeakerState implements AnnouncerListener {
   }
 
   /**
-   * Returns the MAC addresses of the other hosts that have sent ARP or NDP in the last 150 s for an
-   * address that this node announces.
+   * Returns the MAC addresses of the other hosts that have sent ARP or NDP in the last
+   * {@link ConflictingHosts#RETENTION} for an address that this node announces.
    */
   Set<MacAddress> competitors(IpAddress address) {
     return conflictingHosts.others(address, nanoTime.getAsLong());

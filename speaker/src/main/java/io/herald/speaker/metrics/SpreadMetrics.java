@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Metrics for the node rules: this node's share of each spread address, skipped pods, virtual MAC
- * addresses and ping.
+ * Metrics for Herald's nftables rules on this node. They cover its share of the traffic that is
+ * spread over several nodes, the pods that get no new connections, and the addresses that have a
+ * virtual MAC address or answer ping.
  */
 public final class SpreadMetrics {
   private SpreadMetrics() {}
@@ -28,9 +29,9 @@ public final class SpreadMetrics {
   }
 
   /**
-   * Registers the gauges for the node rules that apply to individual addresses: the pods on dead
-   * nodes that get no new connections, the addresses with a virtual MAC address, and those that
-   * answer ping.
+   * Registers the gauges for the nftables rules that apply to individual addresses: the pods on
+   * dead nodes that get no new connections, the addresses with a virtual MAC address, and those
+   * that answer ping.
    */
   public static void registerAddressRules(
       Registrar registrar, Supplier<AddressRules.Status> status) {

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the JSON document that the status page shows, by requesting {@code /state} from every
- * cluster member. It does that only when a browser asks, and at most once a second. Thread-safe.
+ * cluster member. It does that only when a browser asks, and at most once per {@link #CACHE_NANOS}.
+ * Thread-safe.
  */
 final class Overview {
   /** The sections of {@code /state} that are requested from each speaker. */
@@ -101,7 +102,7 @@ final class Overview {
 
   /**
    * Returns the document for the status page. Callers share the previous result while it is still
-   * being fetched or is less than a second old.
+   * being fetched or is more recent than {@link #CACHE_NANOS}.
    */
   synchronized CompletionStage<JsonObject> snapshot() {
     long now = System.nanoTime();
@@ -176,9 +177,9 @@ final class Overview {
 
   /**
    * Converts a member's {@code /state} to the typed document from which problems are derived. A
-   * speaker's heap is small, so the lists that grow with the number of Services are left out. Only
-   * a speaker before version 0.4.0 keeps its allocator, BGP and spread sections, because it lists
-   * no problems itself.
+   * speaker's heap is small, so the lists that grow with the number of Services are left out. The
+   * sections {@code allocator}, {@code bgp} and {@code spread} are kept in full only for a speaker
+   * before version 0.4.0, whose problems have to be derived from them.
    */
   private static StateDocument abridge(JsonObject state, JsonObject cluster) {
     JsonObject abridged = new JsonObject();

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * <p>Normally all of them stay, so that traffic continues until the next speaker starts. If the
  * node is shutting down, it withdraws the routes that other nodes advertise too. If no new speaker
  * will start on the node, all routes and rules are removed. The rules are also removed if the next
- * speaker will run without the node rules.
+ * speaker is configured to run without them.
  *
  * <p>If the speaker cannot find out whether a new one will start on its node, it leaves the routes
  * and the rules in place.
@@ -31,8 +31,9 @@ public record NodeCleanup(Optional<NodeBgp> bgp, Optional<NodeRules> nodeRules, 
     if (bgp.isEmpty() && nodeRules.isEmpty()) {
       return CompletableFuture.completedFuture(Done.getInstance());
     }
-    // Ask the API server whether a new speaker will start while the request for the stop reason is
-    // still running. Both results are needed before FRR's containers stop, a few seconds from now.
+    // Ask the API server in parallel whether a new speaker will start on this node, and why this
+    // one is stopping. Both answers decide which BGP routes to withdraw, which must happen before
+    // the pod's FRR containers stop, a few seconds from now.
     return CompletableFuture.supplyAsync(
             this::removeUnlessInherited, task -> Threads.start("herald-cleanup", task))
         .thenCombine(reason.thenAccept(this::handOverRoutes), (done, handedOver) -> done);

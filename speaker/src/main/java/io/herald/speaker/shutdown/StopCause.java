@@ -39,9 +39,9 @@ final class StopCause {
 
   /**
    * Asks the API server, on a new thread, whether only this speaker's pod is stopping or its whole
-   * node. Without a response in 2 s, the result is that only the pod stops. That is the safer
-   * guess, because the other speakers detect a dead node anyway, whereas a needless hand-over
-   * breaks every connection. Outside a pod, the result is that the node stops.
+   * node. Without a response within {@link #LOOKUP_TIMEOUT_MILLIS}, the result is that only the pod
+   * stops. That is the safer guess, because the other speakers detect a dead node anyway, whereas a
+   * needless hand-over breaks every connection. Outside a pod, the result is that the node stops.
    */
   static CompletionStage<StopReason> find(Settings settings) {
     ServiceAccountClient account;
@@ -97,7 +97,7 @@ final class StopCause {
     return speakers(settings).isRemovedFrom(settings.node().name());
   }
 
-  /** Returns whether the next speaker on this node will run without the node rules. */
+  /** Returns whether the next speaker on this node will have Herald's nftables rules turned off. */
   static boolean turnsNodeRulesOff(Settings settings) throws IOException {
     return speakers(settings).turnsNodeRulesOff();
   }

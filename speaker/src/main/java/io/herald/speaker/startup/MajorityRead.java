@@ -30,7 +30,7 @@ final class MajorityRead {
    * cluster member.
    *
    * @param read starts one attempt with the given timeout. The timeout doubles after each failure,
-   *     up to 16 s, so that slow members can eventually respond in time.
+   *     up to {@link #MAX_TIMEOUT}, so that slow members can eventually respond in time.
    * @param done receives the value on the actor's thread, when the local replica has it too
    */
   static <T> Behavior<Optional<T>> create(

@@ -33,7 +33,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * An actor that brings this speaker's copy of the replicated data up to date when the speaker
  * becomes a cluster member. It reads the plan from a majority of the members, and then starts the
- * actors that subscribe to the plan, the BGP routes and the tables for the node rules.
+ * actors that subscribe to the plan, the BGP routes and the data from which this node's nftables
+ * rules are generated.
  */
 public final class ReplicaStartup {
   /**
@@ -49,8 +50,8 @@ public final class ReplicaStartup {
   private record PlanRead(PlanVersion version) implements Command {}
 
   /**
-   * The local components that receive the replicated plan, BGP routes and tables, or that have to
-   * know when the first plan has arrived.
+   * The local components that receive replicated data (the plan, the BGP routes and the input of
+   * the nftables rules), or that have to know when the first plan has arrived.
    */
   public record Receivers(
       String node,
@@ -141,7 +142,7 @@ public final class ReplicaStartup {
   }
 
   /**
-   * Subscribes to the plan, the BGP routes and the tables for the node rules, after a majority of
+   * Subscribes to the plan, the BGP routes and the input of the nftables rules, after a majority of
    * the members has reported the current plan. An earlier subscription could deliver a stale plan
    * that the previous process left on disk. That would be unsafe, because a starting speaker checks
    * whether another node already answers for its addresses only for its first plan, and trusts

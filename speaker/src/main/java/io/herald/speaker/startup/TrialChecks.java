@@ -41,10 +41,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the parts of a speaker that an update can break although the speaker is ready: FRR and its
- * sessions, the node rules, and the allocator's access to the API server. A result maps the name of
- * each part that a speaker uses to its fault, or to an empty string if it works. The results for
- * other speakers use only data that earlier releases also report, because those speakers may not be
- * updated yet. Not thread-safe.
+ * sessions, Herald's nftables rules, and the allocator's access to the API server. A result maps
+ * the name of each part that a speaker uses to its fault, or to an empty string if it works. The
+ * results for other speakers use only data that earlier releases also report, because those
+ * speakers may not be updated yet. Not thread-safe.
  */
 final class TrialChecks {
   private static final Logger log = LoggerFactory.getLogger(TrialChecks.class);
@@ -77,9 +77,10 @@ final class TrialChecks {
   }
 
   /**
-   * Repeats the checks that need the network. The allocator is tested only for a revision that has
-   * not proved itself, because its API client costs memory. The other speakers are asked only if
-   * there is a fault to compare.
+   * Repeats those checks of an updated speaker that need the network. The allocator's access to the
+   * API server is tested only until this revision of the DaemonSet is known to work, because the
+   * API client costs memory. If this speaker has a fault outside BGP, the other speakers are asked
+   * whether they have it too.
    *
    * @param listed whether the API server has just listed the pods. If it has not, an allocator that
    *     cannot reach it is not at fault.
@@ -94,7 +95,10 @@ final class TrialChecks {
     answers = faulty ? ask(update.others()) : Map.of();
   }
 
-  /** Returns the results of this speaker and the others, without blocking. */
+  /**
+   * Returns the faults that this updated speaker has and the other speakers do not, without
+   * blocking.
+   */
   TrialFaults faults(PodUpdate update) {
     Map<String, String> own = ownWithoutBgp();
     bgp.ifPresent(router -> own.putAll(ownBgp(router)));
@@ -130,8 +134,9 @@ final class TrialChecks {
   }
 
   /**
-   * Returns the results for FRR, for each BGP peer, and for BGP as a whole. The last one allows a
-   * comparison between nodes that have different peers.
+   * Returns the fault of FRR, of the session with each BGP peer, and of BGP as a whole, by name. An
+   * empty string means that the part works. The entry for BGP as a whole says whether any session
+   * is established, so that nodes with different peers can be compared.
    *
    * @param expected the peers that count as down if the report lacks them
    */
@@ -150,7 +155,10 @@ final class TrialChecks {
     return results;
   }
 
-  /** Returns the results for the node rules and the allocator that follow from {@code /state}. */
+  /**
+   * Returns the faults of the nftables rules and the allocator that a speaker's {@code /state}
+   * shows, by the name of the part. An empty string means that the part works.
+   */
   static Map<String, String> ofState(StateDocument document) {
     Map<String, String> results = new TreeMap<>();
     if (document.rings().enabled()) {
@@ -176,7 +184,10 @@ final class TrialChecks {
     return results;
   }
 
-  /** Asks all speakers at once. One that has not answered after 3 s has no results. */
+  /**
+   * Requests the {@code /state} of these speakers in parallel, and returns the faults of each one's
+   * parts. The map of a speaker that does not respond within {@link #TIMEOUT_MILLIS} is empty.
+   */
   private Map<Pod, Map<String, String>> ask(List<Pod> pods) {
     Map<Pod, CompletableFuture<Map<String, String>>> requests = new HashMap<>();
     for (Pod pod : pods) {

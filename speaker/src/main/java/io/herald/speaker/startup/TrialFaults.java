@@ -8,18 +8,23 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The faults of an updated speaker that the other speakers do not have. A fault counts only if
- * another speaker is known to use the same part, and none reports a fault of it. An update is
- * therefore not held up by a fault that it has not caused, nor by speakers that cannot be reached.
+ * The faults that a speaker has after a rolling update and the other speakers do not have. A fault
+ * belongs to a part of the speaker, such as FRR or a BGP session. It counts only if another speaker
+ * is known to use the same part, and none reports a fault of it. An update is therefore not held up
+ * by a fault that it has not caused, nor by speakers that cannot be reached.
  *
- * @param ofRevision the faults of parts that work only with other revisions, which stop the update
+ * @param ofRevision the faults of parts that work only on speakers with another revision of the
+ *     DaemonSet. These faults stop the update.
  * @param ofNode the faults of parts that work on another node with this revision. They do not stop
  *     the update, because the node's previous speaker probably had them too.
  */
 record TrialFaults(List<String> ofRevision, List<String> ofNode) {
   static final TrialFaults NONE = new TrialFaults(List.of(), List.of());
 
-  /** Compares the results of {@link TrialChecks} for this speaker with those of the others. */
+  /**
+   * Returns the faults that this speaker has and the others do not. The maps have the fault of each
+   * part of a speaker, such as FRR, or an empty string if the part works.
+   */
   static TrialFaults of(
       PodUpdate update, Map<String, String> own, Map<Pod, Map<String, String>> others) {
     List<String> ofRevision = new ArrayList<>();
@@ -27,8 +32,9 @@ record TrialFaults(List<String> ofRevision, List<String> ofNode) {
     new TreeMap<>(own)
         .forEach(
             (part, fault) -> {
-              // Leave out the speakers that are still in their own trial, so that two of them do
-              // not excuse each other.
+              // Do not compare with updated speakers that are not ready yet. If the update broke a
+              // part on two of them, each would otherwise conclude that the update is not the
+              // cause.
               List<Pod> users =
                   others.keySet().stream()
                       .filter(pod -> pod.ready() || !update.hasOwnRevision(pod))

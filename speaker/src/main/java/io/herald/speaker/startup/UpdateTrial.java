@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * Keeps an updated speaker's pod unready until the speaker has worked for a trial period, 40 s by
  * default, so that a bad rolling update stops at the first node. The speaker announces addresses as
  * usual in the meantime. It works if it meets the other readiness conditions, and has none of the
- * {@link TrialFaults} that its revision causes. Once a revision has proved itself, its later
- * speakers are ready as soon as they work.
+ * {@link TrialFaults} that its revision causes. Once the earlier pods of a revision are ready
+ * without a restart, its later speakers skip the trial period.
  *
  * <p>The DaemonSet's {@code minReadySeconds} is not used for this, because it would also delay a
  * first installation and the last node of an update, where no other speaker is left to protect. If
@@ -44,7 +44,10 @@ public final class UpdateTrial {
   private static final int ROUNDS_BETWEEN_LISTS = 20;
   private static final int MAX_EXTENSIONS = 5;
 
-  /** How long a fault may last before it is reported, since BGP sessions take time to come up. */
+  /**
+   * How long a fault of an updated speaker may last before the update is reported as stopped. BGP
+   * sessions need this time to come up.
+   */
   private static final Duration FAULT_GRACE = Duration.ofSeconds(45);
 
   /**
@@ -67,9 +70,9 @@ public final class UpdateTrial {
   }
 
   /**
-   * Starts the trial period on a new thread, which ends as soon as it finds that no rolling update
-   * is in progress. There is no trial if its length is set to 0, or if the speakers are found
-   * through a fixed list.
+   * Starts a thread that keeps this speaker's pod unready for a trial period during a rolling
+   * update. The thread ends as soon as it finds that no update is in progress. There is no trial if
+   * its length is set to 0, or if the speakers are found through a fixed list.
    */
   public static void start(
       Settings settings,
@@ -126,9 +129,9 @@ public final class UpdateTrial {
           }
         }
         if (update.isPresent()) {
-          // The speaker must also have joined a cluster, because before that some readiness
-          // conditions are not registered yet. Round 0 skips the checks, which can block, so that
-          // the pod is marked unready first.
+          // The speaker counts as serving if it meets all other readiness conditions and has joined
+          // a cluster, because some conditions are registered only then. It never does in the first
+          // iteration, so that the pod is marked unready before any check can block.
           boolean serves =
               round > 0
                   && joined.getAsBoolean()
@@ -151,14 +154,16 @@ public final class UpdateTrial {
   }
 
   /**
-   * Updates the readiness condition and the problems of the trial, and returns whether the pod has
-   * to stay unready. The trial period starts again when a container of the pod restarts or the
-   * speaker stops working. Each of the first five restarts also adds the configured length to the
-   * period, so that a pod that keeps crashing does not pass by luck.
+   * Returns whether an updated speaker's pod has to stay unready because it has not yet worked for
+   * the trial period, and publishes the reason in {@code state}. The trial period starts again when
+   * a container of the pod restarts or the speaker stops working. Each of the first five restarts
+   * also adds the configured length to the period, so that a pod that keeps crashing does not pass
+   * by luck.
    *
-   * <p>A speaker of a proven revision skips the period, unless it has a fault in {@link
-   * TrialFaults#ofNode}. It then waits until the fault or the period ends, so that its BGP sessions
-   * can come up before the next speaker is replaced.
+   * <p>A speaker skips the period if its revision already works on other nodes
+   * ({@link PodUpdate#isProven}). If it has a fault that they do not have, it still waits until the
+   * fault or the period ends, so that its BGP sessions can come up before the next speaker is
+   * replaced.
    *
    * @param serves whether the speaker meets the other readiness conditions
    */

@@ -151,9 +151,9 @@ public final class ClusterProblems {
   }
 
   /**
-   * Returns a node's InternalIP if only that network seems to have failed. This is assumed if the
-   * speaker's pod is ready but cannot be reached, while the node still answers other speakers on
-   * another network.
+   * Returns a node's InternalIP if the node seems to have lost only the network of that address.
+   * That is assumed if its speaker's pod is ready but cannot be reached, while the node still
+   * answers its stand-ins' probes and has an interface on another network.
    */
   private Optional<IpAddress> lostInternalIp(String node) {
     boolean onlyUnreachable =

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 /**
  * Decides from the heartbeats alone whether a missing speaker is being updated or has failed. It
  * counts as being updated unless its heartbeats stopped without announcing a shutdown, or it has
- * been missing for more than two minutes. Thread-safe.
+ * been missing for more than {@link SpeakerPod#START_TIME}. Thread-safe.
  */
 public final class ReplacedSpeakers {
 

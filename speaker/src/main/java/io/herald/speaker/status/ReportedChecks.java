@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * The results that the speakers report for their own nodes: whether the node passes the forwarding
- * check, and whether its kube-proxy is healthy.
+ * check, in which other speakers send TCP SYNs to Services through it, and whether its kube-proxy
+ * is healthy.
  */
 public final class ReportedChecks {
 

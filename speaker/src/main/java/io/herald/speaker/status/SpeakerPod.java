@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * @param port the speaker's management port
  * @param notRunningReason why the speaker's container is not running, such as {@code
  *     CrashLoopBackOff}; empty if it is running
- * @param beingReplaced whether the pod has been stopping or starting for less than two minutes, as
- *     in a rolling update
+ * @param beingReplaced whether the pod has been stopping or starting for less than
+ *     {@link #START_TIME}, as in a rolling update
  */
 public record SpeakerPod(
     String namespace,
@@ -30,8 +30,8 @@ public record SpeakerPod(
   /**
    * When a speaker's pod was created, and whether it has run out of memory.
    *
-   * @param outOfMemory whether the kernel has killed the speaker for lack of memory in the last 10
-   *     minutes
+   * @param outOfMemory whether the kernel has killed the speaker for lack of memory in the last
+   *     {@link #CRASH_RETENTION}
    * @param memoryLimit the memory limit of the speaker's container; empty if it has none
    * @param starting whether the kubelet reports that the container runs, but is not ready
    */

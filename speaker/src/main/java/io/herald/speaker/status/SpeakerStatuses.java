@@ -56,9 +56,9 @@ public final class SpeakerStatuses {
     Set<String> withStandIn = speakers.standIns().keySet();
     missed = peers(Set.of("suspected"));
     missed.addAll(withStandIn);
-    // Collect the nodes that are down from four sources, with the most detailed message last
-    // because it replaces the earlier ones. The first source, the Node's Ready condition, is needed
-    // for earlier releases, which do not report downNodes.
+    // Collect the nodes that are down. A later source replaces the message of an earlier one, so
+    // the most detailed comes last. The Node's Ready condition is used because speakers of earlier
+    // releases do not report which nodes are down.
     if (!speakers.answering().isEmpty()) {
       speakers.all().stream()
           .map(SpeakerView::node)

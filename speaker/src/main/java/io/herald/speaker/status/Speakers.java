@@ -179,8 +179,9 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
     SortedMap<String, Set<String>> standIns = new TreeMap<>();
     for (SpeakerView view : answering()) {
       for (String absentNode : view.document().standsInFor()) {
-        // Skip a speaker that has responded although this one receives no heartbeats from it. That
-        // speaker is not down; its heartbeats are blocked.
+        // Do not list the node if its speaker has responded to the request for its state, while its
+        // stand-in receives no heartbeats from it. That speaker is not down; only its heartbeats
+        // are blocked.
         if (!view.missesHeartbeatsFrom(absentNode)
             || on(absentNode).filter(SpeakerView::answers).isEmpty()) {
           standIns.computeIfAbsent(absentNode, unused -> new TreeSet<>()).add(view.node());
