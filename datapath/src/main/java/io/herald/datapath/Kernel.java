@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tests whether this node's kernel supports the node rules, which are Herald's nftables rules. It
- * also reads the kernel settings and network interfaces on which the rules depend.
+ * Tests whether this node's kernel supports Herald's nftables rules. It also reads the kernel
+ * settings and network interfaces on which the rules depend.
  */
 public final class Kernel {
   private static final Path TCP_LOOSE = Path.of("/proc/sys/net/netfilter/nf_conntrack_tcp_loose");
@@ -91,8 +91,9 @@ public final class Kernel {
   }
 
   /**
-   * Has the kernel check a sample of the node rules. Returns why they cannot be loaded, or an empty
-   * string if they can.
+   * Tests whether the kernel supports the nftables rules that pass packets between nodes, by
+   * running {@code nft --check} on an example script. Returns why the rules cannot be loaded, or an
+   * empty string if they can.
    */
   static String problem(Nft nft) throws InterruptedException {
     try {
@@ -105,7 +106,7 @@ public final class Kernel {
 
   /**
    * Returns whether the kernel lets an nftables rule reject a packet in the prerouting hook, which
-   * needs Linux 5.9. The node rules also work without that feature.
+   * needs Linux 5.9. Herald's rules also work without that feature.
    */
   static boolean canReject(Nft nft) throws InterruptedException {
     try {
@@ -117,8 +118,9 @@ public final class Kernel {
   }
 
   /**
-   * Returns why this node cannot spread addresses even if the node rules load, or an empty string
-   * if it can. The only such reason is that kube-proxy runs in IPVS mode.
+   * Returns why this node cannot share an address's connections with other nodes even if Herald's
+   * nftables rules load, or an empty string if it can. The only such reason is that kube-proxy runs
+   * in IPVS mode.
    */
   static String spreadingProblem() {
     return Files.exists(DEVICES.resolve("kube-ipvs0"))
@@ -169,8 +171,8 @@ public final class Kernel {
     try {
       return !Files.readString(TCP_LOOSE).strip().equals("0");
     } catch (IOException e) {
-      // Assume the kernel's default. The sysctl file is missing until the node rules have caused
-      // the conntrack module to load.
+      // Assume the kernel's default. The sysctl file is missing until Herald's nftables rules have
+      // caused the conntrack module to load.
       return true;
     }
   }

@@ -58,9 +58,9 @@ final class PathProber {
   }
 
   /**
-   * Evaluates the probes that were sent earlier, and sends the next ones. The call does nothing if
-   * the last probes were sent less than {@link #INTERVAL} ago, unless the ruleset has been replaced
-   * since.
+   * Reads from nftables how far the earlier {@link PathProbe} packets got, and sends the next ones.
+   * The call does nothing if the last probes were sent less than {@link #INTERVAL} ago, unless the
+   * ruleset has been replaced since.
    */
   void probe(PathProbePlan plan, Ruleset ruleset) throws IOException, InterruptedException {
     long readAt = clock.getAsLong();

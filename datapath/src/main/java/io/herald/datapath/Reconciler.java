@@ -54,14 +54,15 @@ final class Reconciler {
   private static final Logger log = LoggerFactory.getLogger(Reconciler.class);
 
   /**
-   * How long after joining the cluster a speaker waits before it reports that it is ready for
-   * spread traffic. The forwarding check needs this time to find out whether the node is broken.
+   * How long after joining the cluster a speaker waits before it reports that it is ready for the
+   * connections of spread addresses. The other speakers need this time to test whether the node
+   * forwards Service traffic.
    */
   static final Duration SETTLING_TIME = Duration.ofSeconds(8);
 
   /**
-   * The time after which a kernel that has refused the node rules is tested again. It is also the
-   * longest pause of the control loop while no address is spread.
+   * The time after which a kernel that has refused Herald's nftables rules is tested again. It is
+   * also the longest pause of the control loop while no address is spread.
    */
   static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
 
@@ -142,7 +143,7 @@ final class Reconciler {
    * the rules of the previous speaker stay in effect.
    *
    * @param installed the spread addresses whose rules are loaded, but for which the allocator has
-   *     not verified this node yet
+   *     not confirmed yet that packets can be passed to this node
    */
   private record Ready(Set<IpAddress> installed) implements State {}
 
@@ -415,10 +416,11 @@ final class Reconciler {
   }
 
   /**
-   * Returns the nodes that show signs of life: they send heartbeats and pass their health checks,
-   * or this node still passes packets to them because they return its probes. The connections on
-   * these nodes must not be reset. A node that has come back gets no traffic until its speaker
-   * reports that it is ready, which can take longer than the silent-node timeout.
+   * Returns the nodes whose connections must not be reset, because they show signs of life. Such a
+   * node either sends heartbeats and passes its health checks, or still returns this node's probes.
+   *
+   * <p>A node that has come back gets no traffic until its speaker reports that it is ready.
+   * Without this exemption, its connections could time out during that wait.
    */
   private Set<String> responsiveNodes(NodeView nodes) {
     Set<String> responsive = new HashSet<>(nodes.names(entry -> entry.status() == NodeStatus.UP));

@@ -122,8 +122,8 @@ final class RingProber {
   }
 
   /**
-   * Returns whether probe results have changed the nodes of a {@link Ring} since the last call of
-   * {@link #update}, so that the nftables rules have to be computed again.
+   * Returns whether probe results have changed the nodes to which this node passes packets since
+   * the last call of {@link #update}, so that the nftables rules have to be computed again.
    */
   boolean needsUpdate() {
     return needsUpdate;
@@ -133,7 +133,10 @@ final class RingProber {
     return addresses;
   }
 
-  /** Returns the rings for the nftables rules, as of the last call of {@link #update}. */
+  /**
+   * Returns the nodes to which the nftables rules pass packets of unknown connections, for each
+   * interface and IP family. The result is as of the last call of {@link #update}.
+   */
   Map<LocalView.LinkFamily, Ring> rings() {
     return rings;
   }
@@ -157,7 +160,8 @@ final class RingProber {
 
   /**
    * Returns the interfaces and IP families on which no node returns this node's probes, although at
-   * least one has a running speaker with the node rules. The usual cause is a packet filter.
+   * least one has a running speaker that loads Herald's nftables rules. The usual cause is a packet
+   * filter.
    */
   List<RingReport> blocked() {
     return reports(RingVerifier::isBlocked, RingVerifier::verifiedNodes);

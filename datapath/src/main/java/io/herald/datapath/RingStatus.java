@@ -8,10 +8,10 @@ import java.util.List;
  * Describes which TCP connections survive when a layer 2 address that is not spread moves to this
  * node. A connection survives if this node can pass its packets to the node that accepted it.
  *
- * @param problem why this node cannot load the node rules, or an empty string if it can
+ * @param problem why this node cannot load Herald's nftables rules, or an empty string if it can
  * @param rings the nodes to which packets can be passed, for each interface and IP family
  * @param blocked the interfaces and IP families on which no node returns probes, although other
- *     nodes there have the node rules
+ *     nodes there have those rules
  */
 public record RingStatus(String problem, List<RingReport> rings, List<RingReport> blocked) {
 

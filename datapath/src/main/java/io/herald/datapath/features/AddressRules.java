@@ -231,8 +231,9 @@ public final class AddressRules implements AutoCloseable {
               syncDetours(dataPlane.allows(Feature.SKIPPING_PODS) ? current : List.of(), own),
               syncPing(current, own),
               virtual,
-              // Give the gateway rules all announced addresses even if another speaker lacks the
-              // node rules. Unlike the other three features, they do not depend on other speakers.
+              // Give the gateway rules all announced addresses even if another speaker runs without
+              // nftables rules. That turns off ping, virtual MAC addresses and skipping dead pods,
+              // but sending replies to a gateway does not depend on other speakers.
               gatewayTable.sync(
                   replaced ? List.of() : table.get(),
                   own.links(),
@@ -256,8 +257,8 @@ public final class AddressRules implements AutoCloseable {
 
   /**
    * Returns the status of a node on which an eBPF data plane replaces kube-proxy, with a problem
-   * for each enabled feature. Such a data plane translates a packet before any of these nftables
-   * rules sees it.
+   * for each of ping, virtual MAC addresses and skipping dead pods that is enabled. Such a data
+   * plane translates a packet before any of these nftables rules sees it.
    */
   private Status withoutKubeProxy() {
     Map<String, String> unsupported = new HashMap<>();
@@ -281,9 +282,9 @@ public final class AddressRules implements AutoCloseable {
 
   /**
    * Returns whether the speakers of all live nodes support the allocator's table of announced
-   * addresses. If one does not, the features that use that table are turned off. That speaker could
-   * be the allocator and leave the table stale, and it would mistake a virtual MAC address for
-   * another host that uses the IP address.
+   * addresses. If one does not, ping, virtual MAC addresses and skipping dead pods are turned off.
+   * That speaker could be the allocator and leave the table stale, and it would mistake a virtual
+   * MAC address for another host that uses the IP address.
    */
   private boolean isTableMaintained() {
     return reports.values().stream()
@@ -367,8 +368,9 @@ public final class AddressRules implements AutoCloseable {
             () -> {
               boolean replaced = detourTable.sync(DetourRules.script(needed), now);
               silentPods.confirmDetours(silent);
-              // Compare with the last status too, because the table stays unchanged if the pods
-              // were already skipped as silent when their node was declared dead.
+              // Redirect existing flows away from dead pods if the nftables table or the set of
+              // those pods has changed. The table alone does not show a node's death if it already
+              // avoided the node's pods because they did not answer.
               if (!skipped.isEmpty() && (replaced || !skipped.equals(status.skippedPods()))) {
                 log.atInfo()
                     .addKeyValue("nodes", dead)

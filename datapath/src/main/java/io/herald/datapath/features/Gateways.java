@@ -25,8 +25,8 @@ import java.util.concurrent.CompletionStage;
  * answered ARP or NDP. Not thread-safe.
  *
  * <p>A speaker keeps using such a gateway even if it stops answering. After a restart, the speaker
- * probes it again, and stops using it if three probes get no answer. It then probes every 10 s
- * until the gateway is back.
+ * probes it again, and stops using it if {@link #ATTEMPTS} probes get no answer. It then probes
+ * once per {@link #RETRY_INTERVAL} until the gateway is back.
  */
 public final class Gateways {
 

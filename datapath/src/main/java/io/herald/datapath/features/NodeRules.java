@@ -24,12 +24,13 @@ import java.util.Map;
  * </ul>
  *
  * <p>Both halves work alike. The speaker gives them the allocator's decisions, the status reports
- * of all speakers, and its own view of the other nodes. Classes without I/O in {@code
- * io.herald.datapath.rules} turn these inputs into scripts, which {@code Nft} applies. The results
- * come back through {@link #status}, and the speaker publishes them for the allocator.
+ * of all speakers, and its own view of the other nodes. Classes without I/O in
+ * {@code io.herald.datapath.rules} turn these inputs into scripts, which {@code Nft} applies. The
+ * results come back through {@link #status}, and the speaker publishes them for the allocator.
  *
- * <p>The rules outlive the process, so a restart of the speaker disturbs no connection. They stop
- * working within ten minutes if no speaker renews them. Thread-safe.
+ * <p>The rules outlive the process, so a restart of the speaker disturbs no connection. If no
+ * speaker renews them, they stop working after a timeout such as {@code Schema.RULES_LEASE}.
+ * Thread-safe.
  */
 public record NodeRules(
     ConnectionRules connectionRules, AddressRules addressRules, SilentPodDetector silentPods) {
@@ -45,7 +46,10 @@ public record NodeRules(
     addressRules.updateNodes(nodes);
   }
 
-  /** Returns the status of the node rules, which this speaker publishes to the other speakers. */
+  /**
+   * Returns the status of this node's nftables rules, which this speaker publishes to the other
+   * speakers.
+   */
   public NodeRulesStatus status() {
     return connectionRules.status().with(addressRules.status().virtualMacs());
   }
@@ -60,8 +64,8 @@ public record NodeRules(
   }
 
   /**
-   * Stops maintaining the node rules and deletes them, and blocks until that is done. Call this
-   * method only if no replacement speaker will maintain the rules on this node.
+   * Stops maintaining Herald's nftables rules and deletes them, and blocks until that is done. Call
+   * this method only if no replacement speaker will maintain the rules on this node.
    */
   public void stopAndDelete() {
     connectionRules.stopAndDelete();

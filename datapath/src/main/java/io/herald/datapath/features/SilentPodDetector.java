@@ -46,31 +46,35 @@ public final class SilentPodDetector implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SilentPodDetector.class);
 
   /**
-   * The pause between rounds while clients connect, or while a pod is suspected of not answering.
+   * The pause between two checks for pods that do not answer, while clients connect or a pod is
+   * suspected.
    */
   private static final Duration BUSY_INTERVAL = Duration.ofMillis(200);
 
-  /** The pause between rounds without clients. It is shorter than {@link SampleRules#LIFETIME}. */
+  /**
+   * The pause between two checks for pods that do not answer, while no clients connect. It is
+   * shorter than {@link SampleRules#LIFETIME}, so that no recorded SYN expires unread.
+   */
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(2);
 
   /**
-   * The time without a sampled client SYN after which the pause between rounds grows to {@link
-   * #IDLE_INTERVAL}.
+   * The time without a new client connection after which the detector checks for unanswered SYNs
+   * only once per {@link #IDLE_INTERVAL}.
    */
   private static final Duration IDLE_AFTER = Duration.ofSeconds(30);
 
   /** The age from which a client's unanswered SYN causes probes of the pod that it was sent to. */
   private static final Duration OVERDUE = Duration.ofMillis(100);
 
-  /** The age from which a SYN counts as unanswered. */
+  /** How long a pod has to answer the SYN of a client or a probe before it counts as missed. */
   private static final Duration TIMEOUT = Duration.ofMillis(400);
 
   private static final Duration LEASE = Duration.ofMinutes(10);
 
-  /** The most silent pods that are listed for operators. */
+  /** The maximum number of unresponsive pods that are listed for operators. */
   private static final int MAX_REPORTED = 100;
 
-  /** Sends the probes of pods. Only the detector's thread calls it. */
+  /** Sends the TCP SYNs that test whether a pod answers. Only the detector's thread calls it. */
   public interface SynSender {
     /**
      * Sends one TCP SYN from this node, without ever completing the connection. The result is empty
@@ -116,11 +120,11 @@ public final class SilentPodDetector implements AutoCloseable {
   private long sampledAt = System.nanoTime() - IDLE_AFTER.toNanos();
 
   /**
-   * Creates a detector, which does nothing until {@link #start}.
+   * Creates a detector, which does nothing until {@link #start} is called.
    *
-   * @param skips whether to look for silent pods. If not, the detector only reports {@link
-   *     #answers}
-   * @param onReport receives each new value of {@link #report}, and must not block
+   * @param skips whether to look for pods that do not answer. If not, the detector only records the
+   *     handshakes that clients complete ({@link #answers})
+   * @param onReport receives the list of unresponsive pods whenever it changes, and must not block
    */
   public SilentPodDetector(
       String node, boolean skips, Nft nft, SynSender sender, Consumer<List<SilentPod>> onReport) {
@@ -135,7 +139,10 @@ public final class SilentPodDetector implements AutoCloseable {
     loop.start();
   }
 
-  /** Sets the callback for changes of {@link #skipped}. It must not block. */
+  /**
+   * Sets the listener that is called when the set of pods that should get no new connections
+   * changes. The listener must not block.
+   */
   void listen(Runnable listener) {
     onChange = listener;
   }
@@ -153,22 +160,27 @@ public final class SilentPodDetector implements AutoCloseable {
   }
 
   /**
-   * Records that the nftables rules now skip these pods, so that waiting clients can be redirected.
+   * Records that the nftables rules now send no new connections to these pods. The detector then
+   * deletes the conntrack entries of unanswered SYNs to them, so that those clients reach another
+   * pod when they retransmit.
    */
   void confirmDetours(Set<Destination> loaded) {
     detoured = loaded;
   }
 
   /**
-   * Returns up to {@link #MAX_REPORTED} pods that have been silent for {@code
-   * SilentPods.REPORT_DELAY}, except those on dead nodes. A pod stays listed while it gets new
-   * connections again as a test of whether it has recovered.
+   * Returns up to {@link #MAX_REPORTED} pods that have not answered new connections for
+   * {@code SilentPods.REPORT_DELAY}, except those on dead nodes. A pod stays listed while it gets
+   * new connections again as a test of whether it has recovered.
    */
   public List<SilentPod> report() {
     return report;
   }
 
-  /** Returns the handshakes that sampled clients have completed in the last few seconds. */
+  /**
+   * Returns the TCP handshakes that external clients have completed through this node in the last
+   * {@link SampleRules#LIFETIME}. Only a sample of the connections is covered.
+   */
   public List<ClientAnswer> answers() {
     return answers;
   }
@@ -249,8 +261,10 @@ public final class SilentPodDetector implements AutoCloseable {
   }
 
   /**
-   * Looks up the clients' SYNs, and keeps those that have no final result yet. A SYN without a
-   * conntrack entry says nothing about a pod: the kernel deletes the entry if the pod refuses it.
+   * Looks up in conntrack whether pods have answered the recorded SYNs of clients, and records the
+   * results. A SYN whose handshake may still complete is kept for the next call. A SYN without a
+   * conntrack entry is ignored, because the kernel deletes the entry if the pod refuses the
+   * connection.
    */
   private void judgeSamples() throws IOException {
     long now = System.nanoTime();
@@ -288,7 +302,10 @@ public final class SilentPodDetector implements AutoCloseable {
     answers = List.copyOf(recent);
   }
 
-  /** Looks up the probes, and deletes the conntrack entries of those that have a result. */
+  /**
+   * Looks up in conntrack whether pods have answered this node's test SYNs, and records the
+   * results. The conntrack entry of a SYN is deleted once it has been answered or has timed out.
+   */
   private void judgeProbes() throws IOException {
     long now = System.nanoTime();
     Map<TcpConnection, Flow> flows =
@@ -320,8 +337,9 @@ public final class SilentPodDetector implements AutoCloseable {
   }
 
   /**
-   * Deletes the conntrack entries of the unanswered SYNs to newly skipped pods, so that a
-   * retransmitted SYN reaches another pod. Connections that a pod has answered keep their entries.
+   * Deletes the conntrack entries of the unanswered SYNs to pods that have just stopped getting new
+   * connections, so that a retransmitted SYN reaches another pod. Connections that a pod has
+   * answered keep their entries.
    */
   private void redirectWaitingClients() throws IOException {
     Set<Destination> current = detoured;

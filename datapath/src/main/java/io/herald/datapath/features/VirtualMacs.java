@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * still have a virtual MAC address on another port. Traffic to it is then lost until the switch's
  * entry expires. If a switch sends the frames to several ports, only the announcing node accepts
  * them. Clients that first resolve an address during a drain, or just after a speaker starts, learn
- * a node's real MAC address. After the annotation is removed, the last announcing node accepts the
- * virtual MAC address for ten more minutes.
+ * a node's real MAC address. After a Service stops asking for a virtual MAC address, the last
+ * announcing node still accepts it for {@link MacRules#ACCEPTANCE}.
  */
 final class VirtualMacs {
   private static final Logger log = LoggerFactory.getLogger(VirtualMacs.class);
@@ -137,9 +137,10 @@ final class VirtualMacs {
               MacAddress mac = VirtualMacUse.macOf(address);
               Device device = use.link(address, links).map(devices::get).orElse(null);
               if (device == null) {
-                // The interface has no test result yet, so accept frames for the virtual MAC
-                // address without sending from it. A router may still have that address cached, and
-                // the test never finishes while no other node is running.
+                // It is not known yet whether this interface's network carries additional MAC
+                // addresses, so accept frames for the virtual MAC address without sending from it.
+                // A router may still have that address cached, and the test of the network never
+                // finishes while no other node is running.
                 LinkSelection primary = links.primary(interfaces, address);
                 devices.values().stream()
                     .filter(candidate -> primary.includes(candidate.name()))

@@ -122,8 +122,9 @@ record BucketRoute(
     Predicate<Backend> reachable =
         self.or(backend -> backend.pathVerified() && !view.skips(backend.node(), family));
     List<Backend> succession = Stream.concat(owners.stream(), otherBackends.stream()).toList();
-    // Forward new connections and UDP flows only if probes have verified that this node can pass
-    // packets. Otherwise it passes on only unknown TCP packets, which would be reset anyway.
+    // Forward new connections and UDP flows to other nodes only if probes have shown that packets
+    // from this node reach them. Otherwise pass on only the packets of unknown TCP connections,
+    // which would be reset anyway.
     boolean verified =
         !failed && view.verifiedPaths().contains(new LocalView.LinkFamily(link, family));
     List<Backend> all = succession.stream().filter(reachable).toList();
@@ -131,8 +132,8 @@ record BucketRoute(
     boolean balancing = active && view.balancing();
     List<Backend> narrow =
         succession.stream().limit(Math.max(MIN_NARROW_RING, owners.size())).toList();
-    // Do not search for UDP flows on nodes whose replies may not reach clients. A steady flow never
-    // expires from conntrack, so it would stay on such a node forever.
+    // Do not pass the packets of unknown UDP flows to nodes whose replies may not reach clients. A
+    // steady flow never expires from conntrack, so it would stay on such a node forever.
     Stream<Backend> udp =
         owners.stream()
             .filter(reachable)
@@ -144,13 +145,15 @@ record BucketRoute(
                 .anyMatch(
                     backend ->
                         !reachable.test(backend) && !view.abandoned().contains(backend.node()));
-    // Normally allow one extra hop, in case another node's rules list one more node. While a node
-    // that may have the connection is unreachable, end the search on this node instead, which drops
-    // the packet. A node that has not noticed the outage would reset the connection.
+    // A packet of an unknown connection visits each node that may have the connection. Normally
+    // allow one extra hop, in case another node's rules list one more node. While one of those
+    // nodes is unreachable, allow none, so that the packet ends on this node and is dropped. A node
+    // that has not noticed the outage would reset the connection instead.
     int spare = incomplete && all.stream().anyMatch(self) ? 0 : 1;
-    // Keep passing packets to an unreachable current or former owner until the silent-node timeout,
-    // even though they are lost there. If the search skipped that owner, it could end on a node
-    // that considers the owner alive, and that node would reset the connection.
+    // Keep passing packets of unknown connections to an unreachable node that may have them, until
+    // its connections time out. The packets are lost there, and the client retransmits them. If
+    // they bypassed that node, they could end on one that has not noticed the outage and resets the
+    // connection.
     Stream<Backend> awaited =
         owners.stream()
             .filter(
@@ -164,16 +167,17 @@ record BucketRoute(
             Stream.of(owner.stream(), awaited, all.stream()).flatMap(nodes -> nodes),
             view.self(),
             spare),
-        // Use one hop less for the short TCP search. If no node knows the connection, the last node
-        // can reset it, so the packet need not return to the first.
+        // When a TCP packet visits only the likeliest nodes, use one hop less than a full lap. If
+        // no node knows the connection, the last node can reset it, so the packet need not return
+        // to the first.
         search(narrow.stream(), view.self(), -1)
             .filter(
                 search ->
                     balancing
                         && narrow.stream().anyMatch(self)
                         && narrow.stream().allMatch(reachable)),
-        // Search for UDP flows only on the bucket's current and former owners. The list must be
-        // short, because the first packet of every new flow visits all of them.
+        // Pass a packet of an unknown UDP flow only to its hash bucket's current and former owners.
+        // The list must be short, because the first packet of every new flow visits all of them.
         search(Stream.concat(owner.stream(), udp), view.self(), 0).filter(search -> verified),
         incomplete);
   }
@@ -185,8 +189,9 @@ record BucketRoute(
    * and forth, and miss the node that has its connection.
    *
    * @param nodes the nodes to visit, beginning with the one that gets new connections
-   * @param spare the number of hops to add to one full circle. If it is 0 and {@code self} is not
-   *     among the nodes, the packet begins and ends at the first node, where a new UDP flow belongs
+   * @param spare the number of hops to add to one full lap. If it is 0 and {@code self} is not
+   *     among the nodes, the packet begins and ends at the first node, so that a new UDP flow is
+   *     created there
    */
   private static Optional<Search> search(Stream<Backend> nodes, String self, int spare) {
     List<Backend> members = nodes.distinct().limit(MAX_RING).toList();

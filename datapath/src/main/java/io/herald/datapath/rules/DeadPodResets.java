@@ -48,7 +48,7 @@ public final class DeadPodResets {
 
   /**
    * The most combinations of a removed pod and a port that are remembered for one address. This is
-   * twice the number in the largest Service that the node rules cover.
+   * twice the number in the largest Service whose pods the allocator reports to the speakers.
    */
   static final int MAX_REMEMBERED_PER_ADDRESS = 2000;
 
@@ -88,8 +88,8 @@ public final class DeadPodResets {
       List<NodeRulesAddress> table, Map<String, Long> declaredDeadAt, NodeView nodes, long now) {
     deadSince = declaredDeadAt;
     trackRemovedPods(table, now);
-    // Restart the waiting time while this node may itself be cut off from the network, because it
-    // would then not notice that a dead node has returned.
+    // Restart the wait before a dead node's connections are reset while this node may itself be cut
+    // off from the network, because it would then not notice that a dead node has returned.
     if (!Collections.disjoint(nodes.awaited(), declaredDeadAt.keySet())
         || nodes.isolatedSince().isPresent()) {
       cutOffAt = OptionalLong.of(now);
@@ -175,9 +175,9 @@ public final class DeadPodResets {
   }
 
   /**
-   * Returns the connections to pods whose node has been dead for the whole waiting time. Service
-   * ports without a live pod are left out, because their clients could not reconnect, and their
-   * connections survive if the node returns.
+   * Returns the connections to pods whose node has been dead long enough for them to be reset.
+   * Service ports without a live pod are left out, because their clients could not reconnect, and
+   * their connections survive if the node returns.
    */
   private Set<Destination> overdue(long now) {
     Map<Destination, String> candidates = new HashMap<>();

@@ -105,9 +105,9 @@ final class IngressRules {
 
   /**
    * The rules for TCP fragments, which are hashed without their port and so land in another bucket
-   * than their connection. Lowering the TTL selects the wide search ({@link SearchRules}), in which
-   * up to {@link BucketRoute#MAX_RING} nodes are asked for the connection. That is expensive, so
-   * fragments over the rate limit are dropped.
+   * than their connection. The rules lower the TTL, which makes {@link SearchRules} pass the
+   * fragment to up to {@link BucketRoute#MAX_RING} nodes instead of only those of its bucket. That
+   * is expensive, so fragments over the rate limit are dropped.
    */
   private static final String FRAGMENT =
       """
@@ -117,12 +117,11 @@ final class IngressRules {
           .formatted(SearchRules.WIDE_START);
 
   /**
-   * The rules for a client's packet whose TTL is above {@link SearchRules#WIDE_END} and at most one
-   * above {@link SearchRules#NARROW_START}. Nodes count hops in that range when they pass a packet
-   * to each other, so the packet would look as if it had visited some nodes already. Within the
-   * rate limits, such a packet gets the wide search, which asks up to {@link BucketRoute#MAX_RING}
-   * nodes for its connection. Over the limits, its TTL is set to {@link SearchRules#WIDE_END},
-   * which allows no search.
+   * The rules for a client's packet that arrives with a low TTL. Nodes count hops in the same TTL
+   * range when they pass a packet to each other in search of its connection, so the packet would
+   * seem to have visited some nodes already. The rules lower a TCP packet's TTL to at most
+   * {@link SearchRules#WIDE_START}, with which it visits up to {@link BucketRoute#MAX_RING} nodes.
+   * Packets over the rate limits get {@link SearchRules#WIDE_END}, and are not passed on.
    */
   private static final String LOW_TTL =
       """

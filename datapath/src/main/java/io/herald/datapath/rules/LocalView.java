@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
  * @param self this node's name
  * @param timeout how long the connections on a skipped node are kept before they are reset
  * @param balancing whether this node may forward new connections to other nodes. It is false while
- *     a running speaker lacks the node rules, because that speaker may be the allocator and leave
- *     the table stale
+ *     a running speaker loads no nftables rules, because that speaker may be the allocator and
+ *     leave the table stale
  * @param skippedFamilies the IP families for which each dead or failing node is skipped
  * @param skippedSince when the timeout began for each skipped node. It does not run for a node that
  *     is {@link NodeView#awaited}, for example because this node may be the one that is cut off
@@ -47,8 +47,8 @@ public record LocalView(
   public record LinkFamily(String link, IpFamily family) {}
 
   /**
-   * Returns the view of a speaker that has just started, which skips no node and forwards no new
-   * connections yet.
+   * Returns the view of a speaker that has just started, which considers no node dead and forwards
+   * no new connections to other nodes yet.
    */
   public static LocalView of(String self, Duration timeout) {
     return new LocalView(self, timeout, false, Map.of(), Map.of(), Set.of(), Set.of());
@@ -88,9 +88,9 @@ public record LocalView(
   }
 
   /**
-   * Returns this view at a later time, with every node in {@link #abandoned} that has been dead or
-   * failing for the whole timeout. The connections on such a node are thus reset even if no
-   * allocator is running.
+   * Returns this view at a later time. Each node that has been dead or failing for {@link #timeout}
+   * by then is listed in {@link #abandoned}, which lets the nftables rules reset its connections
+   * even if no allocator is running.
    */
   public LocalView at(long now) {
     Set<String> overdue =
@@ -102,14 +102,14 @@ public record LocalView(
   }
 
   /**
-   * Returns this view with a corrected set of {@link #abandoned} nodes, which are those whose
-   * connections may be reset.
+   * Returns this view with corrections to {@link #abandoned}, the nodes whose connections may be
+   * reset. A node normally enters that set after it has been down or unhealthy for
+   * {@link #timeout}.
    *
-   * @param responsive the nodes that show signs of life. They are removed from the set, because
-   *     only a silent node loses its connections
-   * @param blocked the nodes that have returned no probe for the whole timeout. Those that are not
-   *     known to be dead or failing are added, so that their connections do not wait through a
-   *     second timeout when the allocator marks them as failed
+   * @param responsive the nodes that show signs of life. They are removed from the set
+   * @param blocked the nodes that get no packets because they do not return this node's probes.
+   *     Those that otherwise seem healthy are added at once, because the probes have already waited
+   *     for the timeout
    */
   public LocalView withLiveness(Set<String> responsive, Set<String> blocked) {
     Set<String> silent = new HashSet<>(abandoned);

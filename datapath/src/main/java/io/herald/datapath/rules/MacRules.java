@@ -43,7 +43,8 @@ public final class MacRules {
 
   /**
    * The EtherType of the broadcasts that test virtual MAC addresses. IEEE 802 reserves it for local
-   * experiments, so the payload begins with "Hera" to identify Herald's frames.
+   * experiments, so other software may use it too. The payload therefore begins with "Hera" to
+   * identify Herald's frames.
    */
   private static final int ETHER_TYPE = 0x88b5;
 

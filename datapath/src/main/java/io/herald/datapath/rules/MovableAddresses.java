@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * from node to node until they reach that node ({@link Ring}).
  *
  * <p>Each speaker derives this from the plan and the speakers' status reports. The node that
- * announces an address, and the standbys that would take it over, are in an address's ring before
+ * announces an address, and the standbys that would take it over, pass packets to each other before
  * it moves, so a move waits neither for an nftables change nor for the allocator. Every node has
  * the rules for every address in advance, because a packet that arrived before its rule would reset
  * the connection.
@@ -44,7 +44,8 @@ public record MovableAddresses(
    * @param probed an announced address that serves as the destination IP address of the probes to
    *     these nodes
    * @param predecessors the peers that report that they pass packets directly to this node
-   * @param addressRings whether all peers support a ring for each address
+   * @param addressRings whether all peers can pass a packet among only the nodes that the plan
+   *     lists for its address, instead of among all nodes
    */
   public record Segment(
       IpAddress probed, List<Ring.Peer> peers, Set<String> predecessors, boolean addressRings) {}
@@ -130,9 +131,9 @@ public record MovableAddresses(
   }
 
   /**
-   * Returns whether a speaker has the node rules, or may still be loading them. A speaker that
-   * reports them as settled has them even if it also reports a problem, such as IPVS, that only
-   * prevents spreading.
+   * Returns whether a speaker has loaded the nftables rules that pass packets between nodes, or may
+   * still be loading them. A problem in its report is ignored if the report also says that the
+   * rules are loaded, because some problems, such as IPVS, only prevent spreading.
    */
   private static boolean mayHaveRules(SpeakerReport report) {
     return report

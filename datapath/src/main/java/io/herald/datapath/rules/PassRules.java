@@ -72,8 +72,10 @@ final class PassRules {
   }
 
   /**
-   * Returns the script for the chains of one IP family that check whether a packet for another node
-   * has left this node. The statements from {@link #passTo} depend on these chains.
+   * Returns the script for the chains that detect whether this node's firewall drops the packets
+   * that Herald passes to other nodes. {@link #passTo} sends a copy of a client's packet. One
+   * chain, at the end of the output hook, records the copy's flow, and another drops the original
+   * only if that record exists.
    */
   static String chains(Template template, List<Device> devices) {
     String select =

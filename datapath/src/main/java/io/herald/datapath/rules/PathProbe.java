@@ -26,16 +26,16 @@ public record PathProbe(String link, MacAddress via, IpAddress address, ServiceP
 
   /**
    * Returns whether this probe is delivered to a pod, where it leaves a half-open TCP connection.
-   * All other probes are dropped by the node rules.
+   * All other probes are dropped by Herald's nftables rules.
    */
   public boolean reachesPod() {
     return ttl == ProbeRules.REPLY_TTL;
   }
 
   /**
-   * Returns whether this probe is a bare ACK. A {@link Ring} carries packets of established
-   * connections, so its probes imitate them. A SYN could pass a stateful firewall that drops the
-   * real packets.
+   * Returns whether this probe is a bare ACK. After an address has moved, nodes pass each other
+   * packets of established connections, so the probes for that imitate such packets. A SYN could
+   * pass a stateful firewall that drops the real packets.
    */
   public boolean isAck() {
     return ttl == ProbeRules.RING_TTL;

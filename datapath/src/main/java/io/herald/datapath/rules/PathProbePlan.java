@@ -58,8 +58,9 @@ public record PathProbePlan(
     Map<LocalView.LinkFamily, List<PathProbe>> replies = new HashMap<>();
     Set<IpAddress> sampled = sample(target);
     List<PathProbe> pods = new ArrayList<>();
-    // Prefer addresses for which the allocator has already verified this node. The other nodes have
-    // the nftables rules for those, but may not have the rules for a new address yet.
+    // Prefer to probe addresses for which the allocator has confirmed that packets reach this node.
+    // The other nodes have the nftables rules for those, but may not have the rules for a new
+    // address yet.
     List<SpreadAddress> entries =
         target.addresses().values().stream()
             .filter(entry -> !held.contains(entry.address()))

@@ -176,9 +176,9 @@ public final class PathVerifier {
   private PathResult working(Path path, Predicate<Stage> reached) {
     Exit elsewhere = reached.test(Stage.HAS_ROUTE) ? Exit.OTHER_LINK : Exit.NONE;
     Exit route = reached.test(Stage.HAS_ROUTE_ON_LINK) ? Exit.SAME_LINK : elsewhere;
-    // Prefer the interface through which a pod's real reply left to the result of the route lookup,
-    // because policy routing can treat replies differently. Fall back on the lookup if there was no
-    // reply, since a Service's pods or network policies can prevent one.
+    // Determine through which interface this node's replies leave. Use a pod's real reply if there
+    // was one, because policy routing can treat replies specially. Otherwise use a route lookup,
+    // since a Service's pods or network policies can prevent one.
     Exit replies = exitOfReplies(new LocalView.LinkFamily(path.link(), path.family()));
     return new PathResult(
         Delivery.WORKS, reached.test(Stage.ACCEPTED), replies == Exit.NONE ? route : replies);

@@ -16,10 +16,13 @@ final class PodHistory {
   /** The number of recent SYNs whose results are kept. */
   private static final int WINDOW = 16;
 
-  /** The number of probes in a row that a silent pod must answer before it gets clients again. */
+  /**
+   * The number of probes in a row that an unresponsive pod must answer before it gets clients
+   * again.
+   */
   private static final int ANSWERS_TO_RETURN = 3;
 
-  /** The interval between the probes of a pod that is known to be silent. */
+  /** The interval between the probes of a pod that is known not to answer. */
   private static final Duration SLOW_INTERVAL = Duration.ofSeconds(1);
 
   /**
@@ -36,12 +39,15 @@ final class PodHistory {
   private OptionalLong clientMissedAt = OptionalLong.empty();
   private OptionalLong probedAt = OptionalLong.empty();
 
-  /** Makes the pod a suspect, which is probed until it answers. */
+  /** Marks the pod as possibly unresponsive, so that it is probed until it answers. */
   void suspect() {
     suspected = true;
   }
 
-  /** Records the result of a client's SYN. An answer ends any suspicion. */
+  /**
+   * Records whether the pod has answered a client's SYN. An answer marks the pod as healthy, and a
+   * miss causes it to be probed.
+   */
   void recordClient(boolean answered, long now) {
     add(answered);
     if (answered) {
@@ -53,9 +59,10 @@ final class PodHistory {
   }
 
   /**
-   * Records the result of a probe. The pod becomes silent after it has missed a client's SYN and
-   * enough probes in a row. If it also missed a SYN before its last answer, it may only be
-   * overloaded. It then becomes silent only when that older miss has left the {@link #WINDOW}.
+   * Records the result of a probe, and decides whether the pod is silent, that is, unresponsive.
+   * That takes an unanswered SYN of a client and several unanswered probes in a row. A pod whose
+   * last {@link #WINDOW} results mix earlier misses with answers may only be overloaded, so it does
+   * not become silent yet.
    *
    * @param requiredMisses the number of probes in a row that a pod must miss to be silent
    */
@@ -70,8 +77,8 @@ final class PodHistory {
       }
     } else {
       missedProbesInARow++;
-      // The trailing ones, which are the trailing zeros of the complement, count the latest misses
-      // in a row. If they are all the set bits, the window holds no earlier miss.
+      // Check whether the pod's unanswered SYNs are all consecutive and the most recent. Each set
+      // bit is such a SYN, so this holds if the trailing ones are the only set bits.
       boolean missedInOneRun = Integer.bitCount(misses) == Integer.numberOfTrailingZeros(~misses);
       silent |=
           clientMissedAt.isPresent() && missedProbesInARow >= requiredMisses && missedInOneRun;
@@ -103,8 +110,9 @@ final class PodHistory {
   }
 
   /**
-   * Returns whether the pod can take the clients of a silent one. It must accept probes, which also
-   * shows that probes are not filtered, and may have missed at most one SYN in eight.
+   * Returns whether the pod is reliable enough to take the clients of an unresponsive pod. It must
+   * accept probes, which also shows that probes are not filtered, and may have missed at most one
+   * SYN in eight.
    */
   boolean isSteady() {
     return acceptsProbes && !silent && count >= 2 && 8 * missCount() <= count;
@@ -115,8 +123,9 @@ final class PodHistory {
   }
 
   /**
-   * Returns whether a suspect should get a probe now. It gets one in every round while its state
-   * may be about to change, and once per {@link #SLOW_INTERVAL} while it stays silent.
+   * Returns whether the pod should get a probe now. A pod that has missed a client's SYN is probed
+   * in every round until it proves healthy or unresponsive. An unresponsive pod is probed once per
+   * {@link #SLOW_INTERVAL}, and in every round again once it answers.
    */
   boolean needsProbe(long now) {
     return suspected

@@ -35,9 +35,9 @@ final class ProbeRules {
   static final int RING_TTL = 60;
 
   /**
-   * The destination port of the probes that test the nodes of a {@link Ring}. A node without the
-   * node rules would hand such a probe to kube-proxy, so the port is one that Services are unlikely
-   * to use.
+   * The destination port of the probes that test to which nodes packets can be passed. A node
+   * without Herald's nftables rules would hand such a probe to kube-proxy, so the port is one that
+   * Services are unlikely to use.
    */
   static final ServicePort RING_PORT = new ServicePort(Ports.TCP, 1);
 

@@ -32,18 +32,23 @@ public record Ring(
     Map<IpAddress, OfAddress> byAddress) {
 
   /**
-   * A segment with more nodes than this has one circle for each address, if all its speakers
-   * support that.
+   * The largest number of nodes on a network segment that all take part in passing on a packet of
+   * an unknown connection. On a larger segment, a packet visits only its address's owner, standbys
+   * and former owners, if all speakers there support that.
    */
   public static final int MAX_NODES = 24;
 
-  /** The most nodes in the circle of one address. A packet goes around that circle twice. */
+  /**
+   * The maximum number of nodes that a packet visits if its address has a {@link Ring} of its own.
+   * It is half of {@link #MAX_NODES}, because such a packet makes two laps.
+   */
   static final int MAX_NODES_OF_ADDRESS = MAX_NODES / 2;
 
   static final Ring EMPTY = new Ring(List.of(), List.of(), List.of(), Map.of());
 
   /**
-   * The circle of one address.
+   * The nodes that pass on the packets of one address on a large network segment: its owner, its
+   * standbys and its former owners.
    *
    * @param nextHop the IP address of the node to which this node passes packets
    * @param size the number of nodes, including this one
@@ -51,9 +56,10 @@ public record Ring(
   public record OfAddress(IpAddress nextHop, int size) {}
 
   /**
-   * Returns a copy in which each of the given addresses has a circle of its own. Every circle keeps
-   * the order of {@link #members}. A packet therefore never skips a node that is in its sender's
-   * circle, even while the nodes have different plans.
+   * Returns a copy in which the packets of each given address visit only its owner, standbys and
+   * former owners, instead of all nodes. These nodes keep the order of {@link #members}, which is
+   * the same on every node. A packet thus keeps moving in one direction, even while the nodes have
+   * different plans.
    */
   Ring dividedAmong(Stream<Assignment> addresses) {
     Map<String, Integer> positions = new HashMap<>();

@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 /**
  * Decides which nodes of a network segment are members of a {@link Ring}, the circle of nodes that
  * pass a packet on until one knows its connection. A node is a member while it returns this node's
- * probes. A returned probe shows that the node's kernel runs, that it has the node rules, and that
- * the network delivers passed packets.
+ * probes. A returned probe shows that the node's kernel runs, that it has Herald's nftables rules,
+ * and that the network delivers passed packets.
  *
  * <p>A silent member stays until the silent-node timeout. Packets for it and for the nodes after it
  * are lost meanwhile and TCP retransmits them, so a short outage resets no connection. The timeout
@@ -36,9 +36,10 @@ public final class RingVerifier {
   static final Duration UNLISTED_TIMEOUT = Duration.ofMinutes(1);
 
   /**
-   * How long a peer is still reported as verified after its last returned probe. The allocator uses
-   * that report to decide whether a cordon may move an address. Packets are passed to a silent peer
-   * for longer, until the silent-node timeout.
+   * How long this speaker still reports that it can pass packets to a peer after that peer has
+   * stopped returning probes. The allocator uses the report to decide whether an address can leave
+   * a cordoned node without losing connections. The packets themselves are passed on for longer,
+   * until the silent-node timeout.
    */
   static final Duration VERIFIED_FOR = Duration.ofSeconds(2);
 
@@ -60,23 +61,27 @@ public final class RingVerifier {
     boolean verified;
 
     /**
-     * True if this peer's speaker was down when another node timed out, and is still down. The
-     * peer's nftables rules may still pass packets to that other node, so the peer gets no packets
-     * either.
+     * True if this peer's nftables rules may be stale, because its speaker has been down ever since
+     * another node stopped returning probes and timed out. Those rules may still pass packets to
+     * the lost node, so this node passes none to the peer.
      */
     boolean outdated;
 
-    /** True if it was not this peer's turn in the last round of probes. */
+    /**
+     * True if this peer got no probe in the last round, because the peers on a large network
+     * segment take turns.
+     */
     boolean skipped;
 
-    /** The total length of the rounds in which this peer was skipped, since its last probe. */
+    /** The time since this peer's last probe that was spent on probing other peers. */
     Duration unprobed = Duration.ZERO;
 
     Duration silent = Duration.ZERO;
     Duration unlisted = Duration.ZERO;
 
     /**
-     * How long this peer has returned no probe, although its speaker runs and has the node rules.
+     * How long this peer has returned no probe, although its speaker runs and has loaded the
+     * nftables rules that return probes.
      */
     Duration blocked = Duration.ZERO;
 
@@ -91,7 +96,10 @@ public final class RingVerifier {
   private MovableAddresses.Segment segment;
   private List<String> reportedNodes = List.of();
 
-  /** Counts the rounds of probes, from a start that differs between the nodes. */
+  /**
+   * Counts the rounds of probes, to time the refreshes of {@link #reportedNodes}. It starts at a
+   * different value on each node, so that the nodes do not all report at once.
+   */
   private long round;
 
   /**
@@ -177,7 +185,8 @@ public final class RingVerifier {
         tracked.unprobed = tracked.unprobed.plus(elapsed);
         continue;
       }
-      // Count the skipped rounds as silence only if the peer missed the probe before them too.
+      // On a large segment, the peers are probed in turns. Count the time between a peer's turns as
+      // silence only if the peer missed its previous probe too.
       Duration missed = tracked.silent.isZero() ? elapsed : elapsed.plus(tracked.unprobed);
       tracked.unprobed = Duration.ZERO;
       boolean answered =
@@ -211,15 +220,19 @@ public final class RingVerifier {
   }
 
   /**
-   * Returns the {@link #verifiedNodes} for this speaker's status report. On a large segment with N
-   * peers, the result is refreshed only every N rounds. Every report goes to all speakers, and one
-   * node's failure would otherwise make all of them send theirs at once.
+   * Returns the nodes that have recently returned this node's probes, for this speaker's status
+   * report. On a large segment with N peers, the result is refreshed only every N rounds. Every
+   * report goes to all speakers, and one node's failure would otherwise make all of them send
+   * theirs at once.
    */
   public List<String> reportedNodes() {
     return reportedNodes;
   }
 
-  /** Returns the ring for the nftables rules, which on a large segment depends on the address. */
+  /**
+   * Returns the nodes to which the nftables rules pass packets of unknown connections. On a large
+   * network segment, the result has separate nodes for each of the given addresses.
+   */
   public Ring ringFor(Collection<Assignment> addresses) {
     return hasAddressRings()
         ? ring()
@@ -254,8 +267,8 @@ public final class RingVerifier {
 
   /**
    * Returns whether a packet filter seems to drop this node's probes: no peer returns them,
-   * although at least one peer has had a running speaker with the node rules for {@link
-   * #LOADING_TIME}.
+   * although at least one peer has had a running speaker that loads Herald's nftables rules for
+   * {@link #LOADING_TIME}.
    */
   public boolean isBlocked() {
     return verifiedNodes().isEmpty()
@@ -263,8 +276,8 @@ public final class RingVerifier {
   }
 
   /**
-   * Returns the names of the ring's members that have returned a probe and have not been silent for
-   * {@link #VERIFIED_FOR} since. The list begins with the node that follows this one in the ring.
+   * Returns the nodes to which this node passes packets and that have returned a probe within about
+   * {@link #VERIFIED_FOR}. They are in the order in which a packet from this node visits them.
    */
   public List<String> verifiedNodes() {
     return select(tracked -> tracked.member && tracked.verified).stream()

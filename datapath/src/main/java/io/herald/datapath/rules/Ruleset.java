@@ -267,9 +267,11 @@ public final class Ruleset {
   }
 
   /**
-   * Returns the script that rewrites the chain of each {@link Ring}, which passes packets to the
-   * next node. The result is an empty string if no chain has changed since the last call. The
-   * changes to the rings of single addresses are added to {@code elements}.
+   * Updates the nodes to which packets of unknown connections are passed. Returns the script that
+   * rewrites the chain of each {@link Ring}, or an empty string if no chain has changed.
+   *
+   * @param elements collects the changes to nftables maps. On a large network segment, the next
+   *     node depends on the address, and is therefore stored in a map instead of the chain
    */
   private String loadRings(Elements elements, Map<LocalView.LinkFamily, Ring> rings) {
     StringBuilder chains = new StringBuilder();
@@ -289,7 +291,11 @@ public final class Ruleset {
     return ringChains.equals(before) ? "" : ringChains;
   }
 
-  /** Adds the changes to the maps that hold the ring of each address, up to one batch of them. */
+  /**
+   * Adds to {@code elements} the changes to the nftables maps that give each address's next node
+   * and number of nodes on a large network segment. The number of changes is limited to keep the
+   * transaction small, and later calls add the rest.
+   */
   private void loadAddressRings(
       Elements elements,
       Device device,
@@ -328,8 +334,8 @@ public final class Ruleset {
   /**
    * Adds the changes to the nftables set {@code ordinary}, which lists the layer 2 addresses whose
    * connections survive a move. Such an address is one set element, while a spread address has one
-   * for each of its hash buckets. The batch size is therefore {@link #MAX_BATCH} times {@link
-   * SpreadAddress#BUCKETS}.
+   * for each of its hash buckets. One call therefore changes up to {@link #MAX_BATCH} times
+   * {@link SpreadAddress#BUCKETS} addresses.
    */
   private void loadMovableAddresses(Elements elements, Set<IpAddress> wanted) {
     List<IpAddress> changed =
@@ -380,9 +386,9 @@ public final class Ruleset {
     if (changed.isEmpty()) {
       return false;
     }
-    // Delete only the routes that earlier batches left unused. A packet carries its route's ID from
-    // one netfilter hook to the next, so a route must outlive the transaction that removes its last
-    // bucket.
+    // Delete only the BucketRoutes that earlier transactions left unused. A packet carries its
+    // route's ID from one netfilter hook to the next, so a route must outlive the transaction that
+    // removes its last bucket.
     releaseUnusedRoutes(elements);
     for (IpAddress address : changed) {
       Optional<LoadedAddress> next =

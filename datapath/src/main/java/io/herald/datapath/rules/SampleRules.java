@@ -21,13 +21,13 @@ public final class SampleRules {
 
   public static final String TABLE = "inet herald-samples";
 
-  /** How long the kernel keeps the record of a SYN. */
+  /** How long the kernel keeps the nftables set element that records a client's SYN. */
   public static final Duration LIFETIME = Duration.ofSeconds(3);
 
   /**
-   * The sets of one IP family. {@code syns} holds the samples. {@code sampled} lists a pod and a
-   * Service port for 400 ms after each sample, which limits the rate. No sample is taken while
-   * {@code syns} is full.
+   * The declarations of the nftables sets that record a sample of the clients' SYNs, for one IP
+   * family. {@code syns} holds the SYNs, and none is added while it is full. {@code sampled}
+   * briefly lists a pod and a Service port after each recorded SYN, which limits the rate.
    */
   private static final String SETS =
       """
@@ -38,8 +38,9 @@ public final class SampleRules {
           .formatted(LIFETIME.toSeconds());
 
   /**
-   * The rule that takes a sample. It runs after a pod has been chosen, and before the packet is
-   * masqueraded. It ignores Herald's own probes, which it recognizes by their source.
+   * The rule that records a client's SYN, so that the speaker can check whether the pod answers it.
+   * It runs after a pod has been chosen, and before the packet is masqueraded. It ignores Herald's
+   * own probes, which it recognizes by their source.
    */
   private static final String SAMPLE =
       """
@@ -51,7 +52,8 @@ public final class SampleRules {
       """;
 
   /**
-   * A SYN that the rules have recorded.
+   * A client's SYN that nftables has recorded, so that the speaker can check whether it is
+   * answered.
    *
    * @param link the index of the interface on which it arrived
    */
@@ -60,8 +62,8 @@ public final class SampleRules {
   private SampleRules() {}
 
   /**
-   * Returns the sets and chains of the nftables table, or an empty string if there is nothing to
-   * sample.
+   * Returns the sets and chains of the nftables table that records clients' SYNs, or an empty
+   * string if none is needed.
    *
    * @param links the interfaces on which external clients reach this node
    */
@@ -94,8 +96,8 @@ public final class SampleRules {
   }
 
   /**
-   * Returns the name of the set that holds the samples of an IP family. Its fields are in the order
-   * of those of {@link Sample}.
+   * Returns the name of the nftables set that holds the recorded client SYNs of an IP family. Its
+   * fields are in the order of those of {@link Sample}.
    */
   public static String set(IpFamily family) {
     return Schema.set("syns", family);

@@ -85,8 +85,9 @@ final class SearchRules {
       """;
 
   /**
-   * The declarations of the maps that describe the ring of each address on a large network segment.
-   * {@code ring_next} has the next node, and {@code ring_size} the chain for the number of nodes.
+   * The declarations of the maps for a large network segment, on which each address's packets are
+   * passed among only a few nodes. {@code ring_next} maps an address to the next node.
+   * {@code ring_size} maps it to the chain that allows the right number of hops.
    */
   static final String DEVICE_SETS =
       """
@@ -223,9 +224,10 @@ final class SearchRules {
   }
 
   /**
-   * Returns the script for the chains that pass a packet around the ring of its address. The packet
-   * gets enough hops for two laps, because the nodes load a new plan at different moments, and
-   * their rings then differ in size.
+   * Returns the script for the chains that pass a packet of an unknown connection among its
+   * address's owner, standbys and former owners. The packet gets enough hops for two laps, because
+   * the nodes load a new plan at different moments, and may then disagree about how many nodes take
+   * part.
    */
   private static String addressRings(boolean canReject) {
     return IntStream.rangeClosed(2, Ring.MAX_NODES_OF_ADDRESS)

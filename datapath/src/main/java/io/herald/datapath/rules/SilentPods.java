@@ -29,49 +29,64 @@ import java.util.stream.Stream;
  * <p>Each Service port is judged on its own evidence, so one tenant's pods never affect another's.
  * Not thread-safe; times are those of {@link System#nanoTime}.
  *
- * <p>With session affinity, a pod must be silent for 2 s, and its clients return when it does. A
- * SYN that the node drops by itself, in its forward chain or for lack of a route, raises no
- * suspicion. A node sends at most 320 probes a second. They go only to the Service's ready pods,
- * come from the ports above 64063, and never complete a connection.
+ * <p>With session affinity, a pod must miss {@link #REQUIRED_MISSES_WITH_AFFINITY} probes in a row,
+ * and gets its clients back when it recovers. A SYN that the node drops by itself, in its forward
+ * chain or for lack of a route, raises no suspicion. A node sends at most {@link #MAX_PROBES}
+ * probes in each round. They go only to the Service's ready pods, come from the ports above 64063,
+ * and never complete a connection.
  */
 public final class SilentPods {
 
-  /** The most probes in one round, for all Service ports together. */
+  /**
+   * The maximum number of test SYNs that are sent to pods in one round, for all Service ports
+   * together.
+   */
   static final int MAX_PROBES = 64;
 
-  /** The most suspects of one Service port that get a probe in one round. */
+  /**
+   * The maximum number of possibly unresponsive pods of one Service port that are probed in one
+   * round.
+   */
   static final int MAX_SUSPECTS_PER_ROUND = 14;
 
-  /** The most Service ports that are examined at a time. Further ports are left to kube-proxy. */
+  /**
+   * The maximum number of Service ports whose pods are probed at a time. On further ports,
+   * unresponsive pods keep getting connections.
+   */
   static final int MAX_PORTS = 512;
 
   /**
-   * After a skipped pod gets clients again, no further pod of its Service port is skipped for this
-   * long. Overloaded pods would otherwise be skipped one after another, as the load moves between
-   * them.
+   * After an unresponsive pod has recovered, no further pod of its Service port is excluded from
+   * new connections for this long. Overloaded pods would otherwise be excluded one after another,
+   * as the load moves between them.
    */
   static final Duration HOLD_DOWN = Duration.ofSeconds(30);
 
   /**
-   * A pod stays skipped for at most this long after the last client's SYN that it missed. It then
-   * gets clients again, in case only the probes fail. If it misses another client's SYN, it is
-   * skipped at once.
+   * How long an unresponsive pod gets no new connections after it last missed a client's SYN. It
+   * then gets clients again, in case only Herald's probes fail to reach it. If it misses another
+   * client's SYN, it is excluded again at once.
    */
   static final Duration CLIENT_EVIDENCE = Duration.ofMinutes(5);
 
   /**
-   * How long a pod must be silent before operators are told. A failed node is declared dead within
-   * this time, and is reported as such.
+   * How long a pod must be unresponsive before it is reported to operators. If the cause is a
+   * failed node, that node is declared dead within this time, and is reported instead.
    */
   static final Duration REPORT_DELAY = Duration.ofSeconds(5);
 
-  /** The number of other pods that are probed together with the suspects, for comparison. */
+  /**
+   * The number of healthy pods that are probed together with the possibly unresponsive ones, to
+   * show that the Service port has a pod that answers.
+   */
   private static final int REFERENCES = 2;
 
   private static final int REQUIRED_MISSES = 2;
 
   /**
-   * Skipping a pod costs clients with session affinity their session, so it needs more evidence.
+   * The number of probes in a row that a pod of a Service with session affinity must miss to count
+   * as unresponsive. It is higher than usual, because clients that are sent to another pod lose
+   * their sessions.
    */
   private static final int REQUIRED_MISSES_WITH_AFFINITY = 10;
 
@@ -82,7 +97,10 @@ public final class SilentPods {
     NONE
   }
 
-  /** A SYN that this node has to send to the port {@code podPort} of a pod. */
+  /**
+   * A SYN that this node has to send to the port {@code podPort} of a pod, to test whether the pod
+   * answers.
+   */
   public record Probe(Destination destination, int podPort) {}
 
   private record Key(IpAddress address, int port) {
@@ -97,8 +115,8 @@ public final class SilentPods {
     final Map<IpAddress, PodHistory> histories = new HashMap<>();
 
     /**
-     * Maps each silent pod that has a working replacement to the time at which that was first
-     * established.
+     * The unresponsive pods whose clients another pod of this port can take, each with the time at
+     * which that was first established.
      */
     final Map<Pod, Long> confirmed = new LinkedHashMap<>();
 
@@ -180,7 +198,7 @@ public final class SilentPods {
     history(destination).ifPresent(history -> history.recordClient(answered, now));
   }
 
-  /** Records the result of one of the {@link #probes}. */
+  /** Records how a pod has reacted to one of the test SYNs from {@link #probes}. */
   public void recordProbe(Destination destination, Reply reply) {
     history(destination)
         .ifPresent(
@@ -198,8 +216,9 @@ public final class SilentPods {
   }
 
   /**
-   * Returns the probes of the next round, beginning with the Service port that has waited longest.
-   * Probes go only to a Service's ready pods, to which kube-proxy sends the clients' SYNs anyway.
+   * Returns the test SYNs to send next to pods that may be unresponsive, beginning with the Service
+   * port that has waited longest. Probes go only to a Service's ready pods, to which kube-proxy
+   * sends the clients' SYNs anyway.
    */
   public List<Probe> probes(long now) {
     List<Probe> probes = new ArrayList<>();
@@ -221,8 +240,9 @@ public final class SilentPods {
   }
 
   /**
-   * Returns the suspects that need a probe, and the other pods that are most likely to answer:
-   * those with the fewest misses, and among them those on this node.
+   * Returns the pods of a Service port to probe now: the possibly unresponsive ones that are due,
+   * and a few others for comparison. For the comparison, pods with the fewest unanswered SYNs are
+   * preferred, and then those on this node.
    */
   private List<Pod> duePods(ExaminedPort port, long now) {
     List<Pod> suspects =
@@ -246,8 +266,8 @@ public final class SilentPods {
   }
 
   /**
-   * Decides from the recorded SYN results which pods are silent, and returns those that should get
-   * no new connections.
+   * Decides from the recorded SYN results which pods are unresponsive, and returns those that
+   * should get no new connections.
    */
   public Set<Destination> evaluate(long now) {
     examined.values().removeIf(port -> isSettled(port, now));
@@ -262,10 +282,10 @@ public final class SilentPods {
   }
 
   /**
-   * Returns whether the records of a Service port can be dropped. That is the case {@link
-   * #HOLD_DOWN} after a client's SYN was last overdue, or twice {@link #CLIENT_EVIDENCE} after it
-   * if a pod is still suspected or silent. The records are always kept for {@link #HOLD_DOWN} after
-   * a skipped pod has got clients again.
+   * Returns whether the probe results of a Service port's pods can be forgotten, because no
+   * client's SYN has been overdue for {@link #HOLD_DOWN}. If a pod may still be unresponsive, the
+   * wait is twice {@link #CLIENT_EVIDENCE} instead. The results are also kept for
+   * {@link #HOLD_DOWN} after a pod has recovered.
    */
   private static boolean isSettled(ExaminedPort port, long now) {
     boolean hasSuspects =
@@ -296,12 +316,18 @@ public final class SilentPods {
     }
   }
 
-  /** Returns whether any Service port is being examined, so that rounds must follow quickly. */
+  /**
+   * Returns whether a client's SYN has recently gone unanswered on any Service port, so that the
+   * caller must call {@link #probes} at short intervals.
+   */
   public boolean isBusy() {
     return !examined.isEmpty();
   }
 
-  /** Returns the silent pods that operators should be told about, as of the last evaluation. */
+  /**
+   * Returns the pods that have been unresponsive for {@link #REPORT_DELAY}, as of the last call of
+   * {@link #evaluate}. These are reported to operators.
+   */
   public Stream<SilentPod> report(long now) {
     return examined.values().stream()
         .flatMap(

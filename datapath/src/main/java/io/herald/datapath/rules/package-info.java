@@ -1,6 +1,6 @@
 /**
- * Generates the nftables scripts of the node rules, and evaluates the probes that test them. The
- * classes do no I/O.
+ * Generates the scripts for Herald's nftables rules, and evaluates the probes that test those
+ * rules. The classes do no I/O.
  */
 @NullMarked
 package io.herald.datapath.rules;
