@@ -19,7 +19,10 @@ public final class Hashes {
    */
   private static final int BLOCK_BITS = 5;
 
-  /** The start value and the multiplier of {@link #seeded}, which must be odd. */
+  /**
+   * The random start value and multiplier of the hash function {@link #seeded}. It is odd, so that
+   * multiplying by it loses no bits.
+   */
   private static final long SEED = new SplittableRandom().nextLong() | 1;
 
   private Hashes() {}

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The data that the node rules need about one announced address, so that they can skip the pods of
- * dead nodes, answer ping, use a virtual MAC address and send replies to a gateway. The allocator
- * replicates a table of these entries to every speaker.
+ * The data that each node's nftables rules need about one announced address, so that they can skip
+ * the pods of dead nodes, answer ping, use a virtual MAC address and send replies to a gateway. The
+ * allocator replicates a table of these entries to every speaker.
  *
  * @param virtualMac whether the address should be announced with a virtual MAC address, which moves
  *     with it from node to node

@@ -1,8 +1,8 @@
 package io.herald.model.noderules;
 
 /**
- * A ready pod that a node skips, because the pod does not answer new TCP connections through that
- * node. The components' names are JSON field names.
+ * A ready pod to which a node sends no new TCP connections, because the pod does not answer them
+ * through that node. The components' names are JSON field names.
  *
  * @param address the Service's address
  * @param port the Service's port

@@ -9,23 +9,33 @@ import java.util.function.LongSupplier;
 /**
  * Decides when a cluster member's UDP heartbeats overrule Akka's failure detector. Thread-safe.
  *
- * <p>Akka's heartbeats need TLS connections, and a healed partition needs thousands of new ones.
- * Until they exist, Akka would mark nearly every member as unreachable, and the reactions to those
- * marks would delay the handshakes further. UDP heartbeats need no connection, and return at once.
+ * <p>Akka's own heartbeats need TLS connections, and thousands of those must be opened when a
+ * network partition heals. Until then, Akka would mark nearly every member as unreachable, and
+ * reacting to that would delay the handshakes further. Herald's UDP heartbeats need no connection,
+ * and resume at once.
  *
- * <p>They count only for a grace period, because they also arrive from a member whose TCP port is
- * blocked or whose actors are stuck. The period is long only while many connections are being made.
+ * <p>UDP heartbeats overrule Akka only for a grace period, because they also arrive from a member
+ * whose TCP port is blocked or whose actors are stuck. The period is longer after many members have
+ * returned together.
  */
 public final class HeartbeatTrust {
   /**
-   * How long a heartbeat counts. It spans several of the slow heartbeats between any two members.
+   * How long a UDP heartbeat shows that its sender is alive. The time spans several heartbeats,
+   * even between members that exchange them at the slowest rate.
    */
   public static final Duration RECENT = Duration.ofSeconds(8);
 
-  /** The usual grace period, which covers a slow member's handshakes. */
+  /**
+   * How long a member's UDP heartbeats normally keep it from counting as unreachable while Akka's
+   * heartbeats are missing. It gives a slow member time for its TLS handshakes.
+   */
   public static final Duration GRACE = Duration.ofSeconds(15);
 
-  /** The grace period after more than {@link #FEW_MEMBERS} members have joined or returned. */
+  /**
+   * Replaces {@link #GRACE}, the time for which UDP heartbeats overrule Akka's failure detector,
+   * after more than {@link #FEW_MEMBERS} members have joined or returned. Their many TLS handshakes
+   * take longer.
+   */
   public static final Duration LONG_GRACE = Duration.ofMinutes(2);
 
   /**
@@ -34,7 +44,10 @@ public final class HeartbeatTrust {
    */
   public static final int FEW_MEMBERS = 3;
 
-  /** The first and the latest of a member's uninterrupted heartbeats. */
+  /**
+   * The arrival times of the first and the latest UDP heartbeat in a member's current uninterrupted
+   * series.
+   */
   private record Arrivals(long first, long latest) {}
 
   private final LongSupplier nanoTime;
@@ -52,15 +65,18 @@ public final class HeartbeatTrust {
         member, new Arrivals(before != null && isRecent(before, now) ? before.first() : now, now));
   }
 
-  /** Records that a member's process or node is gone, or that it is leaving this cluster. */
+  /**
+   * Forgets a member's UDP heartbeats, so that they no longer overrule Akka's failure detector.
+   * Call this method when the member's process or node is gone, or when it leaves this cluster.
+   */
   public void revoke(IpAddress member) {
     members.remove(member);
   }
 
   /**
-   * Returns whether this speaker leaves a member unmarked although Akka's heartbeats from it are
-   * overdue. The grace period begins at that moment, or when its UDP heartbeats resumed if that was
-   * later.
+   * Returns whether this speaker should not mark a member as unreachable although Akka's heartbeats
+   * from it are overdue, because its UDP heartbeats still arrive. That holds for a grace period,
+   * which starts at {@code overdueSince} or when the UDP heartbeats resumed, whichever is later.
    *
    * @param overdueSince when Akka's heartbeats became overdue
    */
@@ -73,9 +89,10 @@ public final class HeartbeatTrust {
   }
 
   /**
-   * Returns whether a member counts as reachable although another member has marked it. That holds
-   * for a grace period after any member has returned, because the gossip of a returning member
-   * brings the marks that it made while it was cut off.
+   * Returns whether a member whose UDP heartbeats arrive counts as reachable, although another
+   * member has marked it as unreachable in Akka. That holds for a grace period after any member has
+   * returned from a partition, because a returning member still gossips the marks that it made
+   * while it was cut off.
    */
   public boolean overrulesMark(IpAddress member) {
     long now = nanoTime.getAsLong();

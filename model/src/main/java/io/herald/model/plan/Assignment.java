@@ -82,7 +82,10 @@ public record Assignment(
     return new Assignment(address, services, next, epoch, retiring, fallbacks, formerOwners);
   }
 
-  /** Returns the former owners that the next plan must list if it gives the address to a node. */
+  /**
+   * Returns the list of former owners that this address has once {@code nextOwner} owns it. The
+   * current owner comes first, and {@code nextOwner} itself is left out.
+   */
   public List<String> formerOwnersAfterMoveTo(Optional<String> nextOwner) {
     return Stream.concat(owner().map(Candidate::node).stream(), formerOwners.stream())
         .filter(node -> !nextOwner.equals(Optional.of(node)))
@@ -107,8 +110,8 @@ public record Assignment(
   }
 
   /**
-   * Returns a copy that lists only the first Services, as many as have namespaces and names of at
-   * most this total length. At least one Service is kept. This limits the size of messages if
+   * Returns a copy whose list of Services is cut off where their namespaces and names exceed
+   * {@code characters} in total. At least one Service is kept. This limits the size of messages if
    * thousands of Services share the address.
    */
   public Assignment withFirstServices(int characters) {

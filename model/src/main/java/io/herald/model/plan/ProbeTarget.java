@@ -16,8 +16,8 @@ import java.util.TreeSet;
 public record ProbeTarget(IpAddress address, int port, Set<String> nodes, boolean apiServer) {
 
   /**
-   * The first of the 64 ports from which the probes may be sent. They lie above Linux's default
-   * ephemeral ports and Kubernetes' default node ports.
+   * The first of the 64 ports from which the forwarding check may send its TCP probes. They lie
+   * above Linux's default ephemeral ports and Kubernetes' default node ports.
    */
   public static final int FIRST_SOURCE_PORT = 64000;
 

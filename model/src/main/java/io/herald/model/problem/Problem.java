@@ -87,8 +87,8 @@ public record Problem(String code, Severity severity, String subject, String mes
 
   /**
    * Returns the problems sorted by severity, with the worst first, and then by code and subject. If
-   * more than 25 have the same severity and code, the rest of those are replaced by one entry that
-   * gives their number.
+   * more than {@link #MAX_LISTED} have the same severity and code, the rest of those are replaced
+   * by one entry that gives their number.
    */
   public static List<Problem> summarize(Collection<Problem> all) {
     Map<Problem, List<Problem>> byKind =

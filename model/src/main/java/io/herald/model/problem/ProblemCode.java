@@ -1,8 +1,8 @@
 package io.herald.model.problem;
 
 /**
- * The kinds of {@link Problem}. Scripts and alerts match on the labels, so those must not change. A
- * test checks that docs/troubleshooting.md explains exactly these.
+ * The kinds of {@link Problem}. Scripts and alerts match on their {@linkplain #label labels}, so
+ * those must not change. A test checks that docs/troubleshooting.md explains exactly these.
  */
 public enum ProblemCode {
   ADDRESS_CONFLICT("AddressConflict"),

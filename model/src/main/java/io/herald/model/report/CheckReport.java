@@ -122,7 +122,10 @@ public record CheckReport(
     filteredLinks = List.copyOf(filteredLinks);
   }
 
-  /** Creates the report of a node that uses kube-proxy, and whose firewall admits the probes. */
+  /**
+   * Creates the report of a node that uses kube-proxy, and whose firewall admits the probes of the
+   * forwarding check.
+   */
   public CheckReport(
       Result result,
       KubeProxy kubeProxy,

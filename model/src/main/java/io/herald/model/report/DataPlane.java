@@ -9,15 +9,16 @@ import java.util.Map;
 /**
  * The software that forwards a Service's packets to its pods on a node. It decides which of
  * Herald's features work there, because an eBPF program translates a packet before nftables sees
- * it, and keeps its connections outside conntrack. docs/limits.md shows the same table as {@link
- * Feature}.
+ * it, and keeps its connections outside conntrack. {@link Feature} lists what works with each, and
+ * so does docs/limits.md.
  */
 public enum DataPlane {
   KUBE_PROXY("kube-proxy"),
   CALICO_EBPF("Calico's eBPF"),
   CILIUM("Cilium without kube-proxy"),
   /**
-   * Cilium may or may not translate packets before kube-proxy does, and Herald cannot see which.
+   * Both Cilium and kube-proxy run on the node. Cilium may or may not translate a Service's packets
+   * before kube-proxy does, and Herald cannot see which.
    */
   CILIUM_AND_KUBE_PROXY("Cilium beside kube-proxy");
 
@@ -25,17 +26,17 @@ public enum DataPlane {
   public enum Support {
     YES,
     /**
-     * The feature is on but may not work. Code that needs it to work must check {@link
-     * #guarantees}.
+     * The feature is turned on with this data plane, but may not work. Code that needs it to work
+     * must check {@link #guarantees}.
      */
     MAYBE,
-    /** The feature is off. */
+    /** The feature cannot work with this data plane, and is turned off. */
     NO
   }
 
   /**
-   * The features. Each lists its support for every {@link DataPlane}, in the order of that enum's
-   * constants.
+   * The features of Herald that depend on a node's data plane. Each lists its support for every
+   * {@link DataPlane}, in the order of that enum's constants.
    */
   public enum Feature {
     TCP_SURVIVAL(
@@ -113,12 +114,17 @@ public enum DataPlane {
     return feature.byDataPlane.get(List.of(values()).indexOf(this));
   }
 
-  /** Returns whether a feature should be turned on. */
+  /**
+   * Returns whether a feature should be turned on with this data plane, because it works or may
+   * work.
+   */
   public boolean allows(Feature feature) {
     return support(feature) != Support.NO;
   }
 
-  /** Returns whether Herald may promise a feature, and rely on it. */
+  /**
+   * Returns whether a feature is known to work with this data plane, so that Herald may rely on it.
+   */
   public boolean guarantees(Feature feature) {
     return support(feature) == Support.YES;
   }

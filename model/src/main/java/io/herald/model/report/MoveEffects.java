@@ -10,31 +10,34 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides what the clients of an address notice when it moves to another node. Herald moves an
- * address by its own choice only if they notice nothing. The commands print the same list before
- * they move one.
+ * Decides what the clients of an address notice when it moves to another node. Herald makes an
+ * optional move only if they notice nothing. Herald's commands print the effects before they move
+ * an address.
  */
 public final class MoveEffects {
 
-  /** The clients that a move disturbs. */
+  /** The kinds of clients that are disturbed when an address moves to another node. */
   public enum Kind {
     TCP,
     UDP,
     SCTP,
     AFFINITY,
-    /** The clients of ports whose protocols Herald does not know. */
+    /**
+     * The clients of a Service whose ports Herald does not all know, so that it cannot predict how
+     * a move affects them.
+     */
     UNKNOWN
   }
 
   /**
-   * Something that clients notice.
+   * A disturbance that clients notice when an address moves to another node.
    *
    * @param text a clause without a period, which describes the effect to operators
    */
   public record Effect(Kind kind, String text) {}
 
   /**
-   * What matters about the two nodes of a move.
+   * The properties of an address's old and new owner that decide whether clients notice the move.
    *
    * @param obstacle why the new owner cannot pass packets to the old one; empty if it has verified
    *     that it can
@@ -44,7 +47,8 @@ public final class MoveEffects {
   public record Route(DataPlane from, DataPlane to, Optional<String> obstacle, boolean spread) {
 
     /**
-     * Returns the best case, in which both nodes use kube-proxy and can pass packets to each other.
+     * Returns the best case for moving an address, in which both nodes use kube-proxy and can pass
+     * packets to each other.
      */
     public static Route ideal(boolean spread) {
       return new Route(DataPlane.KUBE_PROXY, DataPlane.KUBE_PROXY, Optional.empty(), spread);
@@ -58,9 +62,12 @@ public final class MoveEffects {
   private MoveEffects() {}
 
   /**
-   * Returns what clients notice, which is nothing if the list is empty.
+   * Returns the disturbances that clients notice when an address moves to another node, such as
+   * broken TCP connections. The result is empty if they notice nothing.
    *
    * @param services all Services that share the address
+   * @param route the data planes of the old and the new owner, and whether the new owner can pass
+   *     packets to the old one
    */
   public static List<Effect> of(Collection<Service> services, Route route) {
     List<Effect> effects = new ArrayList<>();

@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * @param settled whether the rules are loaded, and the speaker has run long enough for the
  *     forwarding check to have found any failure
  * @param installed the spread addresses whose rules the node has loaded, but for which the
- *     allocator does not list the node as verified yet
+ *     allocator has not confirmed yet that packets can be passed to the node
  * @param held the spread addresses that are configured on one of the node's own interfaces
  * @param paths the results of the node's path probes, which imitate a client's packets. A path that
  *     has no result yet is absent
@@ -128,11 +128,12 @@ public record NodeRulesStatus(
   }
 
   /**
-   * Returns a copy whose lists of addresses fit into one message.
+   * Returns a copy whose lists of spread addresses fit into one message between speakers.
    *
-   * <p>The list {@link #installed} is cut first. The addresses that are left out appear in a later
-   * report, once the allocator has verified the first ones. The allocator must know every address
-   * in {@link #held}, so if even that list is too long, the copy says that the node cannot spread.
+   * <p>The list {@link #installed} is cut first. That only delays the omitted addresses, because an
+   * address leaves the list once the allocator has acknowledged it. The allocator must know every
+   * address in {@link #held}, so if that list alone is too long, the copy says that the node cannot
+   * spread addresses.
    */
   NodeRulesStatus shortened() {
     int space = MAX_ADDRESS_BYTES - bytesOf(held);

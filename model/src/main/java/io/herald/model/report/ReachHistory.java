@@ -6,8 +6,8 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * Keeps the results of the last ten probes of one Service through one node, and classifies them as
- * a {@link PodReach}. Not thread-safe.
+ * Keeps the results of the last {@link #WINDOW} probes of one Service through one node, and
+ * classifies them as a {@link PodReach}. Not thread-safe.
  */
 public final class ReachHistory {
   /**
@@ -17,16 +17,17 @@ public final class ReachHistory {
   public static final int WINDOW = 10;
 
   /**
-   * The number of consecutive missed probes after which a node's good result is withdrawn. It is
-   * less than {@link #WINDOW}, which a bad result needs. If a Service dies, all nodes thus lose
-   * their good results before any gets a bad one, and no node looks worse than another.
+   * The number of consecutive missed probes after which a node no longer counts as reaching a
+   * Service's pods, and has no result. Counting as losing probes takes longer, a full
+   * {@link #WINDOW}. If a Service dies, no node thus counts as losing probes while another still
+   * counts as reaching the pods.
    */
   private static final int RECENT = WINDOW / 2;
 
   /**
-   * The number of missed probes among the last ten at which a node counts as losing probes. A
-   * single miss is ordinary packet loss. Once that state has begun, however, it lasts until no miss
-   * is left among the ten, or a pod on another node answers.
+   * The number of missed probes among the last {@link #WINDOW} at which a node counts as losing
+   * probes. A single miss is ordinary packet loss. Once that state has begun, however, it lasts
+   * until no miss is left among them, or a pod on another node answers.
    */
   private static final int MISSES_TO_BEGIN = 2;
 

@@ -20,8 +20,9 @@ import java.util.Optional;
  *     replicated; the allocator sets it in its own copy
  * @param failure the health check that the node fails, as its own speaker concludes from the other
  *     speakers' probes
- * @param checks the other results of the forwarding check
- * @param nodeRules the state of the node rules; empty if they are turned off
+ * @param checks the results of the probes that test whether nodes forward Service traffic, and the
+ *     health of this node's kube-proxy
+ * @param nodeRules the state of Herald's nftables rules on the node; empty if they are turned off
  */
 public record SpeakerReport(
     String node,
@@ -36,7 +37,7 @@ public record SpeakerReport(
 
   /**
    * Creates a report without a failed health check, results of the forwarding check, or a state of
-   * the node rules.
+   * Herald's nftables rules.
    */
   public SpeakerReport(
       String node, MemberId memberId, List<Link> links, boolean leaving, long process) {
@@ -84,7 +85,7 @@ public record SpeakerReport(
   /**
    * Returns whether the speaker reads the replicated table with the pods and options of all
    * announced addresses, and would write that table if it ran the allocator. That is true of
-   * speakers that load the node rules and are newer than release 0.1.0.
+   * speakers that load Herald's nftables rules and are newer than release 0.1.0.
    */
   public boolean readsNodeRulesAddresses() {
     return nodeRules.filter(status -> !status.legacy()).isPresent();
@@ -92,7 +93,8 @@ public record SpeakerReport(
 
   /**
    * Returns the other nodes to which this node has verified that it can pass packets, for each
-   * interface and IP family. The list is empty if the speaker does not load the node rules.
+   * interface and IP family. The list is empty if the speaker does not load Herald's nftables
+   * rules.
    */
   public List<RingReport> rings() {
     return nodeRules.map(NodeRulesStatus::rings).orElse(List.of());

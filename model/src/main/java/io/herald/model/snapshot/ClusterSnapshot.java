@@ -19,8 +19,9 @@ import java.util.Optional;
  *     of them is an error
  * @param pending the changes in the most recently read configuration that are not active yet
  * @param overBudget the namespaces whose objects need more memory than they may use, each mapped to
- *     a kind whose budget it exceeds, such as {@code services}. The snapshot still has every load
- *     balancer with an assigned address in these namespaces, but may lack their other objects
+ *     a kind of object whose memory limit it exceeds, such as {@code services}. The snapshot still
+ *     has every load balancer with an assigned address in these namespaces, but may lack their
+ *     other objects
  */
 public record ClusterSnapshot(
     Map<ServiceKey, Service> services,
@@ -40,7 +41,7 @@ public record ClusterSnapshot(
     problems = List.copyOf(problems);
   }
 
-  /** Creates a snapshot in which no namespace is over budget. */
+  /** Creates a snapshot in which no namespace exceeds the memory limit for its objects. */
   public ClusterSnapshot(
       Map<ServiceKey, Service> services,
       Map<ServiceKey, Endpoints> endpoints,

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * The ports and the allowed client networks of a {@code LoadBalancer} Service, in the compact form
- * that is kept for the node rules.
+ * that is kept for the nodes' nftables rules.
  *
  * @param ports the Service's first {@link #MAX_PORTS} ports, by the {@linkplain Hashes#name hash}
  *     of each port's name

@@ -21,7 +21,10 @@ public final class LastAddresses {
         .collect(Collectors.joining(",", service + "=", ""));
   }
 
-  /** Returns the recorded addresses, without any that cannot be parsed. */
+  /**
+   * Returns the addresses that a Service's annotation records as its current or previous ones. Any
+   * that cannot be parsed are left out.
+   */
   public static List<IpAddress> of(Service service) {
     String prefix = service.key() + "=";
     return ServiceAnnotation.LAST_ADDRESSES

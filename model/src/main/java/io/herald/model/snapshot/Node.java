@@ -23,8 +23,8 @@ import java.util.Set;
  * @param links the interfaces that the node's speaker last reported, even if that speaker is gone
  * @param frozenRules present only while the node's kube-proxy is down: the Service addresses for
  *     which kube-proxy had installed its rules by then, and which the node therefore still forwards
- * @param cordon present only while the Node is cordoned and the node rules let its connections
- *     survive a move of its addresses
+ * @param cordon present only while the Node is cordoned and Herald's nftables rules let its
+ *     connections survive a move of its addresses
  */
 public record Node(
     String name,

@@ -69,8 +69,8 @@ public record Service(
   public static final int MAX_EXTERNAL_IPS = 16;
 
   /**
-   * The annotation that marks a {@linkplain #isReduced reduced} Service. No real annotation has a
-   * space in its name.
+   * The internal annotation that marks a Service of which only a few fields are kept, because its
+   * namespace exceeds its memory limit. No real annotation has a space in its name.
    */
   public static final String REDUCED = "over budget";
 
@@ -106,8 +106,9 @@ public record Service(
   }
 
   /**
-   * Returns whether only the fields that this Service needs to keep its addresses were read,
-   * because its namespace is over budget. Its requests are then unknown.
+   * Returns whether Herald kept only the fields that this Service needs to retain its addresses,
+   * because the objects of its namespace exceed their memory limit. What the Service requests, such
+   * as a pool or an address, is then unknown.
    */
   public boolean isReduced() {
     return annotations.containsKey(REDUCED);

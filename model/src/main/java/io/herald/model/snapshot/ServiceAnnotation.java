@@ -52,7 +52,7 @@ public enum ServiceAnnotation {
     deprecatedKey = key.replace(METALLB_PREFIX, DEPRECATED_PREFIX);
   }
 
-  /** Returns every spelling of every annotation. */
+  /** Returns the names of all annotations, including those with MetalLB's deprecated prefix. */
   public static List<String> allKeys() {
     return Stream.of(values()).flatMap(annotation -> annotation.keys().stream()).toList();
   }
@@ -69,14 +69,17 @@ public enum ServiceAnnotation {
     return deprecatedKey;
   }
 
-  /** Returns the spellings of this annotation, beginning with the one that takes precedence. */
+  /**
+   * Returns the current name of this annotation, followed by its name with MetalLB's deprecated
+   * prefix if it has one.
+   */
   public List<String> keys() {
     return key.equals(deprecatedKey) ? List.of(key) : List.of(key, deprecatedKey);
   }
 
   /**
-   * Returns the annotation's value on a Service. The current name wins when it is present, even if
-   * it is empty.
+   * Returns the annotation's value on a Service. The current name takes precedence over the one
+   * with MetalLB's deprecated prefix, even if its value is empty.
    */
   public Optional<String> of(Service service) {
     String value = service.annotations().get(key);

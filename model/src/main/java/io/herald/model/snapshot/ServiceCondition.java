@@ -32,8 +32,8 @@ public record ServiceCondition(String type, boolean holds, String reason, String
   public static final String VIRTUAL_MAC = "VirtualMAC";
 
   /**
-   * The types of the conditions for the features that need the node rules: spreading and virtual
-   * MAC addresses.
+   * The types of the conditions for the features that need Herald's nftables rules: spreading and
+   * virtual MAC addresses.
    */
   public static final List<String> OF_NODE_RULES = List.of(SPREAD, VIRTUAL_MAC);
 

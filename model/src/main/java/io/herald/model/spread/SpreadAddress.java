@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The allocator's division of one spread address's connections among nodes. The node rules hash
- * each connection into one of {@link #BUCKETS} buckets, and each bucket is assigned to a node.
+ * The allocator's division of one spread address's connections among nodes. Each node's nftables
+ * rules hash each connection into one of {@link #BUCKETS} buckets, and each bucket is assigned to a
+ * node.
  *
  * @param active whether new connections are spread. If not, a new connection stays on the node
  *     where it arrives. Packets of existing connections are passed to their nodes in either case
@@ -20,8 +21,8 @@ import java.util.stream.Collectors;
  *     into one bucket, as session affinity requires
  * @param probePort a TCP port on which a pod may answer the probes that test a node, or 0 if there
  *     is none
- * @param wideSearch whether a connection may be on a node that its bucket does not list, so that
- *     the node rules have to search more nodes for it
+ * @param wideSearch whether a connection may be on a node that its bucket does not list, so that a
+ *     packet of an unknown connection has to be passed to more nodes
  * @param backends the nodes on the address's network segment, sorted by name
  * @param buckets for each bucket, the node that gets its new connections, followed by the nodes
  *     that had the bucket earlier and may still have some of its connections
@@ -103,8 +104,8 @@ public record SpreadAddress(
   /**
    * Returns the entries with each hash bucket's list of nodes cut to half the length of the longest
    * list, so that the entries fit into a message. A bucket keeps its current node and its most
-   * recent former nodes. An entry that loses a node gets {@link #wideSearch} set, so that the node
-   * rules still search for connections on unlisted nodes.
+   * recent former nodes. An entry that loses a node gets {@link #wideSearch} set, so that packets
+   * of unknown connections are also passed to unlisted nodes.
    */
   public static List<SpreadAddress> withShorterLists(List<SpreadAddress> entries) {
     int longest =

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Creates the {@link Problem}s about a node's interfaces and node rules. Most are derived from
+ * Creates the {@link Problem}s about a node's interfaces and nftables rules. Most are derived from
  * sections of the speaker's {@code /state} document that earlier releases write too, so that the
  * commands can also derive them for speakers that do not list their own problems.
  */
@@ -54,8 +54,8 @@ public final class NodeProblems {
 
   /**
    * Returns the warnings about a node's nftables rules: that it cannot spread addresses, that the
-   * rules of a feature failed to load, or that a gateway does not work. If the node cannot run the
-   * node rules at all, the failed features are reported only if the operator has asked for
+   * rules of a feature failed to load, or that a gateway does not work. A node that can load no
+   * nftables rules at all gets no warnings about single features, unless the operator has asked for
    * spreading.
    *
    * @param spreadProblem why the node cannot spread addresses although spreading is turned on, or
@@ -100,7 +100,8 @@ public final class NodeProblems {
   }
 
   /**
-   * Returns the problem that a node skips pods which do not answer through it, if there are any.
+   * Returns a problem that names the ready pods to which a node sends no new connections, because
+   * they do not answer through it. The list is empty if there are no such pods.
    */
   public static List<Problem> ofSilentPods(String node, List<SilentPod> pods) {
     if (pods.isEmpty()) {

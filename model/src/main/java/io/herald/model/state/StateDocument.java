@@ -21,12 +21,13 @@ import java.util.Optional;
  * @param announced the addresses that this node announces with ARP or NDP
  * @param speakers this speaker's copy of each speaker's report about its interfaces and checks
  * @param standsInFor the nodes whose speaker is down and for which this speaker is a stand-in
- * @param replacedSpeakers the nodes in {@code standsInFor} whose speaker seems to be in an update
+ * @param replacedSpeakers the nodes in {@code standsInFor} whose speaker seems to be down only for
+ *     an update
  * @param downNodes the nodes whose heartbeats have stopped and that have answered no probe since
  * @param failedNodes the nodes that fail the forwarding check or the kubelet check
  * @param wire the problems with network interfaces that prevent this node from announcing
  * @param bgp absent if this node has no BGP router
- * @param spread absent if this node runs without the node rules
+ * @param spread absent if this node runs without Herald's nftables rules
  * @param problems the problems that this speaker's components report; absent before version 0.4.0
  */
 public record StateDocument(
@@ -147,7 +148,7 @@ public record StateDocument(
   public record Share(String address, long percent, long packets, long bytes) {}
 
   /**
-   * The state of the optional features of the node rules.
+   * The state of the optional features of Herald's nftables rules on this node.
    *
    * @param pinged the number of addresses for which this node would answer ping
    * @param skipped for each address, the number of pods on dead nodes that get no new connections
@@ -168,10 +169,10 @@ public record StateDocument(
   public record Failure(String purpose, String error) {}
 
   /**
-   * The state of the node rules that keep TCP connections open when an address moves to this node.
-   * They do that by forwarding the packets of unknown connections to other nodes.
+   * The state of the nftables rules that keep TCP connections open when an address moves to this
+   * node. They do that by forwarding the packets of unknown connections to other nodes.
    *
-   * @param enabled whether the node rules are turned on
+   * @param enabled whether Herald's nftables rules are turned on
    * @param problem why the rules cannot be loaded, or an empty string
    * @param segments the nodes to which packets are forwarded, for each interface and IP family
    */

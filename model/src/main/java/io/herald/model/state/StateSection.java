@@ -27,7 +27,7 @@ public enum StateSection {
   PLAN("plan"),
   POD_PROBES("podProbes"),
   PROBLEMS("problems"),
-  /** Whether all conditions of {@code /ready} hold. */
+  /** Whether the speaker is ready, as its HTTP endpoint {@code /ready} reports. */
   READY("ready"),
   REPLACED_SPEAKERS("replacedSpeakers"),
   RINGS("rings"),
@@ -57,7 +57,10 @@ public enum StateSection {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the released name of the section, in the JSON object and in {@code ?section=}. */
+  /**
+   * Returns the section's field name in {@code /state}, which is also its value for the query
+   * parameter {@code section}. Other releases rely on it, so it must not change.
+   */
   public String label() {
     return label;
   }

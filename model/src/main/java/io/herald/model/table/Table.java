@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 
 /**
  * A list of entries about Service addresses, such as their BGP routes, that the allocator
- * replicates to every speaker. The entries are divided by address into 16 parts, which are
- * replicated independently, so that changing an entry costs one small message. A separate head
+ * replicates to every speaker. The entries are divided by address into {@link #PARTS} parts, which
+ * are replicated independently, so that changing an entry costs one small message. A separate head
  * holds the data that is not specific to an address.
  *
  * @param shared the data that applies to all entries, such as the BGP neighbors
@@ -33,8 +33,7 @@ public record Table<S, E extends AddressEntry>(S shared, List<E> entries) {
   public record Head<S>(PlanVersion version, PlanVersion first, S shared) {}
 
   /**
-   * One of the 16 separately replicated parts of a table, with the entries whose addresses hash to
-   * it.
+   * One of the separately replicated parts of a table, with the entries whose addresses hash to it.
    *
    * @param version the version of the table that last changed this part
    */

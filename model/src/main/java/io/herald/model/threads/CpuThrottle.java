@@ -6,9 +6,9 @@ import java.time.Duration;
 
 /**
  * Limits repeated work, such as the allocator's passes over all Services, to a fifth of a CPU core
- * on average. A burst allowance of 500 ms lets a single change and its follow-up work run without a
- * pause, even while the JVM is cold. Work beyond that allowance requires a pause that is four times
- * as long as the work.
+ * on average. A burst allowance ({@link #CREDIT}) lets a single change and its follow-up work run
+ * without a pause, even while the JVM is cold. Work beyond that allowance requires a pause that is
+ * {@link #PAUSE_RATIO} times as long as the work.
  *
  * <p>Times are values of {@link System#nanoTime}. Not thread-safe.
  */

@@ -25,7 +25,7 @@ public final class Threads {
 
   /**
    * Returns a pool of up to {@code count} daemon threads, each of which ends after it has been idle
-   * for 5 s.
+   * for {@link #IDLE_SECONDS} seconds.
    *
    * @param capacity the number of tasks that may wait in the queue. Further tasks are rejected
    */
