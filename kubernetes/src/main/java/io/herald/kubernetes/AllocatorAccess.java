@@ -46,8 +46,9 @@ public final class AllocatorAccess {
   private AllocatorAccess() {}
 
   /**
-   * Returns why the allocator could not work with these settings, or an empty string. A server that
-   * is too busy to answer the question is no such reason. Blocks.
+   * Returns why the allocator could not work with these settings, such as a missing permission, or
+   * an empty string. An API server that is too busy to check the permissions does not count as a
+   * problem. Blocks.
    */
   public static String problem(KubernetesSettings settings) {
     try (ApiConnection connection = ApiConnection.open(settings.kubeconfig())) {

@@ -460,9 +460,8 @@ public final class ApiConnection implements AutoCloseable {
       // Treat a stream reset as a missed HTTP/2 ping, because that is how OkHttp reports one.
       boolean missedPing = e instanceof StreamResetException;
       if (cancelled.getAsBoolean()) {
-        // Replace the connection, but do not count a failure against the server. The caller
-        // cancelled the request because the connection may be dead, which does not show that the
-        // server is down.
+        // The caller cancelled this request, because its connection may be dead. Replace the
+        // connection, but do not record a failure to reach the server, which may still be up.
         channel.abandon(used, missedPing, System.nanoTime());
       } else {
         failed(channel, used, ApiProblem.unreachable(e), missedPing);

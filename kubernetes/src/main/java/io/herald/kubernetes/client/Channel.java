@@ -11,8 +11,8 @@ import okhttp3.OkHttpClient;
  *
  * <p>OkHttp closes a connection if a ping is still unanswered when the next one is due. A short
  * ping interval detects a dead server quickly, but would close every connection over a slow
- * network. So after a missed ping, the next connection uses an interval of 15 s. The short interval
- * applies again when a response arrives quickly, at least 30 s later.
+ * network. So after a missed ping, the next connection uses {@link #SLOW_PING_INTERVAL}. The short
+ * interval applies again when a response arrives quickly, at least {@link #MIN_SLOW_TIME} later.
  */
 final class Channel {
 
@@ -74,9 +74,10 @@ final class Channel {
   }
 
   /**
-   * Records that a request sent at time {@code sent} was answered. If the long ping interval has
-   * been in use for 30 s and the response took at most half of the short interval, switches to a
-   * new connection with the short interval.
+   * Records that a request sent at time {@code sent} was answered. A quick response shows that the
+   * network is fast again, so this switches to a new connection with the short HTTP/2 ping
+   * interval. For that, the response must take at most half of that interval, and the long interval
+   * must have been in use for {@link #MIN_SLOW_TIME}.
    */
   void answered(long sent, long now) {
     OkHttpClient used;

@@ -27,7 +27,7 @@ final class ConnectRetries implements Interceptor {
   /**
    * The connect timeouts of the successive quick attempts. If one of three API servers is dead, all
    * five attempts of 100 ms go to that server in 1 of 243 cases. The two attempts of 1 s then
-   * usually avoid waiting for the full timeout of 10 s.
+   * usually avoid waiting for the full {@link Timeouts#CONNECT}.
    */
   private static final List<Integer> TIMEOUTS_MILLIS = List.of(100, 100, 100, 100, 100, 1000, 1000);
 

@@ -24,9 +24,9 @@ public final class FencedWrites {
       Selection.of("metadata name", "metadata uid", "metadata resourceVersion");
 
   /**
-   * The least time that the fence must leave for a request to be sent. With less, {@link #send}
-   * throws {@link FenceClosedException}, and the write can be tried again after the next renewal of
-   * the Lease.
+   * The least time for which the allocator's Lease must still permit writing for a request to be
+   * sent. With less, {@link #send} throws {@link FenceClosedException}, and the write can be tried
+   * again after the next renewal of the Lease.
    */
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(200);
 
@@ -40,7 +40,7 @@ public final class FencedWrites {
 
   /**
    * Sends one request, and waits for the response for as long as the Lease permits writing, but at
-   * most 30 s.
+   * most {@link Timeouts#REQUEST}.
    *
    * @return the object's current name, UID and resource version
    * @throws ApiException if there is no response (code 0) or an error response

@@ -6,8 +6,8 @@ import okhttp3.Interceptor;
 import okhttp3.Response;
 
 /**
- * Remembers the API server's time and its verdict on the credentials, from its latest response.
- * Thread-safe.
+ * Remembers two facts from the API server's latest response: the time in its Date header, and
+ * whether it rejected the credentials (401). Thread-safe.
  */
 public final class LastResponse implements Interceptor {
 

@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Records the writes that the API server rejected, so that each is retried only after a minute. Not
- * thread-safe.
+ * Records the writes that the API server rejected, so that each is retried only after
+ * {@link #RETRY}. Not thread-safe.
  */
 public final class RejectedWrites {
 
@@ -27,7 +27,7 @@ public final class RejectedWrites {
 
   /**
    * Records that the server rejected {@code change} at time {@code nanos}. Returns true unless the
-   * same change was already rejected in the last 10 minutes.
+   * same change was already rejected within {@code RejectedWrites.MAX_AGE}.
    */
   public boolean add(Object change, long nanos) {
     rejectedAt.values().removeIf(when -> nanos - when >= MAX_AGE.toNanos());

@@ -78,9 +78,9 @@ public final class Selection {
   }
 
   /**
-   * Returns a selection that keeps only the first fields or items of some selected objects or
-   * lists. A single object with a hundred thousand labels would otherwise need tens of megabytes
-   * while it is parsed.
+   * Returns a selection that keeps only the first {@code count} fields or items of the JSON objects
+   * or lists at {@code paths}. A single object with a hundred thousand labels would otherwise need
+   * tens of megabytes while it is parsed.
    */
   public Selection withLimit(int count, String... paths) {
     Selection selection = this;

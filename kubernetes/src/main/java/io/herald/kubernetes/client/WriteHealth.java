@@ -131,9 +131,9 @@ public final class WriteHealth {
   }
 
   /**
-   * Returns the latest refusal of a write, or else the latest slow write, if it occurred in the
-   * last 30 s. Returns empty while the API server is unreachable, because that is not a problem of
-   * writes alone.
+   * Returns the latest refusal of a write, or else the latest slow write, if it occurred within
+   * {@code WriteHealth.MAX_AGE}. Returns empty while the API server is unreachable, because that is
+   * not a problem of writes alone.
    */
   public synchronized Optional<WriteProblem> problem() {
     long now = nanoTime.getAsLong();

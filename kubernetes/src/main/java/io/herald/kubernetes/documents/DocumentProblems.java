@@ -73,8 +73,8 @@ public final class DocumentProblems {
     for (Document document : documents.all()) {
       found.check(document);
       for (ConfigurationProblem gateway : MisplacedGateways.of(document)) {
-        // Replace any other warning about the same key with the one about a misplaced gateway.
-        // ServiceProblems may have mistaken the key for a misspelled Service annotation.
+        // A gateway annotation is misplaced or misspelled, so drop any other warning about the same
+        // key. ServiceProblems may have mistaken that key for a misspelled Service annotation.
         found.problems.removeIf(
             guess ->
                 !guess.isError()

@@ -176,8 +176,9 @@ public final class DeadEndpoints implements AutoCloseable {
   private record Failure(String message, boolean retryable) {}
 
   /**
-   * Returns why no pod may be patched, or empty if Herald's admission policy is active or none of
-   * the pods exists. The test is a dry run of a patch that the policy must reject.
+   * Checks that Herald's admission policy is active before any pod is patched, with a dry run of a
+   * patch that the policy must reject. Returns why no pod may be patched, or empty if the policy is
+   * active or none of the pods exists.
    */
   private Optional<Failure> findObstacle(List<ObjectRef> pods) {
     for (ObjectRef pod : pods) {

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * <p>Before a speaker marks a node's pods as not ready, it adds an annotation for that node to the
  * Lease. The API server applies patches one at a time and returns the whole object. So each speaker
  * receives all earlier entries, even those of speakers that it cannot reach. An entry is valid
- * until its node recovers, and for one minute at most by the API server's clock, because the nodes'
- * clocks may differ.
+ * until its node recovers, and for at most {@link #MAX_AGE} by the API server's clock, because the
+ * nodes' clocks may differ.
  */
 final class DeadNodeLease {
   static final String NAME = "herald-dead-nodes";
@@ -86,8 +86,9 @@ final class DeadNodeLease {
       if (problem.isTransient()) {
         throw e;
       }
-      // Continue without the other speakers' entries. The likely cause is the RBAC Role of an
-      // earlier release, which does not allow writing this Lease.
+      // Continue without knowing which nodes the other speakers have declared dead. The server has
+      // refused the write to the Lease that records them, probably because the RBAC Role is from an
+      // earlier release.
       log.atWarn()
           .addKeyValue("reason", problem.message())
           .log(
@@ -118,8 +119,8 @@ final class DeadNodeLease {
   }
 
   /**
-   * Removes this speaker's entry for the node from the Lease. A failure is ignored, because the
-   * entry expires after a minute anyway.
+   * Removes the annotation in which this speaker has declared the node dead from the Lease. A
+   * failure is ignored, because the annotation expires after {@link #MAX_AGE} anyway.
    */
   void remove() {
     remove(List.of(key));

@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
  * serving pods for the same Services. It processes one slice at a time, so that a large cluster's
  * slices are never all in memory.
  *
- * <p>Tenants can write EndpointSlices, so what is kept has a budget. A namespace that exceeds it is
- * left out, and none of its pods is marked, because one of them may be the last of a Service.
+ * <p>Tenants can write EndpointSlices, so the collected data is limited to {@link #MAX_BYTES}.
+ * Beyond that, the largest namespace is left out. None of its pods is then marked as not ready,
+ * because one of them may be the last of a Service.
  */
 final class EndpointSurvey {
   private static final Logger log = LoggerFactory.getLogger(EndpointSurvey.class);
@@ -33,16 +34,25 @@ final class EndpointSurvey {
   private static final String HEADLESS = "service.kubernetes.io/headless";
   private static final int DNS = 53;
 
-  /** The estimated heap that all namespaces may use. Beyond it, the largest one is left out. */
+  /**
+   * The limit on the estimated memory for the data collected from EndpointSlices. Beyond it, the
+   * data of the largest namespace is dropped.
+   */
   static final long MAX_BYTES = 8 << 20;
 
-  /** The heap of an entry in one of the collections below, without its strings. */
+  /** The estimated memory of one entry in this class's maps and sets, without its strings. */
   private static final int BYTES_PER_ENTRY = 100;
 
-  /** The charge for a pod on the node. It also limits the number of pods to patch to 4,000. */
+  /**
+   * The bytes that each pod on the dead node counts toward {@link #MAX_BYTES}. This also limits the
+   * number of pods to mark as not ready to about 4,000.
+   */
   private static final int BYTES_PER_POD = 2000;
 
-  /** The number of other nodes that are kept for a Service. One that is alive is enough. */
+  /**
+   * How many other nodes with a serving pod are recorded for each Service. A few suffice, because
+   * one live node shows that the Service can do without the dead node's pods.
+   */
   private static final int MAX_NODES_PER_SERVICE = 16;
 
   static final Selection SLICE =

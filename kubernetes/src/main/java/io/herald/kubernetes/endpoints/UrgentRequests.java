@@ -5,11 +5,11 @@ import io.kubernetes.client.openapi.ApiException;
 import java.time.Duration;
 
 /**
- * Sends the idempotent requests that mark one dead node's pods, and chooses their timeouts. The
- * timeout is 3 s at first, because the dead node may have run an API server or the etcd leader, in
- * which case a retry succeeds sooner than waiting. After a request gets no response or a 429, the
- * server counts as slow: that request is sent again, and it and all later ones get 30 s.
- * Thread-safe.
+ * Sends the idempotent requests that mark one dead node's pods as not ready, and chooses their
+ * timeouts. The short {@code Timeouts.FIRST_ATTEMPT} applies at first, because the dead node may
+ * have run an API server or the etcd leader, in which case a retry succeeds sooner than waiting. If
+ * a request gets no response or a 429, it is sent again, and from then on all requests get
+ * {@code Timeouts.REQUEST}. Thread-safe.
  */
 final class UrgentRequests {
 

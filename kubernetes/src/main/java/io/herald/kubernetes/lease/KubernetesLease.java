@@ -96,8 +96,9 @@ public final class KubernetesLease implements AllocatorLease {
   private volatile @Nullable String configurationSource;
 
   /**
-   * The argument of the last {@link #raiseTermAbove}. The next write of the Lease sets {@code
-   * spec.leaseTransitions} to a higher number than this.
+   * The number that {@code spec.leaseTransitions} must exceed in the next write of the Lease, so
+   * that the allocator does not reuse the term number of an earlier one. {@link #raiseTermAbove}
+   * sets it.
    */
   private volatile long termFloor;
 

@@ -43,8 +43,8 @@ record LeaseRecord(JsonObject object) {
 
   /**
    * Returns {@code spec.leaseTransitions}, which grows with each acquisition and serves as the
-   * holder's term number. Returns 0 if the field is missing, malformed, or higher than the highest
-   * term that a plan can carry.
+   * holder's term number. Returns 0 if the field is missing, malformed, or too large to be part of
+   * a plan's version number.
    */
   long transitions() {
     long number = number("leaseTransitions");

@@ -128,9 +128,9 @@ sealed interface LeaseState {
     }
 
     /**
-     * Returns how long it takes until an unchanged Lease should be read again: until the holder's
-     * renewal is overdue, or until the Lease may be acquired if the renewal is already overdue or
-     * holders are known to be slow.
+     * Returns how long a candidate should wait before it reads an unchanged Lease again. Normally
+     * it waits until the holder's renewal is overdue. If that has already happened, or a holder has
+     * renewed late before, it waits until the Lease may be acquired.
      */
     long nanosUntilChange(LeaseSettings settings) {
       return uncontested || holderIsSlow

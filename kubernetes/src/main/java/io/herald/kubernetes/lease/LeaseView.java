@@ -15,8 +15,9 @@ record LeaseView(@Nullable LeaseRecord seen, long since) {
   static final LeaseView NONE = new LeaseView(null, 0);
 
   /**
-   * The time after which the holder's renewal is overdue, in tenths of the renewal interval. Up to
-   * one of the three extra tenths is the random jitter that the holder adds.
+   * The time after which the Lease holder's renewal counts as overdue, in tenths of the renewal
+   * interval. It exceeds the interval to allow for latency, and for the holder's random jitter of
+   * up to one tenth.
    */
   private static final int OVERDUE_TENTHS = 13;
 

@@ -105,8 +105,8 @@ public record PodList(List<Pod> pods) {
   }
 
   /**
-   * Returns the oldest ready pod. Its template and settings are those from before an unfinished
-   * update, however many attempts have failed since.
+   * Returns the oldest ready speaker pod. During an unfinished rolling update, this pod still has
+   * the template and the settings that worked before, even after several failed updates.
    */
   public Optional<Pod> oldestReady() {
     return staying().filter(Pod::ready).min(Comparator.comparing(Pod::created));

@@ -18,8 +18,8 @@ public record PodUpdate(Pod own, List<Pod> others) {
   }
 
   /**
-   * Returns whether this pod's revision has proved itself: other pods have it, all of them are
-   * ready, and none of its pods has restarted.
+   * Returns whether the DaemonSet revision of this speaker's pod is known to work. That is the case
+   * if other pods run it, all of those are ready, and neither they nor this pod have restarted.
    */
   public boolean isProven() {
     List<Pod> same = others.stream().filter(this::hasOwnRevision).toList();

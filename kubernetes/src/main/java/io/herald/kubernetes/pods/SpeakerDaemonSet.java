@@ -54,10 +54,10 @@ public record SpeakerDaemonSet(
   }
 
   /**
-   * Returns whether the DaemonSet's pod template has the node rules turned off. The stopping
-   * speaker must then delete the rules, because its successor will lack the capability NET_ADMIN to
-   * do so. The template must have neither that capability nor a setting that enables the rules,
-   * because an admission webhook can add the capability to the pods. Blocks.
+   * Returns whether the DaemonSet's pod template turns off Herald's nftables rules on the nodes. A
+   * stopping speaker must then delete those rules, because its successor will lack the capability
+   * NET_ADMIN to do so. A template without that capability is not proof, since an admission webhook
+   * can add it, so the template must also have no setting that enables the rules. Blocks.
    */
   public boolean turnsNodeRulesOff() throws IOException {
     List<JsonObject> speakers =

@@ -7,15 +7,22 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Passes on only those objects of a watch that its {@link Ledger} keeps. Each list starts a new
- * ledger, which applies the budget while the pages arrive. While a namespace is over budget, the
- * kind is listed again after a change, because only a list can show that the namespace fits again.
+ * Filters a watch, so that the cached objects stay within a memory {@link Budget}. A new
+ * {@link Ledger} for each list request decides which objects are passed on. While a namespace
+ * exceeds its limit, changes cause the kind to be listed again, because only a full list can show
+ * that the namespace fits again.
  */
 final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
-  /** The shortest time between a list and the next one that this class asks for. */
+  /**
+   * The shortest time between two list requests that check whether a namespace fits into its memory
+   * limit again.
+   */
   static final Duration MIN_LIST_INTERVAL = Duration.ofSeconds(30);
 
-  /** Keeps the share of time in which the watch is interrupted by these lists below a twentieth. */
+  /**
+   * After a list request, the next one waits at least this many times as long as that request took.
+   * Listing interrupts the watch, so it should take only a small share of the time.
+   */
   private static final int PAUSE_FACTOR = 20;
 
   private final Budget<K, V> budget;
@@ -29,8 +36,8 @@ final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
   /**
    * Creates a sink without objects.
    *
-   * @param overBudget receives the namespaces that are over budget, before any of their objects is
-   *     reduced or left out
+   * @param overBudget receives the namespaces that exceed their memory limit, before any of their
+   *     objects is dropped or stripped to its essential fields
    */
   BudgetedSink(
       Budget<K, V> budget,
@@ -51,7 +58,8 @@ final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
     return new Listing<>() {
       @Override
       public void add(Stored<K, V> object) {
-        // Reuse an unchanged object, so that a repeated list does not double the memory.
+        // Reuse the cached instance of an unchanged object, so that listing all objects again does
+        // not double the memory use.
         Stored<K, V> shared = ledger.getWhole(object.key()).filter(object::equals).orElse(object);
         next.put(shared, BudgetedSink.this::isKept);
       }

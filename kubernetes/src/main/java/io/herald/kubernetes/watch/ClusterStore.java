@@ -54,7 +54,7 @@ final class ClusterStore {
   final Map<ResourceKind, KindCache<String, ResourceSource>> resources =
       new EnumMap<>(ResourceKind.class);
 
-  /** The namespaces that are over budget, by the name of the kind whose budget they exceed. */
+  /** For each kind, the namespaces whose objects exceed their memory {@link Budget}. */
   private final Map<String, Set<String>> overBudget = new TreeMap<>();
 
   private boolean changed;
@@ -117,10 +117,11 @@ final class ClusterStore {
   }
 
   /**
-   * Returns whether IPAddressPool or L2Advertisement has been reported as an unknown kind (404)
-   * just once, although it should exist: the other kind does, or the last configuration came from
-   * custom resources. Some API servers answer so while they start. The first snapshot then waits
-   * for a second attempt, because a snapshot without that kind would withdraw every announcement.
+   * Returns whether the first snapshot of the cluster should wait, because the API server has
+   * answered 404 once for the kind IPAddressPool or L2Advertisement although its CRD should exist.
+   * Some API servers do so while they start, and a snapshot without that kind would withdraw every
+   * announcement. The CRD should exist if the other of the two does, or if the last configuration
+   * came from custom resources.
    */
   private boolean isExpectedKindMissing() {
     List<KindCache<?, ?>> coreKinds =
@@ -129,7 +130,7 @@ final class ClusterStore {
         && (resourcesExpected || coreKinds.stream().anyMatch(KindCache::isPresent));
   }
 
-  /** Replaces the namespaces that exceed the budget of one kind. */
+  /** Sets the namespaces whose objects of this kind exceed their memory {@link Budget}. */
   void setOverBudget(String kind, Set<String> exceeding) {
     synchronized (lock) {
       if (!exceeding.equals(overBudget.put(kind, exceeding))) {
@@ -141,7 +142,7 @@ final class ClusterStore {
   /**
    * Returns whether this Service may have an address that Herald announces, or is the API server's
    * Service, which Herald probes. The call blocks until the Services have been listed, because the
-   * watch of the EndpointSlices can make it earlier.
+   * EndpointSlice watch, which calls this method, may be ahead of the Service watch.
    */
   boolean mayBeAnnounced(ServiceKey key) {
     synchronized (lock) {

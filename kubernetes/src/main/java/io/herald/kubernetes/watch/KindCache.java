@@ -105,7 +105,8 @@ final class KindCache<K, V> implements Sink<Stored<K, V>> {
     String version = object.version();
     noObjectSinceCrdWasMissing = false;
     V value = object.value();
-    // Compare the values too, because a budget can reduce an object without a new version.
+    // Compare the values as well as the resource versions. When a namespace exceeds its memory
+    // limit, an object can arrive again with the same version but only its essential fields.
     if (version.equals(versions.get(name)) && value.equals(values.get(name))) {
       return;
     }

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides which objects of one kind the allocator keeps, so that they stay within a {@link Budget}.
- * It does no I/O, and is not thread-safe.
+ * Decides which objects of one kind the allocator caches, so that they stay within a memory
+ * {@link Budget}. It does no I/O, and is not thread-safe.
  *
  * <p>All objects are kept until their namespace is <em>over budget</em>. A namespace is over budget
  * once it has exceeded its own limit, or has been the largest when all namespaces together exceeded
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * because the objects that were left out are unknown.
  */
 final class Ledger<K, V> {
-  /** The objects of one namespace. */
+  /** The cached objects of one namespace, and the memory that they use. */
   private final class Account {
     final String namespace;
     final Map<K, Stored<K, V>> objects = new HashMap<>();
@@ -30,7 +30,10 @@ final class Ledger<K, V> {
     long limit = budget.bytesPerNamespace();
     boolean overBudget;
 
-    /** Whether the account has a whole object, which could be reduced or left out. */
+    /**
+     * Whether memory could still be freed in this namespace, by dropping an object or stripping it
+     * to its essential fields.
+     */
     boolean reducible;
 
     Account(String namespace) {
@@ -38,9 +41,9 @@ final class Ledger<K, V> {
     }
 
     /**
-     * Returns the bytes that count toward the total. Objects that must be kept can take a namespace
-     * above its own limit. The bytes above that limit are not counted, because they would put other
-     * namespaces over budget.
+     * Returns this namespace's memory use, capped at the limit per namespace, as it counts toward
+     * the limit for all namespaces. Objects that cannot be dropped may exceed the cap, and other
+     * namespaces should not lose objects because of them.
      */
     long share() {
       return Math.min(bytes, budget.bytesPerNamespace());
@@ -57,7 +60,8 @@ final class Ledger<K, V> {
   }
 
   /**
-   * Adds or replaces an object, and returns the keys whose kept object may have changed.
+   * Adds or replaces an object, and returns the keys of all cached objects that may have changed.
+   * Others may have been dropped or stripped of fields to stay within the memory limits.
    *
    * @param wasKept tests whether the allocator already knows an object
    */
@@ -101,7 +105,10 @@ final class Ledger<K, V> {
         .map(account -> account.objects.get(key));
   }
 
-  /** Returns the kept object with this key, unless it may have been reduced. */
+  /**
+   * Returns the cached object with this key. Returns empty if its namespace exceeds its memory
+   * limit, because the object may then lack fields.
+   */
   Optional<Stored<K, V>> getWhole(K key) {
     return overBudget.contains(budget.namespace(key)) ? Optional.empty() : get(key);
   }
@@ -110,7 +117,7 @@ final class Ledger<K, V> {
     return accounts.values().stream().flatMap(each -> each.objects.values().stream()).toList();
   }
 
-  /** Returns the namespaces that are over budget, as a view that only grows. */
+  /** Returns a live view of the namespaces that have exceeded their memory limit. */
   Set<String> overBudget() {
     return overBudget;
   }
@@ -124,8 +131,9 @@ final class Ledger<K, V> {
   }
 
   /**
-   * Puts a namespace over budget, chooses its objects again, and returns their keys. The smallest
-   * objects stay whole, so that ordinary ones do not suffer for oversized ones.
+   * Frees memory in a namespace that exceeds its limit, and returns the keys of the objects that it
+   * had. Objects that {@link Budget#isNeeded} rejects are dropped. Of the others, the smallest stay
+   * complete as far as they fit, and the rest keep only their essential fields.
    */
   private Set<K> reduce(Account account, Predicate<K> wasKept) {
     account.overBudget = true;

@@ -5,11 +5,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The budget for the labels of Namespaces, for clusters in which tenants create their own. Only
- * labels beyond an ordinary size are charged, so any number of ordinary Namespaces fit.
+ * The memory {@link Budget} for the labels of Namespaces, for clusters in which tenants create
+ * their own. Only the bytes beyond an ordinary size count, so any number of ordinary Namespaces
+ * fit.
  */
 record NamespaceLabelBudget(HeapShares heap) implements Budget<String, Map<String, String>> {
-  /** The size of about twelve labels. */
+  /**
+   * The bytes of each Namespace's labels that do not count toward the memory limit, which is enough
+   * for about twelve labels.
+   */
   private static final int ORDINARY_BYTES = 2000;
 
   @Override

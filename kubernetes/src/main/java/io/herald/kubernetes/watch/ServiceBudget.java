@@ -13,19 +13,22 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The budget for Services. A load balancer that has an address, or that the allocator already
- * knows, is never left out, because its address would then seem free.
+ * The memory {@link Budget} for cached Services. A LoadBalancer Service that has an address, or
+ * that the allocator already knows, is never dropped, because its address would then seem free.
  */
 record ServiceBudget(HeapShares heap) implements Budget<ServiceKey, Service> {
   private static final int BYTES_PER_SERVICE = 900;
 
-  /** The heap of one address in the allocation, the plan, the node rules' table and the writers. */
+  /** The estimated memory that one Service address takes in all of the allocator's data. */
   private static final int BYTES_PER_ADDRESS = 4000;
 
   /** The most addresses of one IP family that {@code herald.io/addresses} can request. */
   private static final int MAX_ADDRESSES = 16;
 
-  /** The longest value of an optional annotation that a reduced Service keeps. */
+  /**
+   * The longest value of a {@code herald.io/} annotation that stays cached when a Service is
+   * stripped to its essential fields to save memory.
+   */
   private static final int MAX_SHORT_VALUE = 63;
 
   @Override
@@ -89,9 +92,9 @@ record ServiceBudget(HeapShares heap) implements Budget<ServiceKey, Service> {
   }
 
   /**
-   * Returns a load balancer with only the fields that it needs to keep its addresses. MetalLB's
-   * annotations that request specific addresses or a pool are removed, because an address that is
-   * already assigned does not depend on them.
+   * Returns a copy of a LoadBalancer Service with only the fields that it needs to keep its
+   * addresses, to save memory. MetalLB's annotations that request specific addresses or a pool are
+   * removed, because an address that is already assigned does not depend on them.
    */
   @Override
   public Optional<Service> minimum(Service service) {

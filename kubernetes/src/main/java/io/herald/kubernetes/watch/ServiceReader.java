@@ -87,8 +87,8 @@ final class ServiceReader {
               "status conditions")
           .withLimit(MAX_INGRESS, "status loadBalancer ingress")
           .withLimit(
-              // Read one item more than the highest limit of these fields, so that the parser can
-              // tell when a limit is exceeded.
+              // Limit the maps and lists below to one item more than Herald accepts in any of them,
+              // so that a Service with too many can still be recognized.
               ServicePort.MAX_PORTS + 1,
               "metadata labels",
               "spec ports",

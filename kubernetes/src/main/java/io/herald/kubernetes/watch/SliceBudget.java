@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The budget for EndpointSlices. A namespace that is over budget keeps the slices of the Services
- * whose addresses Herald announces, as far as they fit.
+ * The memory {@link Budget} for cached EndpointSlices. A namespace that exceeds its limit keeps
+ * only the slices of the Services whose addresses Herald announces, as far as they fit.
  *
  * @param isAnnounced tests whether Herald may announce an address of a Service
  */
@@ -17,10 +17,13 @@ record SliceBudget(HeapShares heap, Predicate<ServiceKey> isAnnounced)
   private static final int BYTES_PER_PORT = 50;
   private static final int BYTES_PER_NODE_NAME = 8;
 
-  /** The heap of one node in a Service's merged endpoints. */
+  /** The estimated memory for each node on which a Service has endpoints. */
   private static final int BYTES_PER_NODE = 60;
 
-  /** The supported number of nodes, on all of which an endpoint without a node is counted. */
+  /**
+   * The number of nodes that the memory estimate assumes at most. A slice whose endpoints name no
+   * node is estimated with this many, because Herald treats it as having an endpoint on every node.
+   */
   private static final int MAX_NODES = 100;
 
   @Override

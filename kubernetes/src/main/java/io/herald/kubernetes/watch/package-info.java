@@ -6,10 +6,10 @@
  *   <li>Only the fields that Herald uses are parsed and cached, so an object of any size takes a
  *       few KB of memory at most.
  *   <li>A field of an unexpected type is treated as absent.
- *   <li>A kind whose CRD is missing (404, but never 403) counts as empty, and is requested again
- *       every 10 s. Objects that are already cached stay in use. If only one of IPAddressPool and
- *       L2Advertisement exists, the first snapshot waits for a second request for the other,
- *       because the server may still be starting.
+ *   <li>A kind whose CRD is missing (404, but never 403) counts as empty, and is requested again at
+ *       the {@code WatchSettings.absentKindInterval}. Objects that are already cached stay in use.
+ *       If only one of IPAddressPool and L2Advertisement exists, the first snapshot waits for a
+ *       second request for the other, because the server may still be starting.
  *   <li>If the server is busy (429 or 500), a watch resumes from the same resource version after
  *       the Retry-After time. The kind is listed again only after ten such responses without
  *       Retry-After.

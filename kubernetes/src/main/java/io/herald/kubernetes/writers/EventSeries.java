@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /**
  * Aggregates and rate-limits Kubernetes events. A repeated event only increments the count of the
- * earlier Event object. After a burst of 25 events about the same object, that object gets one
- * event every five minutes. Not thread-safe.
+ * earlier Event object. After a burst of {@link #BURST} events about the same object, that object
+ * gets one event per {@link #REFILL}. Not thread-safe.
  */
 final class EventSeries {
 

@@ -45,8 +45,8 @@ public final class EventWriter implements AutoCloseable {
   private final AtomicBoolean warned = new AtomicBoolean();
 
   /**
-   * The writes that wait, grouped by the kind and namespace of their object. The thread has one
-   * task for each, which runs the write whose turn it is.
+   * The events that wait to be written, grouped by the kind and namespace of the object that they
+   * are about. The groups take turns, so that one namespace cannot delay the events of others.
    */
   private final FairQueue<Runnable> waiting = new FairQueue<>(QUEUE_SIZE);
 

@@ -127,7 +127,10 @@ public final class StatusWriter implements AutoCloseable {
     };
   }
 
-  /** Fails the queued updates, waits up to 500 ms for those in flight, and then interrupts them. */
+  /**
+   * Fails the queued updates, waits up to {@code StatusWriter.CLOSE_TIMEOUT} for those in flight,
+   * and then interrupts them.
+   */
   @Override
   public void close() {
     threads.shutdown();

@@ -106,9 +106,9 @@ final class WriterLoop implements AutoCloseable {
   }
 
   /**
-   * Runs {@code write} within the rate limit, unless the server rejected the same change in the
-   * last minute. A rejection, such as a validation error, is not thrown, so that one bad object
-   * does not block the writes of other objects.
+   * Runs {@code write} within the rate limit, unless the server rejected the same change within
+   * {@code RejectedWrites.RETRY}. A rejection, such as a validation error, is not thrown, so that
+   * one bad object does not block the writes of other objects.
    *
    * @param change identifies the write, and is compared with earlier ones by {@code equals}
    * @param refused called when the server rejects this change for the first time
