@@ -78,8 +78,9 @@ public final class CheckCommand extends Subcommand {
   }
 
   /**
-   * Prints a problem and its fix in the layout that {@code status} and {@code doctor} use. The
-   * brackets at the end have the file and line where those commands show a problem code.
+   * Prints a problem and its fix in the layout that {@code status} and {@code doctor} use. Those
+   * commands end the line with a problem code in brackets, whereas this one puts the file and line
+   * number there.
    */
   private void print(Map<String, Object> row) {
     UnaryOperator<String> text = key -> String.valueOf(row.get(key));

@@ -59,7 +59,8 @@ final class ServiceLimits {
 
   /**
    * Returns the number of a Service's ready pods in one IP family, multiplied by the number of its
-   * ports. The allocator limits this product for each Service in the node rules.
+   * ports. This product is limited for each Service, because it determines the size of Herald's
+   * nftables rules on the nodes.
    */
   static int podPorts(Service service, IpFamily family, ClusterSnapshot snapshot) {
     return service.exposure().ports().size()

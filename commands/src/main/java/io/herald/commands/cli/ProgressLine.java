@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Shows what a command is doing in a single line on standard error, which each update overwrites.
- * The line appears only on a terminal, and only after the command has run for one second.
+ * The line appears only on a terminal, and only after the command has run for
+ * {@code ProgressLine.DISPLAY_DELAY_MILLIS}.
  */
 public final class ProgressLine implements AutoCloseable {
   private static final long DISPLAY_DELAY_MILLIS = 1000;
@@ -84,7 +85,8 @@ public final class ProgressLine implements AutoCloseable {
   public boolean await(String what, int seconds, Condition condition) throws IOException {
     update("waiting for " + what);
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    // Poll less often if the timeout is long: every 300 ms for up to 100 s, and at least every 5 s.
+    // Poll less often if the timeout is long, with a pause between MIN_POLL_MILLIS and
+    // MAX_POLL_MILLIS.
     long pauseMillis = Math.max(MIN_POLL_MILLIS, Math.min(MAX_POLL_MILLIS, seconds * 3L));
     while (!condition.holds()) {
       if (System.nanoTime() - end > 0) {

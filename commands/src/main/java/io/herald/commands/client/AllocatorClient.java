@@ -70,8 +70,8 @@ public final class AllocatorClient {
 
   /**
    * Returns the allocator's decision for a Service. If the allocator has not processed the
-   * Service's current version yet, this retries for about 2 s, and then returns the older decision
-   * or an estimate.
+   * Service's current version yet, this asks up to {@code AllocatorClient.ATTEMPTS} times, and then
+   * returns the older decision or an estimate.
    *
    * @param isCurrent tests whether a {@code resourceVersion} of the Service is recent enough
    */

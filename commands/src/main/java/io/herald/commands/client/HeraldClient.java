@@ -242,8 +242,9 @@ public final class HeraldClient implements AutoCloseable {
   }
 
   /**
-   * Returns the variable of each setting with the value that a speaker started with, or null if it
-   * was not set. The result is empty if the speaker cannot be asked, or is too old to report them.
+   * Asks a speaker for the environment variables of all its settings. Each maps to the value with
+   * which the speaker started, or to null if it was not set. Returns empty if the speaker does not
+   * respond, or is too old to report them.
    */
   public Optional<JsonObject> variables(SpeakerPod pod) {
     try {

@@ -43,7 +43,7 @@ final class PodCreationFailures {
 
   /**
    * Returns an error that quotes the DaemonSet's latest FailedCreate event. Returns empty if there
-   * is none, if it is older than 30 minutes, or if a pod has been created since.
+   * is none, if it is older than {@link #MAX_AGE}, or if a pod has been created since.
    */
   static Optional<Problem> finding(
       Tree daemonSet, List<Tree> events, Speakers speakers, Instant now) {

@@ -89,7 +89,10 @@ final class SpeakerClient {
         : OptionalLong.empty();
   }
 
-  /** Returns the response with the section {@code variables}, as text so that its nulls remain. */
+  /**
+   * Returns the JSON in which a speaker reports the environment variables of its settings. It is
+   * returned unparsed, to preserve the nulls that stand for unset variables.
+   */
   String variables(SpeakerPod pod) throws AccessException {
     return get(pod, "/state?section=variables");
   }

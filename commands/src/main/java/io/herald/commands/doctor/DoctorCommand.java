@@ -100,7 +100,8 @@ public final class DoctorCommand extends ClusterSubcommand {
         .ifPresent(findings::add);
     findings.addAll(CiliumPoolsCheck.findings(client.cluster(), progress));
     if (speakers.allocator().flatMap(view -> view.document().problems()).isEmpty()) {
-      // Without the allocator's list of problems, derive those of the Services from their objects.
+      // The allocator has not reported its problems, so derive the Services' problems from the
+      // Service objects in the API.
       findings.addAll(
           Problem.summarize(
               list(client, progress, "/api/v1/services").stream()
@@ -236,7 +237,10 @@ public final class DoctorCommand extends ClusterSubcommand {
     return problems;
   }
 
-  /** Returns the settings of the oldest speaker, which is the last one to get a change. */
+  /**
+   * Returns the settings with which the oldest responding speaker runs. Speakers read their
+   * settings only at startup, so the oldest is the last to pick up a change.
+   */
   private static Optional<JsonObject> runningSettings(HeraldClient client, Speakers speakers) {
     return speakers.answering().stream()
         .min(Comparator.comparing(view -> view.pod().history().created()))

@@ -21,8 +21,8 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Finds nodes that announce addresses, but cannot reach the pods on other nodes. It compares the
- * results of the forwarding check's probes through each node.
+ * Finds nodes that announce addresses, but cannot reach the pods on other nodes. The speakers send
+ * TCP probes to Services through each node, and this class compares which pods answer them.
  */
 final class PodNetworkCheck {
 
@@ -54,8 +54,9 @@ final class PodNetworkCheck {
     SortedMap<String, Map<IpAddress, PodReach>> byNode = new TreeMap<>();
     for (SpeakerView view : speakers.answering()) {
       for (PodProbe probe : view.document().podProbes()) {
-        // Count probes that no pod answered only if the node passes the forwarding check. Otherwise
-        // a firewall or kube-proxy is as likely a cause as the pod network.
+        // Count probes that no pod answered only if the node's health check shows that it forwards
+        // Service traffic. Otherwise a firewall or kube-proxy is as likely a cause as the pod
+        // network.
         Stream.of(PodReach.values())
             .filter(reach -> reach.label().equals(probe.reach()))
             .filter(reach -> reach != PodReach.SILENT || checks.has(probe.node(), Result.WORKS))

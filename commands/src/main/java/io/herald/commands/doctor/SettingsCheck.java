@@ -192,7 +192,8 @@ public final class SettingsCheck {
   }
 
   /**
-   * Returns the merge patch that gives a ConfigMap's data the values with which a speaker runs.
+   * Returns the merge patch that sets the data of the settings ConfigMap back to the values with
+   * which a speaker is running.
    *
    * @param running each setting's variable with the speaker's value, or null if it is not set
    * @param fromPod the variables that the pod sets itself, which the ConfigMap does not affect

@@ -13,14 +13,18 @@ import java.util.Optional;
 
 /** Finds a rolling update that waits for a pod that does not become ready. It does no I/O. */
 final class StoppedUpdateCheck {
-  /** The age after which a new pod should be ready even with the longest update trial. */
+  /**
+   * The age by which a new speaker pod should be ready, even after the longest trial period for
+   * which {@link UpdateTrial} keeps it unready.
+   */
   private static final Duration MAX_START = Duration.ofMinutes(5);
 
   private StoppedUpdateCheck() {}
 
   /**
-   * Returns a problem for each such pod, unless its speaker reports that problem itself. It is a
-   * warning while the pod may still recover from a first failure to start.
+   * Returns a problem for each new speaker pod that blocks a rolling update by not becoming ready,
+   * unless its speaker reports that itself. The problem is only a warning while the pod has just
+   * begun to start, because it may still recover.
    */
   static List<Problem> findings(PodList pods, Speakers speakers) {
     return pods.awaited().stream()

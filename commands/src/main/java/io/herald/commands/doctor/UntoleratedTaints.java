@@ -19,7 +19,10 @@ final class UntoleratedTaints {
 
   private final List<String> keys;
 
-  /** Examines the given nodes, which are those without a speaker. */
+  /**
+   * Collects the taints of {@code nodes}, which have no speaker, that the speakers' DaemonSet does
+   * not tolerate.
+   */
   UntoleratedTaints(List<Tree> nodes, Tree daemonSet) {
     List<Tree> tolerations = daemonSet.at("spec", "template", "spec").objects("tolerations");
     keys =
@@ -46,7 +49,8 @@ final class UntoleratedTaints {
   }
 
   /**
-   * Returns the problem with the taints and their remedy, if it is about nodes without a speaker.
+   * Extends a problem about nodes without a speaker by the taints that keep the speakers off them,
+   * and by how to tolerate those. Any other problem is returned unchanged.
    */
   Problem addTo(Problem problem) {
     boolean lacksPods =

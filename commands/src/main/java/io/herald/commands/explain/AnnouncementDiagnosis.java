@@ -31,12 +31,15 @@ final class AnnouncementDiagnosis {
   private final Optional<Diagnosis> refusal;
 
   /**
-   * The owners of the Service's addresses whose speaker is down, but for which stand-ins answer ARP
-   * and NDP. Each node's name maps to a description for the user.
+   * The nodes that own one of the Service's addresses and whose speaker is down, but on whose
+   * behalf other speakers answer ARP and NDP. Each node's name maps to a description for the user.
    */
   private final SortedMap<String, String> absentOwners = new TreeMap<>();
 
-  /** The Service's addresses for which neither the owner nor a stand-in answers ARP or NDP. */
+  /**
+   * The Service's addresses for which no speaker answers ARP or NDP, neither on the node that owns
+   * them nor on that node's behalf.
+   */
   private final List<IpAddress> unanswered = new ArrayList<>();
 
   AnnouncementDiagnosis(Service service, String about, ServiceAnswer decision, Speakers speakers) {
@@ -112,9 +115,9 @@ final class AnnouncementDiagnosis {
   }
 
   /**
-   * Returns the allocator's reason why no node may announce the Service, unless stand-ins answer
-   * for all its addresses that lack an announcer. In that case the owner merely looks ineligible,
-   * because its speaker is down and does not report the node's interfaces.
+   * Returns the allocator's reason why no node may announce the Service. Returns empty if all its
+   * addresses are still answered for, some by other speakers on behalf of an owner whose speaker is
+   * down. That owner only looks ineligible, because nothing reports its interfaces.
    */
   private Optional<Diagnosis> noEligibleNode() {
     boolean standInsAnswerAll = !absentOwners.isEmpty() && unanswered.isEmpty();
@@ -195,9 +198,9 @@ final class AnnouncementDiagnosis {
     } else if (servers.isEmpty()) {
       speakers.reports().forEach(report -> possible.add(report.node()));
       possible.removeIf(node -> decision.refusal(address, node).isPresent());
-      // Add the nodes that fail a health check, unless no L2Advertisement selects them. They are
-      // missing so far because the allocator rejects them for that very failure, or because their
-      // speaker does not report.
+      // Also count the nodes that fail a health check, if an L2Advertisement selects them, because
+      // they could announce the address if they were healthy. The lines above omit them, since the
+      // allocator rejects them or their speaker does not report.
       speakers.failedNodes().keySet().stream()
           .filter(
               node ->

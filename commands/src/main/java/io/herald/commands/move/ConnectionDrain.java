@@ -24,12 +24,14 @@ final class ConnectionDrain {
   }
 
   /**
-   * Records the current number of open connections, and returns whether the wait can end. Without
-   * spread addresses, it ends when the connections have closed or the node announces nothing.
+   * Records the number of open connections through a node that is being drained, and returns
+   * whether {@code drain --wait} can stop waiting. Normally it can once the connections have closed
+   * or the node announces nothing.
    *
-   * <p>A node can have connections to a spread address without announcing it. The node must then
-   * get no new ones, and its count must be zero. Those connections are always tracked, so zero is
-   * trusted at once if the node announces nothing.
+   * <p>The connections to a spread address are divided among several nodes, including those that do
+   * not announce it. A node that takes part must therefore get 0% of new connections, and have none
+   * open. Conntrack always sees such connections, so if the node announces nothing, a count of zero
+   * is trusted even if it was never higher.
    *
    * @param shares the node's shares of spread addresses
    * @param announcesNothing whether the node announces no address that could move to another node

@@ -140,7 +140,8 @@ public final class DrainCommand extends ClusterSubcommand {
     Speakers speakers = retires ? client.speakers() : before;
     patch(client, labels.drain());
     for (Move move : moves) {
-      // The result is ignored, because every address that stays on the node is reported below.
+      // Ignore whether this move succeeds, because every address that stays on the drained node is
+      // reported below.
       new AddressMover(client, progress, seconds).move(move, speakers);
     }
     boolean done =
@@ -219,8 +220,9 @@ public final class DrainCommand extends ClusterSubcommand {
   }
 
   /**
-   * Returns whether connections keep passing through the node after its addresses have left. That
-   * requires that the node rules work on the node, and that it has no BGP routes.
+   * Returns whether existing connections keep passing through the drained node after its addresses
+   * have moved, because the new owners forward them to it. That requires that Herald's nftables
+   * rules work on the node, and that it has no BGP routes.
    */
   private boolean keepsConnections(Speakers speakers) {
     return speakers
@@ -271,8 +273,8 @@ public final class DrainCommand extends ClusterSubcommand {
   /**
    * Waits, before the addresses move, for the node's connections to close. The node has the label
    * {@code herald.io/retiring} by then, so it keeps its current clients while new ones go to
-   * another node. The allocator moves those addresses at once whose clients notice nothing. The
-   * wait ends early if no address is left that could move.
+   * another node. Addresses that can move without disturbing their clients are moved at once by the
+   * allocator. The wait ends early if no address is left that could move.
    */
   private void awaitConnectionsBeforeMove(
       HeraldClient client,
@@ -313,8 +315,8 @@ public final class DrainCommand extends ClusterSubcommand {
   /**
    * Returns the layer 2 addresses and BGP routes that the drained node still announces, or empty if
    * that is unknown because its speaker does not respond. If no speaker runs on the node, it
-   * returns the addresses that the node owns in the plan, since stand-ins still direct their
-   * traffic to it.
+   * returns the addresses that the node owns in the plan, because other speakers still answer ARP
+   * and NDP for them with that node's MAC address.
    */
   private Optional<List<String>> remaining(HeraldClient client, Speakers speakers)
       throws IOException {
@@ -337,8 +339,8 @@ public final class DrainCommand extends ClusterSubcommand {
   }
 
   /**
-   * Returns the addresses that would stay on the drained node despite the exclude label, each with
-   * the reason.
+   * Returns the addresses that would stay on the drained node despite the label
+   * {@code exclude-from-external-load-balancers}, each with the reason.
    */
   private Map<String, String> unmovableAddresses(Map<IpAddress, Situation> without) {
     Map<String, String> unmovable = new HashMap<>();
@@ -353,9 +355,9 @@ public final class DrainCommand extends ClusterSubcommand {
 
   /**
    * Returns possible new owners for the addresses that would stay on the drained node because all
-   * other eligible nodes have the exclude label too. Only control plane nodes that were labelled by
-   * the installer, such as kubeadm, qualify. Any other node with the label is probably being
-   * drained itself.
+   * other eligible nodes have the label {@code exclude-from-external-load-balancers} too. Only
+   * control plane nodes that were labelled by the installer, such as kubeadm, qualify. Any other
+   * node with the label is probably being drained itself.
    */
   private Map<IpAddress, Set<String>> targets(
       Map<IpAddress, Situation> without, Map<String, DrainLabels> nodes) {

@@ -29,17 +29,19 @@ final class DrainLabels {
   }
 
   /**
-   * Returns whether this is a control plane node that has the exclude label without having been
-   * drained, as kubeadm and Talos set it up.
+   * Returns whether this is a control plane node that has the label
+   * {@code exclude-from-external-load-balancers} without having been drained, as kubeadm and Talos
+   * set it up.
    */
   boolean isExcludedByPlatform() {
     return drainAnnotation.isEmpty() && labels.has(Node.EXCLUDE_LABEL) && labels.has(CONTROL_PLANE);
   }
 
   /**
-   * Returns whether {@link #undo} leaves the exclude label on the node, because it was there before
-   * the drain. Earlier versions of {@code drain} did not record that, so without the annotation the
-   * label stays only on control plane nodes.
+   * Returns whether {@link #undo} leaves the label {@code exclude-from-external-load-balancers} on
+   * the node, because it was there before the drain. The annotation {@code herald.io/drained}
+   * records that. If the annotation is missing, the label stays only on control plane nodes, where
+   * installers such as kubeadm set it.
    */
   boolean keepsLabel() {
     return labels.has(Node.EXCLUDE_LABEL)
@@ -55,8 +57,8 @@ final class DrainLabels {
   }
 
   /**
-   * Returns the merge patch that adds the exclude label, which moves the addresses off the node,
-   * and removes the label {@code herald.io/retiring}.
+   * Returns the merge patch that adds the label {@code exclude-from-external-load-balancers}, which
+   * moves the addresses off the node, and removes the label {@code herald.io/retiring}.
    */
   Map<String, ?> drain() {
     Map<String, Object> change = new HashMap<>();

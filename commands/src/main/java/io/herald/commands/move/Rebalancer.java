@@ -143,8 +143,9 @@ public final class Rebalancer {
   }
 
   /**
-   * Returns the move between the two nodes whose numbers of addresses differ most, allowing for the
-   * size of the group that moves. Returns empty if no move would reduce a difference.
+   * Returns the move of one group of addresses that evens out the nodes' address counts most. Each
+   * possible move is rated by the owner's count, minus the target's count and the size of the
+   * group. Returns empty if no rating is positive.
    */
   private static Optional<Move> next(List<Group> groups, Map<String, Integer> load) {
     Optional<Move> best = Optional.empty();

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Describes the effects of the node rules in sentences for {@code explain} and {@code doctor}:
- * skipping the pods of dead nodes, virtual MAC addresses, answering ping, and keeping connections
- * when an address moves.
+ * Describes the effects of the node rules, which are Herald's nftables rules on each node, in
+ * sentences for {@code explain} and {@code doctor}: skipping the pods of dead nodes, virtual MAC
+ * addresses, answering ping, and keeping connections when an address moves.
  */
 public final class NodeRulesNotes {
   private static final String RULES_ARE_OFF =
@@ -69,8 +69,8 @@ public final class NodeRulesNotes {
   }
 
   /**
-   * Returns a note that moving an address breaks its connections, if the node rules are turned off
-   * or do not work on a node.
+   * Returns a note that moving an address breaks its connections, if Herald's nftables rules, which
+   * preserve them, are turned off or do not work on a node.
    */
   public static Optional<String> note(Speakers speakers) {
     return speakers.answering().stream()
@@ -84,9 +84,10 @@ public final class NodeRulesNotes {
   }
 
   /**
-   * Returns whether several speakers respond, and none of them uses the node rules. Speakers before
-   * 0.4.0 do not report that directly. They load the rules only for spreading, so their report on
-   * spreading counts too.
+   * Returns whether several speakers respond, and none of them uses Herald's nftables rules.
+   * Speakers before 0.4.0 do not report that directly. They load the rules only to spread an
+   * address's traffic over several nodes, so a report about spreading also shows that the rules are
+   * in use.
    */
   private static boolean areOff(Speakers speakers) {
     return speakers.answering().size() > 1
@@ -96,9 +97,9 @@ public final class NodeRulesNotes {
   }
 
   /**
-   * Returns whether the node rules do not work on a speaker's node, and spreading does not depend
-   * on them. That deserves only a note. If the operator has asked for spreading, the speaker
-   * reports the failure as a problem instead.
+   * Returns whether Herald's nftables rules do not work on a speaker's node, but are optional
+   * there, so that the failure deserves only a note. They are required if the operator has asked to
+   * spread traffic over several nodes, and the speaker then reports the failure as a problem.
    */
   private static boolean lacksOptionalRules(SpeakerView view) {
     return !view.document().rings().problem().isEmpty()

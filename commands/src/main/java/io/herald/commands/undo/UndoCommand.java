@@ -67,13 +67,15 @@ public final class UndoCommand extends ClusterSubcommand {
       return SUCCESS;
     }
 
-    // Restore the settings first, because the pods that replace the updated ones read them.
+    // Restore the settings ConfigMap before the pod template, because the new pods that the
+    // DaemonSet then creates read it when they start.
     boolean settingsRestored = restoreSettings(client, core, working);
     if (updated) {
       cluster.patchStrategically(apps + "/daemonsets/" + name, revision);
       printLine("Restored the pod template of the speaker on " + working.node() + ".");
     } else if (settingsRestored) {
-      // Delete the failed pods, because the DaemonSet replaces them only if its template changes.
+      // Only the settings were restored, so delete the unready pods to restart them. The DaemonSet
+      // would replace them only if its template had changed.
       for (Pod pod : pods.unready()) {
         cluster.delete(core + "/pods/" + pod.name());
       }
@@ -86,7 +88,10 @@ public final class UndoCommand extends ClusterSubcommand {
     return SUCCESS;
   }
 
-  /** Gives the ConfigMap the settings of a running speaker, and returns whether any differed. */
+  /**
+   * Sets the speakers' settings ConfigMap back to the values with which the pod {@code working}
+   * runs, and returns whether any differed.
+   */
   private boolean restoreSettings(HeraldClient client, String core, Pod working)
       throws IOException {
     Tree pod = client.cluster().get(core + "/pods/" + working.name());
