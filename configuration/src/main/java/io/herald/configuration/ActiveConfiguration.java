@@ -32,19 +32,22 @@ import org.slf4j.LoggerFactory;
  * custom resources change. An invalid object keeps its last valid version, as {@link
  * AcceptedChanges} decides. The package's Javadoc defines the terms. Not thread-safe.
  *
- * <p>A change that removes addresses or a pool's layer 2 announcement stays pending for a second,
- * because {@code kubectl apply} of several files arrives as several changes, and no Service may
- * lose its address in between. A new pool without an advertisement waits too, or thousands of
- * Services would report that they are not announced. All other changes become active at once.
+ * <p>A change that removes addresses or a pool's layer 2 announcement stays pending for
+ * {@code ActiveConfiguration.DEBOUNCE}, because {@code kubectl apply} of several files arrives as
+ * several changes, and no Service may lose its address in between. A new pool without an
+ * advertisement waits too, or thousands of Services would report that they are not announced. So
+ * does the removal of a BGP peer or advertisement, whose CRD may be about to disappear. All other
+ * changes become active at once.
  *
  * <p>If there are no pools, the result depends on the reason:
  *
  * <ul>
  *   <li>If there never was a configuration, none becomes active and no Service is changed, because
  *       Herald may be installed before its pools.
- *   <li>If the user deleted the last IPAddressPool, an empty configuration becomes active after 5
- *       s, and Services lose their addresses. This also holds if no allocator was running at the
- *       time, because each allocator records the source of its configuration for the next one.
+ *   <li>If the user deleted the last IPAddressPool, an empty configuration becomes active after
+ *       {@code ActiveConfiguration.MAX_DEBOUNCE}, and Services lose their addresses. This also
+ *       holds if no allocator was running at the time, because each allocator records the source of
+ *       its configuration for the next one.
  *   <li>If the ConfigMap or the CRD was deleted, the last configuration stays active. Deleting a
  *       CRD deletes its objects, and reinstalling it does not restore them, but that is not a
  *       decision to remove the pools.
@@ -198,15 +201,18 @@ public final class ActiveConfiguration {
     return Optional.of(HeldAddresses.keep(active.configuration, invalid, services));
   }
 
-  /** Returns the configuration's errors, followed by the warnings that have lasted a second. */
+  /**
+   * Returns the configuration's errors, followed by the warnings that have lasted for
+   * {@code ActiveConfiguration.DEBOUNCE}.
+   */
   public List<ConfigurationProblem> problems() {
     return problems.all();
   }
 
   /**
-   * Returns what limits new addresses beyond the active configuration: a change that is about to
-   * become active, and pools that are invalid or deleted. This keeps the allocator from assigning
-   * an address that the Service would soon lose again.
+   * Returns the upcoming changes that the allocator must consider when it assigns new addresses: a
+   * configuration that is about to become active, and pools that are invalid or deleted. Otherwise
+   * it might assign an address that the Service would soon lose again.
    */
   public PendingConfiguration pending() {
     List<AddressPool> invalid = latest.result.invalidPools();
@@ -261,8 +267,9 @@ public final class ActiveConfiguration {
     found.addAll(latest.result.problems());
     boolean poolsLostWithCrd = input.configMap().isEmpty() && input.lacksCrd(POOL);
     if (state instanceof Configured && isFromResources() && poolsLostWithCrd) {
-      // Stop recording custom resources as the source, or the next allocator would conclude that
-      // the user has deleted the last pool.
+      // The IPAddressPools have disappeared together with their CRD. Stop telling the next
+      // allocator that the configuration comes from custom resources. It would otherwise take the
+      // missing pools for a deliberate deletion, and remove the Services' addresses.
       recordSource(Source.CONFIG_MAP);
     }
     long now = nanoTime.getAsLong();
@@ -369,9 +376,10 @@ public final class ActiveConfiguration {
                 .orElse(next.pools().isEmpty())
             || ConfigurationRules.gainsUnannouncedPool(active, next)
             || active.filter(old -> losesBgpObjects(old.bgp(), next.bgp())).isPresent();
-    // Wait 5 s instead of 1 s if there is no pool, or if the first configuration has no
-    // advertisement. Do the same when the last advertisement or peer of a kind disappears. A CRD
-    // may be in the middle of being deleted, or a backup in the middle of being restored.
+    // Delay the change by MAX_DEBOUNCE instead of DEBOUNCE if a whole kind of object is missing,
+    // because a CRD may be in the middle of being deleted, or a backup of being restored. That
+    // applies if there is no pool, if the first configuration has no advertisement, or if the last
+    // advertisement or peer of a kind disappears.
     boolean noneLeft =
         next.pools().isEmpty()
             || (!hasAdvertisements(next) && active.isEmpty())
@@ -458,7 +466,8 @@ public final class ActiveConfiguration {
 
   /**
    * Holds and logs the configuration problems that users see. Errors appear at once. New warnings
-   * appear after a second, because most of them concern an object that is about to be created.
+   * appear after {@link #DEBOUNCE}, because most of them concern an object that is about to be
+   * created.
    */
   private static final class ReportedProblems {
     private record PendingWarnings(List<ConfigurationProblem> warnings, long due) {}

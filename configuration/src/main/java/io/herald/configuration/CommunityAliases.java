@@ -98,10 +98,10 @@ final class CommunityAliases {
   }
 
   /**
-   * Returns the problem with references to the Community resources that may have caused it. A
-   * problem of a Community is marked as a conflict with any other Community that defines the same
-   * alias, and the use of an undefined alias is marked as a missing Community. {@link
-   * AcceptedChanges} needs this to find the change to undo.
+   * Adds to a problem the Community resources that may have caused it, so that
+   * {@link AcceptedChanges} can find the change to undo. A problem of a Community gets the other
+   * Communities that define the same alias. The use of an undefined alias is marked as caused by a
+   * missing Community.
    */
   ConfigurationProblem withPossibleCauses(ConfigurationProblem problem) {
     if (problem.object().kind().equals("Community")) {

@@ -114,9 +114,10 @@ final class HeldAddresses {
   }
 
   /**
-   * Adds the addresses in a Service's status to the Service's pool, if that pool is invalid and no
-   * valid pool has them. If neither the Service's annotation nor its addresses identify a pool, the
-   * first invalid pool is used, because that may be the Service's pool under a new name.
+   * Adds the addresses in a Service's status to its pool if that pool is invalid, so that the
+   * Service keeps them. Nothing is added if a valid pool has one of them. If neither the Service's
+   * annotation nor its addresses identify a pool, the first invalid pool is used, because that may
+   * be the Service's pool under a new name.
    */
   private void keep(Service service, Map<String, AddressPool> pools, TreeSet<String> invalid) {
     Optional<String> named = annotation(service, "ip-allocated-from-pool");

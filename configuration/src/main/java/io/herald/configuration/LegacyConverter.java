@@ -82,9 +82,9 @@ public final class LegacyConverter {
   }
 
   private Conversion convert(Configuration parsed, List<ConfigurationProblem> found) {
-    // Copy the ConfigMap's warnings, but report each problem only once, although both the ConfigMap
-    // and the converted resources are validated. A missing BGP peer is reported for the converted
-    // pool. An unusual address is reported for the ConfigMap, which has line numbers.
+    // Both the ConfigMap and the converted resources are validated, so avoid duplicate warnings.
+    // Skip the ConfigMap's warning that a pool has no BGP peer, which the converted pool gets too.
+    // Warnings about addresses are taken only from the ConfigMap, which has line numbers.
     found.stream().filter(warning -> !warning.field().endsWith(".protocol")).forEach(problems::add);
     poolNames = names(parsed.pools().stream().map(AddressPool::name).toList(), "pool");
     profileNames =
@@ -132,8 +132,9 @@ public final class LegacyConverter {
   }
 
   /**
-   * Returns the community aliases without those whose name is blank or contains a colon, like a
-   * literal community. The converted advertisements list the values of such aliases instead.
+   * Returns the BGP community aliases that can be converted. A name that is blank, or that has a
+   * colon and so looks like a literal community, is left out. The converted advertisements list the
+   * value of such an alias instead.
    */
   private static Map<String, BgpCommunity> usable(Map<String, BgpCommunity> aliases) {
     Map<String, BgpCommunity> usable = new TreeMap<>(aliases);

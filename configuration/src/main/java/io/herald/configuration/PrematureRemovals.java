@@ -112,9 +112,9 @@ final class PrematureRemovals {
   }
 
   /**
-   * Returns the pools whose announcement, as the user has written it in the API, depends on a
-   * change that is not applied yet. That change is either to the pool itself or to a valid
-   * advertisement that covers the pool.
+   * Returns the pools that the user wants announced, but for which a necessary change is withheld
+   * because of an error. That change is either to the pool itself or to a valid advertisement that
+   * covers the pool.
    */
   private List<AddressPool> poolsAwaitingAnnouncement() {
     List<Predicate<AddressPool>> withheldAds = new ArrayList<>();
@@ -142,9 +142,9 @@ final class PrematureRemovals {
   }
 
   /**
-   * Finds the changes that take a pool out of an active L2Advertisement too early. If the change of
-   * any L2Advertisement has an error, all pools are checked, because that advertisement may be
-   * meant for any of them.
+   * Finds the changes that would take a pool out of an active L2Advertisement before its
+   * replacement is valid. If the change of any L2Advertisement has an error, all pools are checked,
+   * because that advertisement may be meant for any of them.
    *
    * @param affected the names of the pools to check in any case, because their replacement is not
    *     announced yet
@@ -196,8 +196,8 @@ final class PrematureRemovals {
   }
 
   /**
-   * Marks an advertisement and a pool as having to wait, for each pool that the advertisement
-   * covers now and would not cover after the changes.
+   * Postpones the changes to an advertisement and to each pool that it covers now, but would no
+   * longer cover after those changes. The pool thus stays announced.
    *
    * @param covered the pools that the active version of the advertisement covers
    * @param covers tests whether the next version of the advertisement covers a pool

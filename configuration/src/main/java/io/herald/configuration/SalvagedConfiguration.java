@@ -147,8 +147,8 @@ final class SalvagedConfiguration {
                 error -> error.object().kind().startsWith("BGP") && !error.conflicting().isEmpty())
             .toList();
     if (conflicts.size() >= Problems.MAX_PROBLEMS) {
-      // Use no advertisement at all. BgpRules stops checking at this many conflicts, so the
-      // remaining advertisements may have conflicts that were not found.
+      // Use no BGPAdvertisement at all. BgpRules stops checking after MAX_PROBLEMS conflicts, so
+      // the remaining advertisements may have conflicts that were not found.
       return List.of();
     }
     Set<String> invalid = names(result, "BGPAdvertisement", error -> error.conflicting().isEmpty());

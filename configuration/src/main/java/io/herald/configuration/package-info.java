@@ -17,7 +17,7 @@
  *   <dd>The configuration that the allocator uses, and the versions of the objects that it came
  *       from. Messages and the manual say "in force".
  *   <dt>pending
- *   <dd>A change that becomes active by itself within 5 s.
+ *   <dd>A change that becomes active by itself within {@code ActiveConfiguration.MAX_DEBOUNCE}.
  *   <dt>withheld
  *   <dd>A change that does not become active until the user corrects an invalid object.
  * </dl>
