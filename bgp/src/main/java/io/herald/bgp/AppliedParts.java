@@ -78,8 +78,8 @@ final class AppliedParts {
 
   /**
    * Returns the changes that turn FRR's configuration into the desired one. A {@code bgpextras}
-   * line is sent again if FRR has only its ownership marker, because somebody may have removed the
-   * line itself.
+   * line that Herald has {@linkplain OwnershipMarkers marked as applied}, but that FRR no longer
+   * shows, is sent again, because somebody may have removed it.
    */
   ConfigDiff diff(List<Part> desired) {
     List<Part> extras = desired.stream().filter(part -> part.kind().isExtra()).toList();
@@ -116,9 +116,9 @@ final class AppliedParts {
   }
 
   /**
-   * Returns whether FRR already has this neighbor with the desired settings, and only its ownership
-   * marker is missing. An earlier release of Herald leaves neighbors in this state. Adding the
-   * marker then avoids a reset of the session.
+   * Returns whether FRR already has this neighbor with the desired settings, and only its
+   * {@linkplain OwnershipMarkers ownership marker} is missing. An earlier release of Herald leaves
+   * neighbors in this state. Adding the marker then avoids a reset of the session.
    */
   boolean lacksOnlyMarker(Part part) {
     Part known = part.kind() == Kind.NEIGHBOR ? parts.get(part.key()) : null;

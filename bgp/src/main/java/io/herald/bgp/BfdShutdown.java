@@ -33,7 +33,7 @@ final class BfdShutdown {
 
   /**
    * Shuts down BFD sessions by switching their neighbors to a profile with {@code shutdown}, and
-   * then blocks for 500 ms while that takes effect.
+   * then blocks for {@link #DELAY} while that takes effect.
    *
    * @param uses the {@code neighbor X bfd} lines that are about to be removed
    */

@@ -108,9 +108,10 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
   }
 
   /**
-   * Removes the lines inside a BGP instance or neighbor from {@code remaining}, because FRR deletes
-   * them together with that {@code owner}. The ownership markers of {@code bgpextras} lines are
-   * stored outside the owner, so their removal is added to {@code updates}.
+   * Removes the lines inside {@code owner}, a BGP instance or neighbor that is being deleted, from
+   * {@code remaining}, because FRR deletes them together with it. The {@linkplain OwnershipMarkers
+   * ownership markers} of {@code bgpextras} lines are separate route maps, so their removal is
+   * added to {@code updates}.
    */
   private static void dropContents(Part owner, Map<String, Part> remaining, List<Change> updates) {
     for (Part part :

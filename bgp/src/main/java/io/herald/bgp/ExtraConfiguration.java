@@ -253,9 +253,8 @@ final class ExtraConfiguration {
   }
 
   private static Part part(List<String> path, List<String> lines) {
-    // Leave passwords out of the key, the removal command and the checksum. The key and the
-    // checksum are stored in FRR as an ownership marker, and FRR removes a line without its
-    // password.
+    // Leave passwords out of the line's key and checksum, because Herald stores both in FRR in the
+    // description of a route map. The "no" command works without the password too.
     String first = withoutPassword(lines.get(0));
     List<String> place = new ArrayList<>(path);
     place.add(first);

@@ -25,9 +25,9 @@ final class ExtraRemoval {
     if (wanted.in(path).contains(line) || wanted.has(path, ConfigLines.negation(line))) {
       return false;
     }
-    // The old line counts as overwritten if it has disappeared, and FRR shows only old or desired
-    // lines for the same setting. Any other line means that FRR has merged the old line with the
-    // new one, so the old one must still be negated.
+    // The obsolete bgpextras line counts as overwritten if FRR no longer shows it, and shows only
+    // earlier or desired lines for the same setting. Any other line means that FRR has merged the
+    // obsolete line with a new one, so it must still be undone with "no".
     boolean overwritten =
         before.has(path, line)
             && !after.has(path, line)
@@ -46,8 +46,9 @@ final class ExtraRemoval {
    */
   static List<String> attempts(Part extra) {
     String command = ConfigLines.normalize(extra.removal().get(0));
-    // Shorten the command only for a setting inside "router bgp". At the top level, a shorter
-    // command would delete a whole list or route map.
+    // FRR accepts some "no" commands only without their values, so also try the command with its
+    // last words dropped one by one. Do that only for a setting inside "router bgp", because at the
+    // top level a shorter command would delete a whole list or route map.
     boolean isSetting = extra.kind() == Part.Kind.EXTRA && !extra.path().isEmpty();
     int shortest = ("no " + ExtraConfiguration.subject(command)).length();
     List<String> attempts = new ArrayList<>(List.of(command));

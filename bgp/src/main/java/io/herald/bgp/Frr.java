@@ -195,10 +195,10 @@ final class Frr implements AutoCloseable {
     private final List<Part> desired;
 
     /**
-     * The configuration that FRR has refused so far in this call. {@link #send} adds to the list,
-     * and later rounds do not send those lines again, except for {@code network} lines. After
-     * removing a {@code bgpextras} line, {@link #removeAll} takes all {@code bgpextras} lines off
-     * the list, so that they are retried.
+     * The configuration that FRR has refused so far in this call of {@link Frr#apply}. It is not
+     * sent again during the call, except for {@code network} lines. Removing a {@code bgpextras}
+     * line clears the refusals of all such lines, because they may have conflicted with the removed
+     * one.
      */
     private final List<Refusal> refusals = new ArrayList<>();
 
@@ -441,8 +441,9 @@ final class Frr implements AutoCloseable {
         return;
       }
     }
-    // FRR rejected every removal command. Drop the ownership marker only if the line is gone
-    // anyway. Otherwise the marker stays, so that Herald reports the line and tries again.
+    // FRR rejected every command to remove this line. Record a bgpextras line as removed only if
+    // FRR no longer shows it anyway. Otherwise Herald keeps tracking the line, reports it and tries
+    // again.
     if (part.kind().isExtra() && !applied.shown().has(part.path(), part.firstLine())) {
       recordRemoved(part);
     }

@@ -92,8 +92,8 @@ public final class FrrRouter implements Router {
   }
 
   /**
-   * The state after a routing was sent to FRR without reading its configuration first. A full
-   * reconciliation verifies the result 1 s after {@code sentAt}.
+   * The state after peers and routes were sent to FRR without reading its configuration first. The
+   * configuration is read back and verified {@link #VERIFY_DELAY} after {@code sentAt}.
    */
   private record Unverified(NodeRouting routing, long sentAt) implements Applied {}
 

@@ -125,7 +125,7 @@ record Part(
   /**
    * Returns a copy without removal commands, for a {@code bgpextras} line that has been overwritten
    * or disappears with its neighbor or BGP instance. Removing the copy deletes only the line's
-   * ownership marker.
+   * {@linkplain OwnershipMarkers ownership marker}.
    */
   Part withoutRemoval() {
     return new Part(kind, key, path, lines, List.of(), identity);

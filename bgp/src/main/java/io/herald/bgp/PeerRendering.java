@@ -44,9 +44,10 @@ final class PeerRendering {
 
   /**
    * The setting that makes FRR keep a copy of the routes that a neighbor sends, so that a changed
-   * inbound filter can be applied to them. Route refresh is no substitute: a neighbor that runs FRR
-   * 8.4 ignores it unless the session has graceful restart. For the same reason, the copy fills
-   * only in a new session, so turning this setting on resets the session.
+   * inbound filter can be applied to them. Asking the neighbor to resend its routes (route refresh)
+   * is no substitute, because FRR 8.4 ignores that request unless the session has graceful restart.
+   * The copy therefore fills only in a new session, so Herald resets the session when it turns this
+   * on.
    */
   private static final String KEEP_RECEIVED = "soft-reconfiguration inbound";
 
@@ -217,8 +218,8 @@ final class PeerRendering {
 
   /**
    * Returns the neighbor as Herald would read it from FRR if an earlier release had created it.
-   * Those releases wrote no ownership marker for neighbors, so the checksum is the one in the
-   * neighbor's description.
+   * Those releases wrote no {@linkplain OwnershipMarkers ownership marker} for neighbors, so the
+   * checksum is the one in the neighbor's description.
    */
   static Part withoutMarker(Part neighbor) {
     String description = neighbor.lines().get(neighbor.lines().size() - 1);

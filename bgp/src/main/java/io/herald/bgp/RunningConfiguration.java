@@ -83,9 +83,10 @@ final class RunningConfiguration {
   }
 
   /**
-   * Returns a neighbor with the checksum that its ownership marker stores, and takes the marker's
-   * route map out of {@link #parts}. The markers of missing or unfinished neighbors stay in that
-   * list, so they are removed as unused route maps. Anything but a neighbor is returned unchanged.
+   * Returns a neighbor with the checksum of its settings, read from the route map that serves as
+   * its {@linkplain OwnershipMarkers ownership marker}. That route map is taken out of
+   * {@link #parts}, so that it is not deleted as unused. A neighbor that Herald has not finished
+   * creating, and anything but a neighbor, is returned unchanged.
    */
   private Part takeMarker(Part part) {
     Optional<String> header = OwnershipMarkers.header(part);

@@ -41,7 +41,7 @@ final class Withdrawal {
 
   /**
    * Withdraws all routes from these neighbors, and blocks until FRR has sent the withdrawals, for
-   * about 3 s at most.
+   * about {@link #WITHDRAWAL_TIMEOUT} at most.
    */
   void withdraw(List<Part> neighbors) throws IOException {
     Map<String, Integer> updatesBefore = new HashMap<>();

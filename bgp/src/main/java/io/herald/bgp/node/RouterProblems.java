@@ -23,7 +23,10 @@ public final class RouterProblems implements Supplier<List<Problem>> {
    */
   private static final Duration NORMAL_START = Duration.ofSeconds(20);
 
-  /** The time after the start during which BGP problems are only warnings, for slow routers. */
+  /**
+   * The time after the speaker's start during which BGP problems are only warnings, because some
+   * routers are slow to open a session.
+   */
   private static final Duration START_GRACE = Duration.ofSeconds(45);
 
   private final NodeBgp bgp;
