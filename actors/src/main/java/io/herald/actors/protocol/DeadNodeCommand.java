@@ -43,8 +43,8 @@ public interface DeadNodeCommand {
 
   /**
    * Tells the other speakers all nodes that the speaker on the node {@code by} has declared dead,
-   * so that their node rules skip the pods on those nodes. The sender repeats this message
-   * periodically. It is not sent to speakers of release 0.1.0, which cannot read it.
+   * so that their nftables rules send no connections to the pods on those nodes. The sender repeats
+   * this message periodically. It is not sent to speakers of release 0.1.0, which cannot read it.
    */
   record DeclaredDead(String by, Set<String> nodes) implements DeadNodeCommand {}
 

@@ -9,9 +9,9 @@ import akka.cluster.typed.Subscribe;
 import java.time.Duration;
 
 /**
- * An actor that reports a change of the Akka cluster at once, and further changes at most once in
- * each {@link #PAUSE}. When a partition heals, Akka publishes several events for each member, and a
- * listener reads all members for each report.
+ * An actor that calls a listener when the Akka cluster changes: at once for the first change, and
+ * then at most once per {@link #PAUSE}. The limit is needed because the listener reads all members
+ * each time, and Akka publishes several events for each member when a partition heals.
  */
 final class ClusterChanges {
   private static final Duration PAUSE = Duration.ofMillis(100);

@@ -101,8 +101,8 @@ public final class LiveMembers implements Extension {
   private int count() {
     CurrentClusterState state = cluster.state();
     Set<Member> unreachable = state.getUnreachable();
-    // Leave out only the speakers whose heartbeats have stopped. A restarted speaker still counts,
-    // because it may have rejoined the cluster with the newest plan on its disk.
+    // Do not wait for the speakers whose heartbeats have stopped. A restarted speaker still counts
+    // as responsive, because it may have rejoined the cluster with the newest plan on its disk.
     Set<String> silent = nodes.current().silentHosts();
     boolean all = true;
     int members = 0;

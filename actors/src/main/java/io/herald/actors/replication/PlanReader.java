@@ -70,8 +70,8 @@ public final class PlanReader {
   }
 
   /**
-   * Reads the parts of the plan that {@code assembly} still lacks. Only 16 are requested at a time,
-   * so that no read times out while it waits behind the others.
+   * Reads the parts of the plan that {@code assembly} still lacks. Only {@link #BATCH_SIZE} are
+   * requested at a time, so that no read times out while it waits behind the others.
    */
   private CompletionStage<Void> parts(
       PlanAssembly assembly, Replicator.ReadConsistency consistency) {

@@ -28,8 +28,8 @@ public final class ReplicationActors {
 
   /**
    * The interval at which a speaker writes its report again while another speaker is unreachable.
-   * It is a tenth of the ten minutes after which the report of a speaker that has left the cluster
-   * is removed.
+   * It is well below {@code DepartedSpeakers.TIMEOUT}, after which the report of a speaker that has
+   * left the cluster is removed.
    */
   private static final Duration REPEAT = Duration.ofMinutes(1);
 
@@ -79,8 +79,9 @@ public final class ReplicationActors {
 
   /**
    * Returns the actor that replicates this speaker's own {@link SpeakerReport}. While another
-   * speaker is unreachable, the actor writes the report again every minute, so that it survives a
-   * removal on the other side of a network partition.
+   * speaker is unreachable, the actor writes the report again once per
+   * {@code ReplicationActors.REPEAT}, so that it survives a removal on the other side of a network
+   * partition.
    */
   public static Behavior<ReporterCommand> reporter(String node) {
     return reporter(node, REPEAT);

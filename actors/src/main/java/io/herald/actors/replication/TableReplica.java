@@ -44,8 +44,8 @@ public record TableReplica<S, E extends AddressEntry>(
           RoutedAddress::withoutFurtherServices);
 
   /**
-   * The replicated table of spread addresses. It has no data that applies to all entries, so {@link
-   * Done} serves as a placeholder for that.
+   * The replicated table of the addresses whose traffic is spread over several nodes. It has no
+   * data that applies to all entries, so {@link Done} serves as a placeholder for that.
    */
   public static final TableReplica<Done, SpreadAddress> SPREAD =
       of(
@@ -55,9 +55,9 @@ public record TableReplica<S, E extends AddressEntry>(
           SpreadAddress::withShorterLists);
 
   /**
-   * The replicated table with the pods and options of all announced addresses. The node rules use
-   * it to skip dead pods, answer ping, use virtual MAC addresses and send replies to gateways. The
-   * allocator writes it only if some speaker loads the node rules.
+   * The replicated table with the pods and options of all announced addresses. Herald's nftables
+   * rules on each node use it to skip dead pods, answer ping, use virtual MAC addresses and send
+   * replies to gateways. The allocator writes it only if some speaker loads those rules.
    */
   public static final TableReplica<Done, NodeRulesAddress> NODE_RULES =
       of(

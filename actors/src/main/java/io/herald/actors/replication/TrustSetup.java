@@ -6,7 +6,10 @@ import akka.cluster.Member;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.HeartbeatTrust;
 
-/** Passes the {@link HeartbeatTrust} of a speaker's process to the parts of its actor system. */
+/**
+ * An Akka {@link Setup} that gives all parts of a speaker's actor system the same
+ * {@link HeartbeatTrust}, which decides when UDP heartbeats overrule Akka's failure detector.
+ */
 public final class TrustSetup extends Setup {
   private final HeartbeatTrust trust;
 
@@ -15,7 +18,8 @@ public final class TrustSetup extends Setup {
   }
 
   /**
-   * Returns the setup of an actor system. It trusts nobody if no speaker has started the system.
+   * Returns the instance with which the actor system was started. Without one, it returns an
+   * instance that has seen no heartbeats, and so never overrules Akka's failure detector.
    */
   public static TrustSetup of(ClassicActorSystemProvider system) {
     return system
@@ -30,7 +34,11 @@ public final class TrustSetup extends Setup {
     return trust;
   }
 
-  /** Returns whether a member that Akka lists as unreachable counts as reachable all the same. */
+  /**
+   * Returns whether a member that Akka lists as unreachable counts as reachable anyway, because its
+   * UDP heartbeats arrive. This applies only shortly after some member has returned, whose gossip
+   * may carry outdated reachability.
+   */
   public boolean overrulesMark(Member member) {
     return IpAddress.tryParse(Members.host(member)).filter(trust::overrulesMark).isPresent();
   }

@@ -136,7 +136,10 @@ final class ProtoMapping {
     return builder.build();
   }
 
-  /** Reads an assignment that is not part of a {@link PlanPart}, and so has no fallbacks. */
+  /**
+   * Reads an address's assignment that was sent outside a {@link PlanPart}. Only plan parts carry
+   * the list of fallback nodes for a network partition, so that list is empty.
+   */
   static Assignment fromProto(io.herald.actors.serialization.proto.Assignment assignment) {
     return fromProto(assignment, List.of());
   }

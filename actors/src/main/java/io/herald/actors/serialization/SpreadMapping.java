@@ -32,9 +32,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Converts the allocator's table of spread addresses, and the speakers' reports about their node
- * rules, to Protocol Buffers and back. Values that several entries share are written once, and
- * referred to by index.
+ * Converts the allocator's table of spread addresses, and the speakers' reports about their
+ * nftables rules, to Protocol Buffers and back. Values that several entries share are written once,
+ * and referred to by index.
  */
 final class SpreadMapping {
   private SpreadMapping() {}
