@@ -53,7 +53,9 @@ public final class HealthTracker {
     refresh();
   }
 
-  /** Applies evidence without publishing its effect, which the next {@link #refresh} does. */
+  /**
+   * Records evidence about a node's health, without publishing the result until {@link #refresh}.
+   */
   void add(NodeEvidence evidence) {
     evidence.addTo(nodes);
   }

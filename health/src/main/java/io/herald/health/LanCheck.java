@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /**
  * Checks whether this node still has a network after the heartbeats of all other speakers have
- * stopped. If it has none, it must not take their addresses over.
+ * stopped. A node without a network must not take over the other nodes' addresses.
  *
  * <p>The check probes the router by ARP or NDP, and {@link NodeFailureDetector} repeats it once per
  * {@link HealthTracker#TICK}. The router may have failed together with the other nodes, so any

@@ -74,7 +74,10 @@ public final class NodeChecks {
     /** Receives the results for this speaker's report whenever they change. */
     void outcomeChanged(Outcome outcome);
 
-    /** Receives at each tick which pods answer through each probed node. */
+    /**
+     * Receives, at each tick, whether the forwarding probes through each other node reach only that
+     * node's own pods or remote pods too.
+     */
     void podsProbed(List<PodProbe> probes);
   }
 

@@ -104,8 +104,8 @@ public sealed interface NodeEvidence {
   }
 
   /**
-   * The result of a stand-in's ARP or NDP probes for the own address of a node whose speaker is
-   * down.
+   * The result of the ARP or NDP probes for the IP address of a node whose speaker is down. A
+   * speaker sends them while it answers on that node's behalf, to notice if the node itself fails.
    */
   record NeighborProbed(String node, boolean answered) implements NodeEvidence {
     @Override

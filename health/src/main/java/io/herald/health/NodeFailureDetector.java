@@ -143,7 +143,10 @@ public final class NodeFailureDetector {
   private enum Event implements Command {
     MEMBERS,
     TICK,
-    /** The evidence that was in the mailbox has been applied, so the view can be published. */
+    /**
+     * Publishes the health of the other nodes. The actor sends this message to itself, so that it
+     * first applies all probe results and heartbeat changes that are already in its mailbox.
+     */
     PUBLISH
   }
 
@@ -170,8 +173,8 @@ public final class NodeFailureDetector {
   /**
    * Creates the failure detector of the speaker on {@code node}.
    *
-   * @param canStandIn whether this speaker can act as a stand-in. If not, a node whose speaker is
-   *     down counts as down itself
+   * @param canStandIn whether this speaker can answer ARP and NDP on behalf of a node whose speaker
+   *     is down. If not, such a node counts as down itself
    * @param takeoverDelay how long a node keeps its addresses after it has failed
    */
   public static Behavior<Command> create(
@@ -241,8 +244,9 @@ public final class NodeFailureDetector {
   }
 
   /**
-   * Applies evidence, and publishes the view after the messages that are already in the mailbox.
-   * When a partition heals, the return of dozens of nodes thus causes only a few views.
+   * Records evidence about a node's health, and publishes the result only after the messages that
+   * are already in the mailbox. When a partition heals, the return of dozens of nodes thus causes
+   * only a few updates.
    */
   private void record(NodeEvidence evidence) {
     tracker.add(evidence);
@@ -316,8 +320,9 @@ public final class NodeFailureDetector {
   }
 
   /**
-   * Records which owners, standbys and backends have stopped sending slow heartbeats, or cannot be
-   * reached by Akka. This decides the status of the nodes that have no heartbeat status.
+   * Records which nodes have stopped sending heartbeats while this speaker was not watching them,
+   * or cannot be reached by Akka. Such a node counts as down unless its heartbeats say otherwise.
+   * Only the nodes that announce, may take over or serve a Service address are considered.
    */
   private void updateUnreachable() {
     Set<String> lost = directory.lostCandidates(members.lost().or(expiredHosts::contains));
@@ -343,8 +348,9 @@ public final class NodeFailureDetector {
       boolean silent = suspected.reason() == Suspicion.SILENT;
       recordStatus(peer, silent ? HeartbeatStatus.SILENT : HeartbeatStatus.NO_PROCESS, 0);
     } else if (observation instanceof Observation.Expired) {
-      // Count the peer as unreachable rather than as dead, so that its kubelet is asked first. This
-      // speaker was not watching the peer, and has not probed whether only its process is gone.
+      // The heartbeats of a peer that this speaker was not watching have stopped, and no probe has
+      // shown whether its node or only its process is gone. Count it as unreachable rather than as
+      // dead, so that its kubelet is probed first.
       recordStatus(peer, HeartbeatStatus.UNKNOWN, 0);
       expiredHosts.add(peer.getAddress().getHostAddress());
       updateUnreachable();
@@ -375,7 +381,8 @@ public final class NodeFailureDetector {
   }
 
   private void onClaims(InetSocketAddress peer, byte[] message) {
-    // Publish the view first, so that the listener knows that the sender is alive.
+    // Publish pending health changes before passing on the peer's message, so that the listener
+    // already knows that the peer is alive.
     publishPending();
     try {
       listener.claimsReceived(setup.claimSender().receive(peer, message));

@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param view the summary that all parts of the speaker read
  * @param states the detailed state of each node by name, which also says whether this speaker may
- *     act as the node's stand-in
+ *     answer ARP and NDP on the node's behalf
  */
 public record NodeHealthView(NodeView view, Map<String, NodeState> states) {
   public static final NodeHealthView EMPTY = new NodeHealthView(NodeView.EMPTY, Map.of());

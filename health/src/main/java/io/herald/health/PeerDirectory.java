@@ -80,8 +80,9 @@ final class PeerDirectory {
             .map(assignment -> assignment.candidates().stream().map(Candidate::node).toList())
             .collect(Collectors.toCollection(HashSet::new));
     for (SpreadAddress entry : spread) {
-      // List the owner of a spread address after each node to which it passes connections, so that
-      // the owner watches that node's heartbeats as a standby watches an owner's.
+      // The owner of a spread address passes its connections on to other nodes, and has to notice
+      // when one of them fails. Add a list with each such node before the owner, because a speaker
+      // watches the heartbeats of the nodes that precede it in a list.
       plan.assignment(entry.address())
           .flatMap(Assignment::owner)
           .ifPresent(
@@ -126,8 +127,9 @@ final class PeerDirectory {
   }
 
   /**
-   * Returns the names of the other nodes that are an owner, a standby or a backend of any address,
-   * and whose IP address matches {@code isLost}.
+   * Returns the names of the other nodes whose IP address matches {@code isLost}. It considers only
+   * the nodes that announce a Service address, may take one over, or receive connections from the
+   * node that announces one.
    */
   Set<String> lostCandidates(Predicate<String> isLost) {
     return candidateLists.stream()

@@ -70,9 +70,10 @@ public final class DeadNodes {
   private static final int THREADS = 8;
 
   /**
-   * The time within which a running kubelet corrects the status of its pods. If a node has returned
-   * and this speaker could not mark all its pods ready again, it waits this long before it asks
-   * that node's speaker to do so.
+   * The time within which a running kubelet corrects the status of its pods. This matters when a
+   * node that was declared dead returns, and this speaker fails to mark all its pods ready again.
+   * This speaker leaves that to the kubelet for this long, and then asks the node's own speaker to
+   * do it.
    */
   private static final Duration KUBELET_SYNC = Duration.ofSeconds(15);
 

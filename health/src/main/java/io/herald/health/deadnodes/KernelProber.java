@@ -41,9 +41,9 @@ class KernelProber {
   private static final Duration TIMEOUT = Duration.ofMillis(250);
 
   /**
-   * The pause between ARP or NDP probes of a node that answers only those, per speaker in the
-   * cluster. The node counts as alive during the pause. The pause grows with the cluster, so that
-   * all speakers together cause about one reply in this time.
+   * How long a node is not probed again after it has answered an ARP or NDP probe, for each speaker
+   * in the cluster. The node counts as alive during that pause. Multiplying by the number of
+   * speakers means that the node sends about one reply in this time, whatever the cluster's size.
    */
   private static final Duration COOLDOWN_PER_NODE = Duration.ofMillis(500);
 

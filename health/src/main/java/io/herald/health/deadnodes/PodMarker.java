@@ -147,8 +147,8 @@ final class PodMarker {
   }
 
   /**
-   * Marks those pods on this speaker's own node ready again that other speakers have marked not
-   * ready.
+   * Marks the pods on this speaker's own node ready again, after other speakers have declared the
+   * node dead and marked them not ready.
    */
   void takeBack() {
     api.takeBack(self).whenComplete((pods, failure) -> logRelease(self, pods, failure));
@@ -205,7 +205,8 @@ final class PodMarker {
 
   private void onRevertMarks(RevertMarks revert, Marks marks) {
     // Assume that the node may have rebooted if it returns for a second time while its pods are
-    // still being marked. The new evidence against a reboot covers only its second outage.
+    // still being marked not ready. The new finding about a reboot covers only the second outage,
+    // and would overwrite the finding about the first.
     marks.reboot = marks.state == State.RELEASE_PENDING ? Reboot.POSSIBLE : revert.reboot();
     switch (marks.state) {
       case UNMARKED -> nodes.remove(revert.node()).endWithdrawal(Optional.empty());
@@ -239,8 +240,9 @@ final class PodMarker {
     if (!released.completely()) {
       parent.scheduleTakeBack(released.node());
     }
-    // Request a new vote, in case the node was declared dead again while its pods were being marked
-    // ready. That verdict was not acted on. Without such a verdict, the request is ignored.
+    // The node's pods are now marked ready again. If the node was declared dead once more in the
+    // meantime, that verdict was not acted on, so request a new vote. The request is ignored if
+    // there was no such verdict.
     return new VoteAgain(released.node(), Duration.ZERO);
   }
 

@@ -37,9 +37,9 @@ final class VerdictExchange {
   }
 
   /**
-   * Sends the names of the nodes that this speaker holds to be dead to the other speakers. Only
-   * speakers whose reports show support for skipping dead pods get the message, because older
-   * releases cannot decode it.
+   * Sends the names of the nodes that this speaker holds to be dead to the other speakers, so that
+   * they stop sending traffic to those nodes' pods. Silent speakers are left out, and so are those
+   * of older releases, which cannot decode the message.
    */
   void send(Facts facts) {
     Set<String> hosts =

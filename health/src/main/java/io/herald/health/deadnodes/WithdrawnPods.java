@@ -13,14 +13,15 @@ import java.util.function.LongSupplier;
 
 /**
  * Records which dead nodes have had their pods marked not ready, for {@code /state} and metrics.
- * Another speaker's message about that can arrive after the node has returned. A node is therefore
- * listed only while its Node exists and this speaker sees no sign of life from it. Thread-safe.
+ * The speaker that marked the pods tells the others, and its message can arrive after the node has
+ * returned. A node is therefore listed only while its Node exists and this speaker sees no sign of
+ * life from it. Thread-safe.
  */
 public final class WithdrawnPods {
   /**
-   * How long the record of a node's withdrawn pods is kept while the node still seems alive to this
-   * speaker. A speaker that does not watch the node needs about six seconds to notice that its
-   * heartbeats have stopped.
+   * How long this speaker remembers that a node's pods were marked not ready, if the node still
+   * seems alive to it. Another speaker may have noticed the failure first, because one that does
+   * not watch the node needs several seconds to miss its heartbeats.
    */
   private static final Duration UNCONFIRMED_LIFETIME = Duration.ofSeconds(15);
 
@@ -54,9 +55,10 @@ public final class WithdrawnPods {
   }
 
   /**
-   * Replaces this speaker's knowledge of the cluster. Before that, it drops the records of the
-   * nodes that were deleted according to the previous facts, and the records older than {@link
-   * #UNCONFIRMED_LIFETIME} of the nodes that were alive.
+   * Updates which nodes exist and are alive, and forgets the marked pods of the nodes that were
+   * deleted or alive before this update. A live node is forgotten only {@link
+   * #UNCONFIRMED_LIFETIME} after its pods were reported as marked not ready, because this speaker
+   * may not have noticed its failure yet.
    */
   synchronized void update(Facts next) {
     long now = nanoTime.getAsLong();
@@ -80,8 +82,8 @@ public final class WithdrawnPods {
   }
 
   /**
-   * Returns the record of withdrawn pods for each dead node that still exists and is still silent,
-   * sorted by node name.
+   * Returns the result of marking the pods not ready for each dead node that still exists and is
+   * still silent, sorted by node name.
    */
   public synchronized Collection<Withdrawn> dead() {
     return entries.values().stream()

@@ -47,10 +47,10 @@ final class Findings {
   private static final Duration SERVICE_SILENCE = Duration.ofSeconds(15);
 
   /**
-   * How long a node through which a Service has just begun to answer again is not used for
-   * comparison with other nodes. After an outage of the API server, each kube-proxy backs off for
-   * up to a minute before it reads the server's endpoints again. So one healthy node may answer
-   * long before another.
+   * How long a node must have answered probes for a Service again before it counts as proof that
+   * other, still silent nodes are broken. After an outage of the API server, each kube-proxy backs
+   * off for up to a minute before it reads the server's endpoints again. So one healthy node may
+   * answer long before another.
    */
   private static final Duration STAGGERED_RECOVERY = Duration.ofSeconds(90);
 
@@ -69,8 +69,9 @@ final class Findings {
   private final Map<ProbeRoute, ProbeHistory> histories = new LinkedHashMap<>();
 
   /**
-   * The interfaces of other nodes through which the API server's Service has answered before. Only
-   * there does a silence count against the node. An entry remains when that node reboots.
+   * The interfaces of other nodes through which probes of the API server's Service have been
+   * answered before. Unanswered probes count against a node only on these interfaces, because a
+   * firewall may be dropping them on the others. An entry remains when its node reboots.
    */
   private final Set<NodeLink> answeredLinks = new HashSet<>();
 
@@ -106,9 +107,9 @@ final class Findings {
         .filter(route -> route.apiServer() && next.hasLostSpeaker(route.node()))
         .filter(route -> next.result(route.node()) == Result.WORKS)
         .forEach(route -> answeredLinks.add(NodeLink.of(route)));
-    // Forget that probes were once answered through an interface that now filters them. Otherwise
-    // the unanswered probes would count as a new failure when that node's speaker restarts and has
-    // not seen a client yet.
+    // Forget the earlier answers through an interface whose node reports that a firewall now drops
+    // the probes while clients still get through. That report is lost when the node's speaker
+    // restarts, and the unanswered probes would then count as a new failure.
     answeredLinks.removeIf(link -> next.filtersProbes(link.node(), link.link()));
   }
 
@@ -155,9 +156,10 @@ final class Findings {
   }
 
   /**
-   * Returns whether to raise the probe rate because the API server's Service has begun to miss
-   * probes on this route. A route that keeps losing half of its probes qualifies only if the
-   * Service answers steadily on another route, because no node can fail without that comparison.
+   * Returns whether to probe faster because probes of the API server's Service have begun to go
+   * unanswered on this route. Faster probes show sooner whether the node has failed. They are
+   * skipped for a route that keeps losing half of its probes while no other route answers steadily,
+   * because a node fails only in comparison with a working one.
    */
   boolean deservesFastProbes(ProbeRoute route) {
     return route.apiServer()
@@ -185,9 +187,10 @@ final class Findings {
   }
 
   /**
-   * Returns whether a silence on this route would count against the probed node. The route must
-   * have answered before, because a firewall may otherwise be dropping the probes. For any Service
-   * but the API server's, the node must also be the owner of the Service's address.
+   * Returns whether unanswered probes on this route would count as a failure of the probed node.
+   * The route must have answered before, because a firewall may otherwise be dropping the probes.
+   * For any Service but the API server's, the node must also be the one that announces the
+   * Service's address.
    */
   private boolean shouldAnswer(ProbeRoute route) {
     return route.apiServer()
@@ -255,11 +258,12 @@ final class Findings {
 
   /**
    * Returns the IP families in which a node has forwarded any other Service since the API server's
-   * Service went silent on the route {@code silent}. The node does not fail in those families.
+   * Service went silent on the route {@code silent}. In those families the node evidently still
+   * works, so it keeps its addresses.
    *
-   * <p>One answer counts for the rest of the silence, because the user who controls that Service
-   * could otherwise fail the node later by no longer answering. If the API server itself was down,
-   * only answers since its recovery count.
+   * <p>A single answer is enough for as long as the API server's Service stays silent. Otherwise a
+   * user could make the node fail by stopping the pods of the Service that answered. If the API
+   * server itself was down, only answers since its recovery count.
    */
   private Set<IpFamily> servedFamilies(ProbeRoute silent) {
     long begun = histories.get(silent).silentSince() + ForwardingProber.TIMEOUT.toNanos();
@@ -289,12 +293,13 @@ final class Findings {
 
   /**
    * Returns the nodes through which the Service at {@code address} has answered this speaker
-   * steadily since {@code since}, for comparison with a silence that another speaker reports.
+   * steadily since {@code since}. If another speaker reports that the Service is silent through
+   * some node, these nodes show that the Service itself works.
    *
-   * <p>Services other than the API server's are probed in turn, so the other speaker may have seen
-   * an outage of the Service on all nodes that this one missed. After a long gap between answers, a
-   * route is therefore left out while {@link ProbeHistory#hasJustResumed} is true. By the end of
-   * that time, the other speaker has probed the Service again.
+   * <p>Services other than the API server's are probed in turn, with long gaps. The other speaker's
+   * report may therefore stem from a complete outage of the Service that this speaker missed. So a
+   * node is left out just after such a gap ({@link ProbeHistory#hasJustResumed}), until the other
+   * speaker has had time to probe again.
    */
   Stream<String> referencesForReport(String ownLink, IpAddress address, long since, long now) {
     return references(ownLink, address, since, now)
@@ -303,10 +308,10 @@ final class Findings {
   }
 
   /**
-   * Returns whether the route with this history shows that a Service has worked since {@code
-   * silentSince}, when it went silent on another route. A route that began or resumed answering
-   * only after that time counts only after {@link #STAGGERED_RECOVERY}, because both routes may
-   * have been silent for the same reason.
+   * Returns whether the probes in {@code history} prove that a Service itself works, although it
+   * has been silent through another node since {@code silentSince}. They must have been answered
+   * steadily since then. If the answers began or resumed only after that time, they count only
+   * after {@link #STAGGERED_RECOVERY}, because both nodes may be recovering from the same outage.
    */
   private static boolean isReference(ProbeHistory history, long silentSince, long now) {
     return history.isSteady()

@@ -38,8 +38,8 @@ public final class ForwardingCheck {
   private Topology topology;
 
   /**
-   * The topology from which the current probe routes were computed. It lags behind {@link
-   * #topology} until the next tick.
+   * The cluster state from which this speaker last computed which Services to probe through which
+   * nodes. It lags behind {@link #topology} until the next tick.
    */
   private Topology probed;
 

@@ -52,16 +52,17 @@ final class OwnVerdict {
   private static final Duration FIRST_RESULT = Duration.ofSeconds(8);
 
   /**
-   * A client's connection overrules failed probes only if its SYN arrived at most this long before
-   * all probing speakers reported the failure. The speakers take longer than this to report a
-   * failure, so a connection from before the failure never counts.
+   * How recent a client's connection must be to prove that this node works although all probing
+   * speakers report a failure. The client's SYN may precede their reports by at most this time. The
+   * speakers take longer than this to report a failure, so a connection from before the failure
+   * never counts.
    */
   private static final Duration CLIENT_MARGIN = Duration.ofMillis(1500);
 
   /**
-   * How long a verdict is delayed on an interface where a firewall seems to drop the probes. The
-   * Services are probed in turn, so the silence of the one that has clients may be reported later
-   * than that of the others. Only that report can overrule their verdicts.
+   * How long to wait before a Service counts as broken through an interface on which a firewall
+   * seems to drop the probes. The firewall is confirmed once a Service that clients do reach is
+   * reported as silent too. That report may come late, because the Services are probed in turn.
    */
   private static final Duration FILTER_DELAY = Duration.ofMinutes(1);
 
@@ -88,9 +89,10 @@ final class OwnVerdict {
   private final Supplier<List<ClientAnswer>> clientAnswers;
 
   /**
-   * The Service addresses to which clients have connected through an interface while the probes of
-   * a {@link Subject} on that interface go unanswered. An address is kept until those probes are
-   * answered again, because clients may connect rarely.
+   * For each Service and interface of this node whose probes go unanswered, the Service addresses
+   * to which clients have connected through that interface in the meantime. Such connections show
+   * that only the probes are dropped. They are remembered until the probes are answered again,
+   * because clients may connect rarely.
    */
   private final Map<Subject, Set<IpAddress>> answeredClients = new HashMap<>();
 
@@ -212,8 +214,8 @@ final class OwnVerdict {
   }
 
   /**
-   * Returns the interfaces on which clients get answers, although the API server's Service answers
-   * no probe.
+   * Returns the interfaces of this node on which a firewall seems to drop the forwarding probes:
+   * clients get answers there, although no probe of the API server's Service does.
    */
   List<String> filteredLinks() {
     return probedSince.keySet().stream()
@@ -231,10 +233,11 @@ final class OwnVerdict {
   }
 
   /**
-   * Returns the node to compare this one with if only one speaker probes this node, as in a cluster
-   * of two. That speaker has no third node to compare with, so this speaker's own probes are used
-   * instead. If the Service answers them through that speaker's node, both the Service and that
-   * node's network interface work, and that node is returned.
+   * Returns a node that proves that a Service works although it is silent through this node, for
+   * the case that only one speaker probes this node. In a cluster of two, that speaker has no third
+   * node to compare with, so this speaker's own probes are used instead. If the Service answers
+   * them through that speaker's node, both the Service and that node's network interface work, and
+   * that node is returned.
    */
   private Optional<String> onlyProberAsReference(Subject subject, long since, long now) {
     List<String> probers = probers(subject);

@@ -56,12 +56,14 @@ final class ProbeHistory {
 
   private boolean erratic;
 
-  // These fields describe the current run of misses, and when its first and last probes were sent.
+  // These fields count the latest consecutive probes without an answer, and hold when the first and
+  // the last of them were sent.
   private int missesInARow;
   private long silentSince;
   private long missedAt;
 
-  // These fields describe the current run of resets, and when its first probe was sent.
+  // These fields count the latest consecutive probes that were answered with a TCP reset, and hold
+  // when the first of them was sent.
   private int refusalsInARow;
   private long refusedSince;
 
@@ -94,9 +96,9 @@ final class ProbeHistory {
     // for each run: 0110_1110 becomes 0010_0010, which is two runs.
     int gaps = Integer.bitCount(outcomes & ~(outcomes << 1));
 
-    // The route becomes erratic when at least half of the recorded probes were missed, in at least
-    // MANY_GAPS runs. It stays erratic until at most one of the last WINDOW probes is a miss, so
-    // that the state does not flap.
+    // Mark the route as erratic when at least half of its recent probes went unanswered, in at
+    // least MANY_GAPS separate runs. Clear the mark only when at most one of the last WINDOW probes
+    // went unanswered, so that the state does not flap.
     erratic =
         (erratic && recentMisses() > 1)
             || (gaps >= MANY_GAPS && count >= WINDOW && 2 * Integer.bitCount(outcomes) >= count);

@@ -166,8 +166,9 @@ public record Topology(
     if (entry.heartbeat().isMissed()) {
       return entry.kernelAnswered() && nodes.watched().contains(node);
     }
-    // Test this node's own path first. For a link that no node shares, such as a private bridge,
-    // the search for its probers would visit every node.
+    // Check that this node shares a subnet with the interface before searching for the speakers
+    // that probe it. For an interface that no node can reach, such as a private bridge, that search
+    // would visit every node.
     SpeakerReport report = reports.get(self);
     return entry.status().hasHeartbeat()
         && report != null
@@ -213,8 +214,8 @@ public record Topology(
 
   /**
    * Returns the interfaces of a node through which a Service is probed, preferring those on the
-   * subnet of the Service's address. The API server's Service represents all pools, so it is probed
-   * on one interface for each pool's subnet.
+   * subnet of the Service's address. The API server's Service tests the node as a whole, so it is
+   * probed on one interface for the subnet of each address pool.
    */
   List<Link> links(SpeakerReport node, ProbeTarget target) {
     Stream<IpAddress> addresses =

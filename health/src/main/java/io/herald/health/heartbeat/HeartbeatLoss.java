@@ -12,10 +12,7 @@ final class HeartbeatLoss {
 
   private static final int COUNTER_RANGE = 16;
 
-  /**
-   * The number of received heartbeats over which the loss is measured. They take 15 s at the
-   * default interval.
-   */
+  /** The number of received heartbeats over which the share of lost ones is measured. */
   static final int WINDOW = 300;
 
   /**

@@ -228,7 +228,10 @@ public final class HeartbeatService implements AutoCloseable {
     return table.hearsAnyPeer(now());
   }
 
-  /** Returns the record of the cluster members whose heartbeats arrive. */
+  /**
+   * Returns the record of which cluster members' heartbeats arrive. It keeps Akka from marking such
+   * a member unreachable while its TCP connections are only slow.
+   */
   public HeartbeatTrust trust() {
     return trust;
   }
@@ -502,8 +505,9 @@ public final class HeartbeatService implements AutoCloseable {
 
     @Override
     public void observed(Observation observation) {
-      // Stop trusting the address of a suspected peer at once, unless its process is only paused.
-      // Pauses are common under overload, so that trust is left to expire.
+      // Let Akka mark a suspected peer unreachable at once, although its earlier heartbeats would
+      // still prevent that. Make an exception for a peer whose process is only paused, because
+      // pauses are common under overload.
       if (observation instanceof Observation.Suspected suspected
           && suspected.reason() != Suspicion.STALLED) {
         updateTrust(suspected.peer(), false);

@@ -57,10 +57,10 @@ public record HeartbeatSettings(Duration interval, Duration deadline, Duration s
   static final int PACKETS_PER_SECOND = 1000;
 
   /**
-   * The defaults: a heartbeat every 50 ms, a deadline of 250 ms, and 1.5 s for a paused process.
-   * After a power failure, clients see an outage about as long as the deadline. A paused process
-   * gets longer because a full garbage collection on a busy machine can take a second, during which
-   * the node keeps forwarding.
+   * The default heartbeat interval and deadlines. After a power failure, clients see an outage
+   * about as long as {@link #deadline}. A paused process gets the longer {@link #stalledDeadline}
+   * because a full garbage collection on a busy machine can take a second, during which the node
+   * keeps forwarding.
    */
   public static final HeartbeatSettings DEFAULTS =
       new HeartbeatSettings(Duration.ofMillis(50), Duration.ofMillis(250), Duration.ofMillis(1500));
@@ -74,9 +74,9 @@ public record HeartbeatSettings(Duration interval, Duration deadline, Duration s
   }
 
   /**
-   * Returns how long a peer may send no heartbeat before it is suspected, which is 208 ms by
-   * default. This is five sixths of the deadline. The rest is reserved for the takeover, in which
-   * the standby probes the LAN for 20 ms before it announces an address.
+   * Returns how long a peer may send no heartbeat before it is suspected, which is five sixths of
+   * the deadline. The rest is reserved for the takeover, in which the next node first probes
+   * whether the address is still in use ({@code ProbePlan.TAKEOVER}).
    */
   long deadlineNanos(long ownIntervalNanos, long peerIntervalNanos) {
     long silence =

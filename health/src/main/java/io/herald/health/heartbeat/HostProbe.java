@@ -37,8 +37,9 @@ record HostProbe(long firstAt, long lastAt, long answeredAt) {
     if (now < beginAt(heardAt, deadlineNanos, intervalNanos)) {
       return false;
     }
-    // Probe in every heartbeat interval until the node answers, and then only twice per deadline. A
-    // paused process accepts no connections, so each one may stay in its accept queue.
+    // Send a TCP probe in every heartbeat interval until the peer's node answers, and then only
+    // twice per deadline. A paused process accepts no connections, so frequent probes could fill
+    // its accept queue.
     return answeredAt == PeerState.NEVER
         ? now - lastAt >= intervalNanos / 2
         : now - answeredAt >= deadlineNanos / 2 && now - lastAt >= intervalNanos / 2;
@@ -57,9 +58,9 @@ record HostProbe(long firstAt, long lastAt, long answeredAt) {
   }
 
   /**
-   * Returns these probe times adjusted for a pause of this process that lasted {@code nanos}. The
-   * pause then counts neither toward the wait for an answer nor toward the age of the last answer.
-   * The next probe is not delayed.
+   * Returns the times of the TCP probes to a peer's node, shifted by a pause of this process that
+   * lasted {@code nanos}. This process could not read answers during the pause, so that time must
+   * not count against the peer. The next probe is not delayed.
    */
   HostProbe postponed(long nanos, long now) {
     return new HostProbe(later(firstAt, nanos, now), lastAt, later(answeredAt, nanos, now));

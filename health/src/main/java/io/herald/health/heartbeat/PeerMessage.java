@@ -2,8 +2,8 @@ package io.herald.health.heartbeat;
 
 /**
  * A message that one speaker process sends to another over the heartbeat port, after they have
- * verified each other's heartbeats. It may be lost, but it cannot be forged, replayed or redirected
- * to another process.
+ * exchanged heartbeats. It may be lost, but it cannot be forged, replayed or redirected to another
+ * process.
  *
  * @param sender the incarnation (random process ID) of the sending process
  * @param receiver the incarnation of the receiving process

@@ -82,7 +82,7 @@ record PeerState(
   }
 
   /**
-   * The process that runs at a peer's address, as its newest verified heartbeat describes it.
+   * The process that runs at a peer's address, as its newest accepted heartbeat describes it.
    *
    * @param retiredIncarnation the random ID of the previous process there, whose heartbeats are
    *     never accepted again
@@ -100,7 +100,7 @@ record PeerState(
       long subscribedUntil,
       ClusterIdentity foreignCluster) {
 
-    /** The sender at an address from which no verified heartbeat has arrived yet. */
+    /** The placeholder for a peer's process until the first heartbeat from it has been accepted. */
     static final Sender NONE = new Sender(0, 0, -1, 0, NEVER, ClusterIdentity.NONE);
 
     Sender after(Heartbeat heartbeat, ClusterIdentity foreign, long now) {
@@ -183,8 +183,8 @@ record PeerState(
   }
 
   /**
-   * Returns the random ID of the peer's current process, or 0 if no verified heartbeat has arrived
-   * yet.
+   * Returns the random ID of the peer's current process, or 0 if no heartbeat from it has been
+   * accepted yet.
    */
   long incarnation() {
     return sender.incarnation();
@@ -265,8 +265,9 @@ record PeerState(
   }
 
   /**
-   * Returns whether the newest heartbeat from the peer is the same in both states. If a heartbeat
-   * leaves it unchanged, that heartbeat was ignored as a duplicate or a replay.
+   * Returns whether this state and {@code other} record the same newest heartbeat from the peer.
+   * Comparing the states before and after a heartbeat shows whether it was ignored as a duplicate
+   * or a replay.
    */
   boolean hasSameHeartbeatsAs(PeerState other) {
     return sender.sequence() == other.sender.sequence()

@@ -192,7 +192,7 @@ public final class PeerTable {
 
   /**
    * Creates a message that is addressed to the process running at {@code peer}. Returns nothing if
-   * no verified heartbeat has identified that process yet.
+   * that process's random ID is unknown, because none of its heartbeats has been accepted yet.
    */
   Optional<PeerMessage> messageFor(InetSocketAddress peer, byte[] content, long now) {
     return Optional.ofNullable(peers.get(peer))
@@ -328,8 +328,8 @@ public final class PeerTable {
   }
 
   /**
-   * Probes or suspects the peers whose time for that falls between two regular heartbeat ticks, so
-   * that the detection does not wait for the next tick.
+   * Checks the peers' heartbeat deadlines if one has come due between two regular ticks. An overdue
+   * peer is then probed or suspected at once, and not only at the next tick.
    */
   private void checkDeadlines(long now) {
     if (now >= nextCheck) {

@@ -12,17 +12,17 @@ import java.util.Optional;
  * server's Service through that node:
  *
  * <pre>
- * the kubelet              probes lost   result unknown   probes answered
- * refuses connections      2 s           5 s              30 s
- * accepts, but is silent   7 s           7 s              7 s
- * is unreachable           2 s           no limit         no limit
+ * the kubelet              probes lost         result unknown        probes answered
+ * refuses connections      CONFIRMED_TIMEOUT   UNCONFIRMED_TIMEOUT   RESTART_TIMEOUT
+ * accepts, but is silent   HANG_TIMEOUT        HANG_TIMEOUT          HANG_TIMEOUT
+ * is unreachable           CONFIRMED_TIMEOUT   no limit              no limit
  * </pre>
  *
  * <p>The last row separates a node that has lost the pods' network from one that has lost only a
  * management network. A node that has lost the pods' network may still answer ARP on the LAN while
  * it receives no messages from the other speakers. Its standby, the node that is next in line for
  * its addresses, therefore ignores those answers. The failed node gives an address up when it has
- * been isolated for 1.5 s and sees another node announce the address.
+ * been isolated for {@code PeerFacts.MIN_ISOLATION} and sees another node announce the address.
  *
  * @param kubelet the result of the latest kubelet probe
  * @param kubeletDownFor for how many nanoseconds no kubelet probe has been answered

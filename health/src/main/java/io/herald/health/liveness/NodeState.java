@@ -38,14 +38,16 @@ public record NodeState(
   }
 
   /**
-   * The longest time for which this speaker stands in for a node. After that the node counts as
-   * down and its addresses move, well before its speaker's report expires after ten minutes.
+   * The longest time for which this speaker answers ARP and NDP on behalf of a node whose speaker
+   * is down. After that the node counts as down and its addresses move. This is well before that
+   * speaker's report expires, after {@code DepartedSpeakers.TIMEOUT}.
    */
   static final Duration MAX_STAND_IN = Duration.ofMinutes(5);
 
   /**
-   * How long this speaker keeps standing in after a node's speaker has returned. The returning
-   * speaker needs that time to read the plan and answer for its addresses again.
+   * How long this speaker keeps answering ARP and NDP on a node's behalf after the node's own
+   * speaker has returned. The returning speaker needs that time to read the plan and answer for its
+   * addresses again.
    */
   static final Duration RETURN = Duration.ofSeconds(10);
 
@@ -68,9 +70,9 @@ public record NodeState(
     return switch (next) {
       case UNKNOWN -> uptime == Uptime.CONTINUOUS && !heartbeat.isArriving() ? this : UNKNOWN;
       case HEARD -> {
-        // Start the RETURN period, in which this speaker keeps standing in, only if the node's
-        // speaker was down. Backdate the time to skip that period for a speaker that is seen for
-        // the first time or has cancelled its shutdown.
+        // If the node's speaker was down, keep answering ARP and NDP on its behalf for the RETURN
+        // period. A speaker that is seen for the first time or has cancelled its shutdown needs no
+        // such help, so backdate the time to skip that period.
         long back = isSpeakerDown() ? now : now - RETURN.toNanos();
         yield new NodeState(next, Uptime.CONTINUOUS, true, heartbeat == next ? since : back);
       }
@@ -97,7 +99,8 @@ public record NodeState(
   /**
    * Returns the state after the node has stopped answering ARP or NDP probes, or has failed a
    * health check. The node then counts as down. If its heartbeats still arrive, the fault is more
-   * likely on this speaker's side, so this speaker only stops standing in for the node.
+   * likely on this speaker's side, so this speaker only stops answering ARP and NDP on the node's
+   * behalf.
    */
   NodeState interrupted(long now) {
     return heartbeat == HeartbeatStatus.HEARD
@@ -107,8 +110,8 @@ public record NodeState(
 
   /**
    * Returns the state after another speaker or the node's kubelet has confirmed that the node is
-   * up. The confirmation is ignored if this speaker knows the node's uptime from its own
-   * observations.
+   * up. The confirmation is ignored if this speaker already knows whether the node has run without
+   * interruption.
    */
   NodeState confirmed(long now) {
     return uptime == Uptime.UNKNOWN
@@ -137,8 +140,9 @@ public record NodeState(
   }
 
   /**
-   * Returns the node's status, assuming that this speaker is able to stand in. A node that works
-   * without its speaker is then {@code SPEAKER_DOWN} rather than {@code NODE_DOWN}.
+   * Returns the node's status, assuming that this speaker can answer ARP and NDP on the node's
+   * behalf. A node that works without its speaker is then {@code SPEAKER_DOWN} rather than {@code
+   * NODE_DOWN}.
    */
   public NodeStatus status(long now) {
     if (awaitsConfirmation(now)) {

@@ -34,8 +34,9 @@ public final class NodeStates {
   private static final Duration KUBELET_INTERVAL = Duration.ofSeconds(1);
 
   /**
-   * The time between probes of a healthy node's kubelet, until its port has been found open once.
-   * The kubelet check later counts only for a node whose port was open before.
+   * The time between probes of a healthy node's kubelet, until its port has been found open once. A
+   * firewall may block that port, so a silent kubelet can later fail only a node whose port was
+   * open before.
    */
   private static final Duration FIRST_CONTACT_INTERVAL = Duration.ofSeconds(30);
 
@@ -59,8 +60,8 @@ public final class NodeStates {
     boolean kernelAlive;
 
     /**
-     * True if the node has no heartbeat status and counts as down only because it is {@linkplain
-     * #unreachable(Set) unreachable}.
+     * True if the node counts as down only because it was reported to {@link #unreachable(Set)},
+     * and not because this speaker watched it miss a heartbeat deadline.
      */
     boolean unreachable;
 
@@ -180,9 +181,9 @@ public final class NodeStates {
   }
 
   /**
-   * Sets the nodes that Akka cannot reach, or whose heartbeats stopped while they were not watched.
-   * That counts only for a node without a heartbeat status, such as one that died before this
-   * speaker started.
+   * Sets the nodes that Akka cannot reach, or whose heartbeats stopped while this speaker was not
+   * watching them. Such a node counts as silent only if its heartbeats give it no other status, as
+   * for a node that died before this speaker started.
    */
   public void unreachable(Set<String> names) {
     names.forEach(this::node);
@@ -213,7 +214,8 @@ public final class NodeStates {
 
   /**
    * Records that another speaker or the node's kubelet has confirmed that a node is up. This
-   * speaker may then stand in for the node even if it has never received its heartbeats.
+   * speaker may then answer ARP and NDP on the node's behalf even if it has never received the
+   * node's heartbeats.
    */
   public void confirmed(String name) {
     Tracked node = node(name);
@@ -241,9 +243,9 @@ public final class NodeStates {
     node.probing = false;
     node.probedAt = Optional.of(now);
     node.checks = node.checks.kubelet(result, elapsed);
-    // Discard the kubelet's downtime if the node's heartbeats are not missing. Also discard it if
-    // the kubelet is unreachable while this node receives heartbeats from only a minority, because
-    // this node's own network may then be at fault.
+    // Do not count a failed kubelet probe against a node whose speaker still runs. Do not count it
+    // either if the kubelet is unreachable while this node receives heartbeats from only a
+    // minority, because this node's own network may then be at fault.
     if (!node.heartbeat.isMissed() || (result == KubeletResult.UNREACHABLE && !hearsMajority())) {
       node.checks = node.checks.reset();
     }
@@ -345,9 +347,10 @@ public final class NodeStates {
   }
 
   /**
-   * Returns whether the state of a node can be dropped. A speaker's report is removed ten minutes
-   * after the speaker has left, and no evidence about it arrives after that. Its last state is then
-   * kept until its Node is deleted, or answers probes as a node without a speaker.
+   * Returns whether this speaker can forget a node's health. That requires that the report of the
+   * node's speaker is gone, which happens {@code DepartedSpeakers.TIMEOUT} after that speaker has
+   * left. The node must also have been deleted, or answer the probes for nodes without a speaker.
+   * Otherwise a dead node would no longer count as down.
    */
   private boolean isOutdated(String name) {
     SpeakerlessNode node = speakerless.get(name);

@@ -77,8 +77,8 @@ public final class OwnConnectivity {
    * Records the result of checking whether this node still reaches the LAN.
    *
    * @param onePeer whether this speaker watches at most one other node. That node may run on the
-   *     same machine as the router, so that both fail together. This node therefore stops waiting
-   *     once its link has had a carrier for {@link #GRACE}
+   *     same machine as the router, so that both fail together. This node therefore allows
+   *     takeovers again without any answer once its link has had a carrier for {@link #GRACE}
    */
   void checked(Lan result, boolean onePeer, long now) {
     if (result == Lan.NO_CARRIER) {

@@ -86,8 +86,9 @@ public final class KubeProxyHealth {
       return calico ? ProxyAnswer.CALICO_HEALTHY : withoutCalico;
     }
     if (!hasInterface.test(CILIUM_INTERFACE)) {
-      // Report that kube-proxy is not healthy, rather than replaced. Calico's eBPF data plane never
-      // counts as a replacement, because most of Herald's nftables rules work with it.
+      // Without Cilium, a failed health check means that kube-proxy is unhealthy, and not that it
+      // has been replaced. Calico's eBPF data plane does not count as a replacement, because most
+      // of Herald's nftables rules work with it.
       return calico ? ProxyAnswer.CALICO_NOT_HEALTHY : ProxyAnswer.NONE;
     }
     // Find out whether kube-proxy runs beside Cilium by trying both its health port and its metrics

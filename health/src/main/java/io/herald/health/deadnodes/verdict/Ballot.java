@@ -33,8 +33,8 @@ record Ballot(int seats, int asked, Set<String> silentTo, boolean otherHostAnswe
   }
 
   /**
-   * Returns whether the node would be declared dead if this speaker and all the speakers that are
-   * asked voted for that.
+   * Returns whether this vote can still declare the node dead, assuming that this speaker and every
+   * speaker that it asks vote for that.
    */
   boolean canReachMajority() {
     return VoteResult.of(seats, asked, asked + 1, true) == VoteResult.DEAD;

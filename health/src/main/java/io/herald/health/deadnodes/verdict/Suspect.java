@@ -54,8 +54,8 @@ final class Suspect {
   private static final Duration TURN = Duration.ofSeconds(2);
 
   /**
-   * How long to wait for the other speakers' votes on a node's kubelet. Their TLS probes take a
-   * second to time out.
+   * How long to wait for the other speakers' votes on whether a node's kubelet responds. It is
+   * longer than {@code KubeletClient.TLS_TIMEOUT}, after which their probes time out.
    */
   private static final Duration KUBELET_VOTE_TIMEOUT = Duration.ofMillis(1600);
 
@@ -80,8 +80,9 @@ final class Suspect {
   private static final Duration MAX_PROBING = Duration.ofMinutes(10);
 
   /**
-   * After a vote without a majority, the next attempt waits for the time that the node has been
-   * silent divided by this number, but for at least {@link #PROBE_INTERVAL}.
+   * Sets the pause before an inconclusive vote on a silent node is repeated. The pause is the
+   * node's time of silence divided by this number, but at least {@link #PROBE_INTERVAL}, so the
+   * votes become rarer as the outage goes on.
    */
   private static final int PAUSE_DIVISOR = 5;
 
@@ -175,8 +176,8 @@ final class Suspect {
   }
 
   /**
-   * Probes the node at once if this speaker is waiting for its turn and all the speakers ahead of
-   * it have gone silent too.
+   * Probes the silent node at once if every speaker that should probe it before this one has gone
+   * silent too, so that waiting for them would only delay the vote.
    */
   void advanceIfFirst(Transition step) {
     if (state instanceof Waiting && turn(step) == 0) {
@@ -241,9 +242,9 @@ final class Suspect {
       conclude(VoteResult.UNSURE, Set.of(), step);
       return;
     }
-    // Start listing the node's pods in advance only for the first vote, or if the last one found
-    // the node dead. Votes with another result are repeated often, and must not load the API
-    // server.
+    // Start listing the node's pods during the vote, so that they can be marked not ready sooner.
+    // Skip that if the previous vote did not find the node dead, because such votes are repeated
+    // often and must not load the API server.
     if (lastVote.isEmpty() || lastVote.get() == VoteResult.DEAD) {
       step.emit(new Prepare(node));
     }

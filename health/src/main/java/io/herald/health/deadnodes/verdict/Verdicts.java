@@ -99,8 +99,8 @@ public final class Verdicts {
     Facts facts = step.facts();
     for (String node : before.speakerless(SpeakerlessNode::isSilent)) {
       if (!facts.isSpeakerless(node)) {
-        // Stop suspecting a silent node that is no longer probed as a node without a speaker. It
-        // has been deleted, runs a speaker, or has another address.
+        // End the vote on a silent node that has dropped out of the probes for nodes without a
+        // speaker. The node has been deleted, now runs a speaker, or has another IP address.
         endSuspicion(node, suspect -> Reboot.POSSIBLE, step);
       }
     }
@@ -117,8 +117,8 @@ public final class Verdicts {
   }
 
   /**
-   * Reschedules the vote on each suspected node that has just begun to fail the kubelet check, so
-   * that the vote does not wait for the next regular probe.
+   * Schedules a vote on each silent node whose kubelet has just been found unresponsive, so that
+   * the vote does not wait for the next regular probe of the node.
    */
   private void followKubelets(NodeView before, Transition step) {
     suspects.forEach(

@@ -42,10 +42,10 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
   static final Duration MAX_SILENCE = Duration.ofMinutes(1);
 
   /**
-   * Derives the voters from the speakers' reports. A report remains for ten minutes after its
-   * speaker has left, so not every report gives a vote. A node that is deleted, that Kubernetes
-   * considers down, or that no longer runs a speaker has no vote unless its heartbeats arrive. A
-   * renamed node has two reports but one vote.
+   * Returns the speakers that may vote on dead nodes, based on the reports that they have
+   * published. A report remains for {@code DepartedSpeakers.TIMEOUT} after its speaker has left. So
+   * a node whose heartbeats do not arrive has no vote if it is deleted, is down according to
+   * Kubernetes, or no longer runs a speaker. A renamed node has two reports but one vote.
    *
    * @param missed the names of the nodes that do not respond to this speaker
    * @param speakerless the names of the nodes that are known to no longer run a speaker
@@ -88,9 +88,10 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
   }
 
   /**
-   * Returns how many live speakers get to start a vote on the silent node at {@code host} before
-   * this one does. The speakers whose IP addresses directly precede {@code host} come first,
-   * because they watch its heartbeats in a cluster of any size.
+   * Returns this speaker's place in the order in which the live speakers may start a vote on
+   * whether the node at {@code host} is dead. The first place is 0. The speakers whose IP addresses
+   * directly precede {@code host} come first, because they watch its heartbeats in a cluster of any
+   * size.
    */
   int turn(String host) {
     int at = ring.indexOf(host);
@@ -106,9 +107,10 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
   }
 
   /**
-   * Returns how many live speakers get to start a vote on a node without a speaker before this one
-   * does, but at most {@link #WATCHERS}. A hash of the node's name selects the first speaker, which
-   * spreads such nodes over all speakers.
+   * Returns this speaker's place in the order in which the live speakers may start a vote on
+   * whether {@code node}, which runs no speaker, is dead. The result ranges from 0, for the first,
+   * to {@link #WATCHERS}. A hash of the node's name selects the first speaker, so that the speakers
+   * share the work for such nodes.
    */
   int turnWithoutSpeaker(String node) {
     int turn = 0;
@@ -160,7 +162,7 @@ public record Voters(String self, List<String> ring, Set<String> silent) {
    * Returns whether this speaker reaches more than half of all nodes, including those without a
    * speaker. A majority of the speakers is not enough, since they may all be in one isolated rack.
    * This speaker keeps probing only some of the nodes without a speaker, and uses them as a sample
-   * of all.
+   * of all. The result is true if there is no such sample, or if the cluster has at most two nodes.
    *
    * @param at the time as of which the nodes are counted. A node without a speaker is left out if
    *     it had been silent for {@link #MAX_SILENCE} by then
