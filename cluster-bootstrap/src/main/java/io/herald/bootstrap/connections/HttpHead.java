@@ -43,7 +43,10 @@ public final class HttpHead {
     return flow(names, false);
   }
 
-  /** Returns a flow that filters a response's headers in the same way, and passes its body on. */
+  /**
+   * Returns a flow that keeps a response's status line and the first header with each of these
+   * names, drops its other headers, and passes its body on.
+   */
   static Flow<ByteString, ByteString, NotUsed> ofResponse(Set<String> names) {
     return flow(names, true);
   }

@@ -97,7 +97,8 @@ public final class PeerHttpClient {
   /** Returns Akka HTTP's client layer, which is built at its first use because that is slow. */
   private synchronized BidiFlow<HttpRequest, ByteString, ByteString, HttpResponse, NotUsed> http() {
     if (http == null) {
-      // Each request has its own Host header, which overrides this one.
+      // The host name "speaker" is only a placeholder, because each request has its own Host
+      // header.
       http =
           Http.get(system)
               .clientLayer(

@@ -71,8 +71,8 @@ public final class Downing {
    * Creates the actor.
    *
    * @param allocators supplies the addresses of the reachable speakers that run an active allocator
-   * @param memberIds supplies the member IDs of the speakers that have reported a running announcer
-   *     shard; empty if no report has arrived yet
+   * @param memberIds supplies the member IDs of the speakers that have reported a running
+   *     announcer, the actor that announces their addresses; empty if no report has arrived yet
    */
   static Behavior<?> create(
       DowningRule.Timeouts timeouts,

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which unreachable members a speaker removes from its Akka cluster, and when. It replaces
  * Akka's split brain resolver, which can remove the survivor of a two-node cluster. It does no I/O,
- * and the caller supplies the time. The times below are the defaults.
+ * and the caller supplies the time.
  *
  * <p><b>Which members.</b> A member is <i>lost</i> if Akka marks it unreachable and it has not seen
  * the latest gossip. (One that has seen it is alive, and stays.) A lost member is usually harmless,
@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>It blocks another member. While any member is unreachable, Akka lets no other one join,
- *       leave or replace its previous process. A new member may also be waiting for its announcer
- *       shard, without which it cannot announce addresses. The oldest member assigns the shards, so
- *       the wait does not end while that member is lost.
+ *       leave or replace its previous process. A new member may also be waiting for Akka Cluster
+ *       Sharding to start its announcer, the actor that announces its addresses. The oldest member
+ *       assigns the shards, so the wait does not end while that member is lost.
  *   <li>It has marked a live member unreachable. It can no longer retract that mark, so only its
  *       removal clears it.
  * </ul>
  *
- * <p><b>When.</b> The member must have been lost without interruption for 30 s ({@link
- * Timeouts#unreachable()}). If its UDP heartbeats have stopped too, two independent failure
- * detectors agree, and 2 s are enough ({@link Timeouts#silent()}). If many members are lost, the
- * cause is probably a partition, and each must have been lost for three minutes ({@link
- * Timeouts#manyLost()}). A process that was paused sees all members as unreachable, so all timers
+ * <p><b>When.</b> The member must have been lost without interruption for {@link
+ * Timeouts#unreachable()}. If its UDP heartbeats have stopped too, two independent failure
+ * detectors agree, and the much shorter {@link Timeouts#silent()} is enough. If many members are
+ * lost, the cause is probably a partition, and each must have been lost for the longer {@link
+ * Timeouts#manyLost()}. A process that was paused sees all members as unreachable, so all timers
  * restart if two calls are more than {@code stallThreshold} apart.
  *
  * <p><b>By which speaker.</b> Normally only one speaker decides, so that the two sides of a
@@ -42,25 +42,29 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>The speaker that runs the active allocator decides.
- *   <li>If no allocator has been active for 30 s, the oldest reachable speaker of the majority
- *       decides. In a tie, the side with the oldest member counts as the majority.
+ *   <li>If no allocator has been active for {@link Timeouts#unreachable()}, the oldest reachable
+ *       speaker of the majority decides. In a tie, the side with the oldest member counts as the
+ *       majority.
  *   <li>A minority cannot distinguish a partition from the death of all other nodes, so it must not
- *       wait forever. Once a member has been blocked for 45 s, the minority's oldest speaker
- *       decides, even if it is still joining. In case that speaker is stuck, the next oldest
- *       follows every 30 s.
+ *       wait forever. Once a member has been blocked for {@link Timeouts#unreachable()} plus {@link
+ *       #HEAD_START}, the minority's oldest speaker decides, even if it is still joining. In case
+ *       that speaker is stuck, the next oldest follows after each further {@link
+ *       Timeouts#unreachable()}.
  * </ol>
  *
  * <p>If both sides do remove each other, they merge when the partition heals. A full member never
- * removes itself. A speaker that has been stuck joining or leaving for 120 s does remove itself,
- * which ends its actor system. That timeout is also longer while many members are lost.
+ * removes itself. A speaker that has been stuck joining or leaving for {@link
+ * Timeouts#unreachable()} plus {@link #STUCK_TIMEOUT} does remove itself, which ends its actor
+ * system. That timeout is also longer while many members are lost.
  *
  * @param <M> identifies a member; a speaker that restarts or rejoins is a different member
  */
 public final class DowningRule<M> {
   /**
-   * The time after which a lost member is removed if its UDP heartbeats have stopped and it has
-   * marked a live member unreachable. Only the removal clears that mark. If only the link between
-   * the two is down, gossip through a third member shows well within this time that both are alive.
+   * The time after which an unreachable member without UDP heartbeats is removed, if it had marked
+   * a live member unreachable. It can no longer retract that mark, so only its removal clears it.
+   * If both members are alive and only the link between them is down, gossip through a third member
+   * shows that well within this time.
    */
   private static final Duration STALE_REPORT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -79,8 +83,8 @@ public final class DowningRule<M> {
 
   /**
    * The cluster counts as overloaded if this many unreachable members have recently become
-   * reachable again. That shows that speakers are slow and not dead, so {@link Timeouts#silent()}
-   * does not apply.
+   * reachable again. That shows that speakers are slow and not dead, so missing UDP heartbeats then
+   * do not speed up a member's removal.
    */
   private static final int OVERLOAD_RETURNS = 3;
 
@@ -118,11 +122,12 @@ public final class DowningRule<M> {
    */
   public record Timeouts(Duration unreachable, Duration silent) {
     /**
-     * Returns the timeout while more than {@link HeartbeatTrust#FEW_MEMBERS} members are lost. The
-     * timeout is longer than usual, because each removed member would have to rejoin and repeat its
-     * TLS handshakes with all others. While a speaker cannot join, other speakers answer ARP and
-     * NDP for its node for a limited time. With the default settings, this timeout expires well
-     * before they stop.
+     * Returns how long a member must be unreachable before it is removed, if more than {@link
+     * HeartbeatTrust#FEW_MEMBERS} members are unreachable at once. The timeout is longer than
+     * usual, because each removed member would have to rejoin and repeat its TLS handshakes with
+     * all others. It must not be too long, because no speaker can join in the meantime. With the
+     * default settings, it expires well before the other speakers stop answering ARP and NDP on
+     * behalf of a speaker that waits to join.
      */
     Duration manyLost() {
       return unreachable.multipliedBy(6);
@@ -142,7 +147,10 @@ public final class DowningRule<M> {
   /** A member's Akka status, reduced to the cases that matter for removing unreachable members. */
   public enum Stage {
     UP,
-    /** The member is Up, but has not yet reported that its announcer shard is running. */
+    /**
+     * The member is Up, but has not yet reported that Akka Cluster Sharding has started its
+     * announcer, the actor that announces its addresses.
+     */
     STARTING,
     /** The member is joining or leaving. Akka completes neither while any member is unreachable. */
     JOINING_OR_LEAVING,
@@ -190,8 +198,8 @@ public final class DowningRule<M> {
     }
 
     /**
-     * Returns whether this member is waiting for a change of status or for its announcer shard,
-     * which a lost member can block.
+     * Returns whether this member is waiting for something that an unreachable member can block: to
+     * join, to leave, to be removed, or for Akka Cluster Sharding to start its announcer actor.
      */
     boolean needsConvergence() {
       return stage == Stage.DOWN || (stage != Stage.UP && !isLost());
@@ -248,8 +256,8 @@ public final class DowningRule<M> {
     }
     unreachable.removeIf(id -> !unreachableTimedOut.contains(id) && !silentTimedOut.contains(id));
     if (!convergenceNeeded) {
-      // No member is waiting to join or leave, so remove only the lost members that keep a live
-      // one marked unreachable.
+      // No member is waiting to join or leave, so most unreachable members are harmless. Remove
+      // only those that have marked a live member unreachable and can no longer retract that mark.
       unreachable.removeIf(
           id ->
               !reportTimedOut.contains(id)
@@ -259,9 +267,9 @@ public final class DowningRule<M> {
   }
 
   /**
-   * Returns the lost members that have marked a live member unreachable, and can no longer retract
-   * that mark. While the cluster is {@code overloaded}, as just after a partition, members whose
-   * UDP heartbeats still arrive are left out, because they will return and retract the mark
+   * Returns the unreachable members that have marked a live member unreachable, and can no longer
+   * retract that mark. While the cluster is {@code overloaded}, as just after a partition, members
+   * whose UDP heartbeats still arrive are left out, because they will return and retract the mark
    * themselves.
    */
   private static <M> Set<M> lostReporters(List<MemberView<M>> members, boolean overloaded) {
@@ -291,8 +299,8 @@ public final class DowningRule<M> {
   }
 
   /**
-   * Returns whether this speaker is the one that may remove lost members. Normally that is the
-   * speaker that runs the active allocator. If no allocator has been active for {@link
+   * Returns whether this speaker is the one that may remove unreachable members. Normally that is
+   * the speaker that runs the active allocator. If no allocator has been active for {@link
    * Timeouts#unreachable()}, it is the oldest live speaker of the majority. Any other speaker may
    * then remove members too, but only after a longer wait that grows with the number of older live
    * speakers.

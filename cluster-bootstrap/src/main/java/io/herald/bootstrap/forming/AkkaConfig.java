@@ -32,8 +32,8 @@ public final class AkkaConfig {
 
   /**
    * The average time from a member's failure until its next Akka heartbeat is due, which is half of
-   * Akka's heartbeat interval. Akka's timeout starts only then, so this is subtracted from the
-   * setting {@code unreachable-after}.
+   * Akka's heartbeat interval. Akka measures its {@code acceptable-heartbeat-pause} only from then,
+   * so that value is Herald's setting {@code unreachable-after} minus this time.
    */
   private static final Duration MEAN_HEARTBEAT_DELAY = Duration.ofSeconds(1);
 

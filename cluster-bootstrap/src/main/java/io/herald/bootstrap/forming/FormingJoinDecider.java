@@ -84,8 +84,9 @@ public final class FormingJoinDecider implements JoinDecider {
     for (SeedNodesObservation observation : information.getSeedNodesObservations()) {
       reportedAddresses.put(observation.contactPoint(), observation.sourceAddress());
     }
-    // Decide first without checking the ports of speakers that have not answered. That check opens
-    // a connection to each of them, so it runs only if this speaker would otherwise form a cluster.
+    // Decide whether to wait, join or form a cluster without first checking the ports of speakers
+    // that have not answered. That check opens a connection to each of them, so it runs only if
+    // this speaker would otherwise form a cluster.
     var view = view(information, Set.of());
     return switch (rule.decide(view, now())) {
       case WAIT -> keepProbing(view).asCompletedFuture();

@@ -20,10 +20,10 @@ import java.util.SortedSet;
  * <ul>
  *   <li>If any speaker reports an existing cluster, this speaker joins it.
  *   <li>Otherwise the present speaker with the lowest address forms the cluster. It does so once
- *       the list of speakers has been unchanged for {@code stableMargin} (2 s by default), or for
- *       {@code missingNodeGrace} (8 s) if a listed speaker is absent.
+ *       the list of speakers has been unchanged for {@code stableMargin}, or for the longer {@code
+ *       missingNodeGrace} if a listed speaker is absent.
  *   <li>If a present speaker has never answered, the wait is one <i>turn</i>, which is three times
- *       {@code missingNodeGrace} (24 s), because that speaker may already be in a cluster.
+ *       {@code missingNodeGrace}, because that speaker may already be in a cluster.
  *   <li>In case the speaker with the lowest address is stuck, the second forms the cluster after
  *       two turns, the third after three, and so on. Each of them starts counting when it first
  *       sees the speaker with the lowest address.

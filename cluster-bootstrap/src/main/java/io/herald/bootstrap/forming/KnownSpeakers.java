@@ -46,14 +46,15 @@ public final class KnownSpeakers {
     return listed.equals(Set.copyOf(pods)) ? lastListed.minus(firstListed) : Duration.ZERO;
   }
 
-  /** Records the pods whose addresses were last passed to {@link #listed}. */
+  /** Stores the speakers' pods from the API server's latest list, for {@link #podsListedSince}. */
   synchronized void recordPods(PodList latest) {
     pods = latest;
   }
 
   /**
-   * Returns the speakers' pods if they were listed at {@code since} or later, and otherwise none.
-   * Only the oldest member of a cluster keeps listing them.
+   * Returns the speakers' pods if the API server last listed them at {@code since} or later, and
+   * otherwise none. The list becomes outdated on most speakers, because only the oldest member of a
+   * cluster keeps requesting it.
    */
   public synchronized PodList podsListedSince(Duration since) {
     return lastListed.compareTo(since) >= 0 ? pods : PodList.EMPTY;

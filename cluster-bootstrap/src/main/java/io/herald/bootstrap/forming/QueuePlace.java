@@ -24,8 +24,8 @@ public final class QueuePlace {
   }
 
   /**
-   * Records that this speaker has become a cluster member. If it has to rejoin later, the speakers
-   * behind it then wait for it again.
+   * Records that this speaker has become a cluster member. If it later has to rejoin, the speakers
+   * behind it in the join queue wait for it again, for up to {@link QueueRule#JOIN_TIMEOUT}.
    */
   public synchronized void recordJoined() {
     joined = true;
@@ -43,11 +43,11 @@ public final class QueuePlace {
   }
 
   /**
-   * Returns the state to report to the speakers that wait for this one to join. The state {@code
-   * SETTLED} ends their wait. This speaker reports it once it could take over an address, or once
-   * {@link QueueRule#JOIN_TIMEOUT} has passed since it first left the queue. That timeout starts
-   * again only when a former member has to rejoin. A speaker that can never join thus delays the
-   * others once, and not at each of their restarts.
+   * Returns the state to report to the speakers that wait for this one to join the cluster. The
+   * state {@code SETTLED} ends their wait. It is reported once this speaker could take over an
+   * address, or {@link QueueRule#JOIN_TIMEOUT} after its first attempt to join began. Failed
+   * attempts do not restart that timeout, so a speaker that can never join delays the others only
+   * once.
    *
    * @param standby whether this speaker has everything that it needs to take over an address
    */

@@ -17,7 +17,8 @@ import scala.jdk.javaapi.CollectionConverters;
 /**
  * Limits the number and the duration of inbound TLS handshakes. Each uses about 100 KB, and Akka
  * would wait forever for a client that sends nothing. A {@link ConnectionLimiter} closes such a
- * connection, and later also any other connection whose handshake is unfinished.
+ * connection soon, and allows more time for one that has sent data but has not finished its
+ * handshake.
  *
  * <p>Akka has no setting for this, and does not expose its connections. This class relies on two
  * details of its implementation: the TLS engine is created in the constructor of the connection's

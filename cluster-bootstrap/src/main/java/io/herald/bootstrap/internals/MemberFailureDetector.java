@@ -55,8 +55,9 @@ public final class MemberFailureDetector extends PhiAccrualFailureDetector {
   private final HeartbeatTrust trust;
 
   /**
-   * When the accrual detector last found the member available. Akka's method that receives the
-   * heartbeats is final, so their own time is unknown here.
+   * When Akka's accrual detector last found the member available. This approximates the time of the
+   * member's last Akka heartbeat, which this class cannot observe because Akka's method that
+   * receives heartbeats is final.
    */
   private volatile long lastAvailable = System.nanoTime();
 

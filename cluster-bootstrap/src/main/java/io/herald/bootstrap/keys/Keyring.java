@@ -60,9 +60,10 @@ public record Keyring(
   private static final Duration MIN_GRACE = Duration.ofMinutes(1);
 
   /**
-   * The minimum time from creating a new key until it is used, if that key replaces one whose
-   * rotation is still pending. Most speakers reread the Secret within this time, and the rest do so
-   * when a TLS handshake fails.
+   * The minimum time from creating a new key until it is used, if the previous rotation has not
+   * finished yet. Such a second rotation is shortened, so that it does not keep the old key valid
+   * for long. Most speakers reread the Secret within this time, and the rest do so when a TLS
+   * handshake fails.
    */
   private static final Duration MIN_PROPAGATION = Duration.ofMinutes(6);
 

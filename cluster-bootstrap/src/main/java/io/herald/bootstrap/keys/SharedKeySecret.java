@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
  * <p>If the Secret is corrupted, the speakers restore it and log what was wrong. If it cannot be
  * written when a rotation is due, they keep the current key and try again every few minutes. A
  * rotation is not postponed for speakers that cannot read the Secret, because a leaked key would
- * then stay valid. If the Secret is deleted a second time while the old key is being retired, that
- * can take seven minutes longer.
+ * then stay valid. Deleting the Secret starts a rotation. Deleting it again during that rotation
+ * extends the old key's validity by at most {@code Keyring.MIN_PROPAGATION} plus {@code
+ * Keyring.MIN_GRACE}.
  */
 final class SharedKeySecret implements KeySource {
   private static final Logger log = LoggerFactory.getLogger(SharedKeySecret.class);

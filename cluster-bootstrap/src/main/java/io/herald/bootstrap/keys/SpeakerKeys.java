@@ -168,8 +168,8 @@ public final class SpeakerKeys implements AutoCloseable {
     TokenSecret published = tokenSecret;
     if (published != null) {
       published.publish(current().token());
-      // Notify the listener, because the time to switch keys may have passed while the token was
-      // being published.
+      // Tell the listener that the keys in use may have changed. Writing the access token to its
+      // Secret can be slow, and a key rotation may have reached its next step in the meantime.
       listener.run();
     }
     progress.markIdle();

@@ -3,7 +3,10 @@ package io.herald.bootstrap.lifecycle;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 
-/** The reason for which the speaker shuts down its actor system. */
+/**
+ * Tells the code that runs during Akka's coordinated shutdown whether the speaker process is about
+ * to exit, or is only replacing its actor system.
+ */
 public enum ShutdownReason implements CoordinatedShutdown.Reason {
   /** The speaker process is stopping, and exits after the shutdown. */
   STOP,

@@ -28,10 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor that merges this speaker's cluster with another cluster of the same speakers. Every
- * {@code merge-after} (3 s by default), it asks the speakers that {@link MergeProbes} selects to
- * describe their cluster. As {@link MergeRule} decides, it then joins that cluster, removes members
- * that have moved there, or does nothing. It also keeps the {@link ClusterView} up to date.
+ * The actor that merges this speaker's cluster with another cluster of the same speakers. At the
+ * interval of the setting {@code merge-after}, it asks the speakers that {@link MergeProbes}
+ * selects to describe their cluster. As {@link MergeRule} decides, it then joins that cluster,
+ * removes members that have moved there, or does nothing. It also keeps the {@link ClusterView} up
+ * to date.
  */
 public final class ClusterMerge {
   private static final Logger log = LoggerFactory.getLogger(ClusterMerge.class);

@@ -68,8 +68,8 @@ public final class ClusterView {
   }
 
   /**
-   * Returns the member IDs of the speakers that have reported a running announcer shard. A member
-   * without one cannot announce addresses yet.
+   * Returns the member IDs of the speakers that have reported that Akka Cluster Sharding has
+   * started their announcer actor. The other members cannot announce addresses yet.
    */
   public Set<MemberId> memberIds() {
     return memberIds;
@@ -77,8 +77,9 @@ public final class ClusterView {
 
   /**
    * Sets the listener that receives the identity of this speaker's cluster, at once and after each
-   * change. It replaces any previous listener. A speaker has the identity while it is still
-   * joining, because its heartbeats must be trusted during the TLS handshakes with all members.
+   * change. It replaces any previous listener. A joining speaker already has the identity, so that
+   * the members recognize its UDP heartbeats and do not mark it unreachable during the TLS
+   * handshakes.
    */
   public void onIdentity(Consumer<Optional<UUID>> listener) {
     identityListener = listener;

@@ -33,10 +33,10 @@ public final class MergeProbes {
   private static final int ROUNDS_TO_REJOIN = 2;
 
   /**
-   * The number of consecutive rounds of probes with the verdict {@link Verdict#REJOIN_LATER} after
-   * which this speaker joins the other cluster. The rounds beyond {@link #ROUNDS_TO_REJOIN} let
-   * that cluster first remove its outdated members: it needs one round to probe this cluster, and
-   * one to gossip the removals.
+   * The number of consecutive rounds with the verdict {@link Verdict#REJOIN_LATER} after which this
+   * speaker joins another cluster. That cluster is larger only because it still lists members that
+   * have moved to this one. The rounds beyond {@link #ROUNDS_TO_REJOIN} give it time to find those
+   * members and remove them.
    */
   private static final int ROUNDS_TO_REJOIN_LATER = 4;
 

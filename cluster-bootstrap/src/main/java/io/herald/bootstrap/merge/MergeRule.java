@@ -87,9 +87,9 @@ public final class MergeRule {
     }
     boolean overlaps = reachable.stream().anyMatch(member -> isIn(foreign, member));
     if (own.members().stream().anyMatch(m -> m.host().equals(host) && isIn(foreign, m))) {
-      // The other speaker has removed this speaker, because it is listed in this cluster but does
-      // not list this speaker. This speaker stays only if the full members that it can reach
-      // outnumber the other cluster and none of them belongs to it.
+      // The other speaker has removed this one: it is a member of this speaker's cluster, but its
+      // own cluster does not list this speaker. Join its cluster, unless the full members that this
+      // speaker can reach outnumber that cluster and none of them belongs to it.
       return !overlaps && reachable.size() > foreign.members().size()
           ? Verdict.REMOVE
           : Verdict.REJOIN;

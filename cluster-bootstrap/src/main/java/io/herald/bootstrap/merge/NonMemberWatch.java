@@ -35,10 +35,10 @@ import org.slf4j.LoggerFactory;
  * separately, as when all nodes boot during a network partition. Heartbeats cannot find those,
  * because they go only to known speakers.
  *
- * <p>Only the oldest reachable member looks. It runs discovery every 30 s by default, and also soon
- * after it has formed the cluster. It records the non-members in the {@link ClusterView}, so that
- * {@link ClusterMerge} contacts them. If one stays outside for long, a Kubernetes event names the
- * port that is probably blocked.
+ * <p>Only the oldest reachable member looks. It runs discovery periodically, and also soon after it
+ * has formed the cluster. It records the non-members in the {@link ClusterView}, so that {@link
+ * ClusterMerge} contacts them. If one stays outside for long, a Kubernetes event names the port
+ * that is probably blocked.
  */
 public final class NonMemberWatch {
   private static final Logger log = LoggerFactory.getLogger(NonMemberWatch.class);

@@ -50,7 +50,9 @@ public final class SettingsLoader {
    */
   private static final Pattern SERVICE_LINK_VALUE = Pattern.compile("(tcp|udp|sctp)://.*");
 
-  /** Matches a number other than zero. */
+  /**
+   * Matches a number other than zero that has no unit, which is probably a mistake in a duration.
+   */
   private static final Pattern BARE_NUMBER = Pattern.compile("(?=.*[1-9])[0-9.]+");
 
   private final Map<String, String> environment;
