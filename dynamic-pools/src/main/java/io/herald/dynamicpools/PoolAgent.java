@@ -238,8 +238,9 @@ public final class PoolAgent {
               nodes.add(node);
             }
           });
-      // Include this node whenever it is connected to the subnet, whatever the reports say. A
-      // speaker that cannot join the cluster must still renew the leases.
+      // Count this node among those that can send DHCP requests whenever it is connected to the
+      // subnet, even if its own report has not been replicated. A speaker that cannot join the
+      // cluster must still renew the leases.
       linkTo(subnet).ifPresent(link -> nodes.add(setup.node()));
       return nodes;
     }

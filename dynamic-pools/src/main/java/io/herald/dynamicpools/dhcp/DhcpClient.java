@@ -26,8 +26,9 @@ import java.util.stream.Stream;
  */
 public final class DhcpClient {
   /**
-   * The maximum number of DHCP exchanges that run at once. An exchange that gets no answer takes 16
-   * s, so running them one after another would delay the other leases.
+   * The maximum number of DHCP exchanges that run at once. An exchange that gets no answer takes
+   * several times {@code DhcpExchange.TIMEOUT}, so running them one after another would delay the
+   * other leases.
    */
   private static final int MAX_EXCHANGES = 64;
 
@@ -164,9 +165,9 @@ public final class DhcpClient {
     }
 
     /**
-     * Returns true only for the first address for which this host has answered an ARP probe within
-     * an hour. A host with proxy ARP answers for free addresses too, and declining them all would
-     * exhaust the DHCP server's range.
+     * Returns whether to believe a host's ARP reply that it uses an offered address. Each host is
+     * believed for only one address per {@link #DECLINE_TIME}. A host with proxy ARP answers for
+     * free addresses too, and declining them all would exhaust the DHCP server's range.
      */
     @Override
     public boolean isCredibleHolder(MacAddress holder, IpAddress address) {
@@ -211,7 +212,7 @@ public final class DhcpClient {
 
   /**
    * Updates the set of leases that this client maintains. A lease that is no longer in {@code
-   * pools} is released 15 s later, unless the plan still contains its address.
+   * pools} is released after {@link #RELEASE_DELAY}, unless the plan still contains its address.
    *
    * @param pools the leases that the allocator wants
    * @param reported the results of all speakers' DHCP exchanges; the newest copy of each lease wins
@@ -265,8 +266,8 @@ public final class DhcpClient {
 
   private void renewEarly(Predicate<Entry> affected, long now) {
     for (Entry entry : entries.values()) {
-      // Skip a lease whose last attempt failed. It is retried soon anyway, and may have to observe
-      // the waiting time after a DHCPDECLINE.
+      // Do not renew a lease early if its last attempt failed. It is retried soon anyway, and may
+      // have to observe the waiting time after a DHCPDECLINE.
       boolean isIdle =
           entry.wanted
               && entry.exchange.isEmpty()

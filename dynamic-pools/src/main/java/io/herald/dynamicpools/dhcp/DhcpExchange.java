@@ -26,10 +26,9 @@ final class DhcpExchange {
   private static final String SILENCE = "no DHCP server answers";
 
   /**
-   * The number of failed attempts after which the client gives up the lease's current address. The
-   * limit applies when a server offers a different address and does not answer requests for the
-   * current one. Below the limit, the attempt fails. At the limit, the client probes the offered
-   * address, and requests it if it is free.
+   * The number of failed attempts after which the client gives up a lease's current address, if the
+   * DHCP server keeps offering another one and ignores requests for the current one. The client
+   * then probes the offered address, and requests it if it is free.
    */
   private static final int MAX_FAILURES = 3;
 
@@ -63,7 +62,7 @@ final class DhcpExchange {
     /**
      * Returns the only DHCP server whose replies are accepted, which is the one that granted the
      * lease. Returns empty if any server may answer, because the lease has no server yet or that
-     * server has been silent for 90 s.
+     * server has been silent for {@code DhcpClient.SERVER_TIMEOUT}.
      */
     Optional<IpAddress> server();
   }
@@ -89,8 +88,9 @@ final class DhcpExchange {
     PROBE(1),
     REQUEST_OFFER(2),
     /**
-     * Waits for 12 s after a DHCPDECLINE, as RFC 2131, 3.1 requires at least 10 s. The attempt
-     * stays open during that time, so that no other node starts one for this lease.
+     * Waits for three times {@link #TIMEOUT} after a DHCPDECLINE, as RFC 2131, 3.1 requires at
+     * least 10 s. The attempt stays open during that time, so that no other node starts one for
+     * this lease.
      */
     DECLINED(3);
 
@@ -224,17 +224,20 @@ final class DhcpExchange {
     if (whyUnusable.isEmpty()) {
       offer = Optional.of(reply);
       problem = "DHCP server " + reply.server() + " makes an offer, but confirms no address";
-      // If the offer is for another address, first request the current one again, unless the server
-      // has just refused it. In that case dnsmasq would still grant the old address, and the
-      // Service would never move to an address that was reserved for it.
+      // If the server offers another address than the lease has, first try to keep the current one
+      // by requesting it again. Skip that if the server has just refused the current address, as it
+      // does when an administrator has reserved another one for the lease's MAC address. On a
+      // second request dnsmasq would grant the old address, so the reservation would never take
+      // effect.
       Step otherwise =
           lease.address().isPresent() && !refused ? Step.ASK_OFFERING_SERVER : Step.PROBE;
       enter(isCurrent(reply) ? Step.REQUEST_OFFER : otherwise, now);
     } else if (context.isInUse(reply.address())) {
       decline(reply, whyUnusable.get(), now);
     } else {
-      // The address is unusable for this pool, but may be free. Probe it, and decline it only if a
-      // host answers, because a server withholds a declined address from all its clients.
+      // The pool cannot use the offered address, but it may be free for other clients. Probe it,
+      // and decline it only if a host answers, because a server withholds a declined address from
+      // all its clients.
       problem = describe(reply, whyUnusable.get());
       unusableOffer = Optional.of(reply);
       context.probe(reply.address());

@@ -39,8 +39,9 @@ final class LeaseTurns {
 
   /**
    * Returns how long to wait after a DHCP attempt before making the next one. After a renewal, this
-   * is half of the lease time, but from 5 s to 2 minutes. After a failure, it is 2 s for each
-   * consecutive failure, up to 30 s.
+   * is half of the lease time, but between {@link #MIN_RENEWAL_SECONDS} and {@link
+   * #MAX_RENEWAL_SECONDS}. After a failure, it is {@link #RETRY_STEP_SECONDS} for each consecutive
+   * failure, up to {@link #MAX_RETRY_SECONDS}.
    *
    * @param before the lease before the attempt
    * @param lease the lease after the attempt

@@ -8,7 +8,8 @@ import io.herald.model.net.MacAddress;
  *
  * @param router the MAC address of the router that advertised the prefix first
  * @param since when the node first received the prefix, in that node's monotonic milliseconds
- * @param steady whether the prefix has been advertised for 30 s, so that a pool may use it
+ * @param steady whether the prefix has been advertised for {@code PrefixWatch.HOLD_TIME}, so that a
+ *     pool may use it
  * @param routed whether a default router has advertised the prefix
  */
 public record ObservedPrefix(

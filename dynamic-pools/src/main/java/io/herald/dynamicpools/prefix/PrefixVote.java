@@ -40,8 +40,8 @@ public final class PrefixVote {
 
   /**
    * Drops the prefixes that no default router advertises, provided that a default router has
-   * advertised some prefix for 30 s. Another device on the LAN thus cannot renumber the pool while
-   * the real router works.
+   * advertised some prefix for {@code PrefixWatch.HOLD_TIME}. Another device on the LAN thus cannot
+   * renumber the pool while the real router works.
    */
   private static List<ObservedPrefix> withoutStrays(List<ObservedPrefix> seen) {
     return seen.stream().anyMatch(observed -> observed.routed() && observed.steady())
@@ -50,9 +50,10 @@ public final class PrefixVote {
   }
 
   /**
-   * Returns the prefix for which one node votes, or empty if it sees no reason to change. This is
-   * the newest prefix that the node observes, once it has been advertised for 30 s. While the
-   * current prefix is still advertised, only a newer one from the same router qualifies.
+   * Returns the IPv6 prefix to which one node votes to move a pool, or empty if it sees no reason
+   * to change. This is the newest prefix that the node observes, once it has been advertised for
+   * {@code PrefixWatch.HOLD_TIME}. While the current prefix is still advertised, only a newer one
+   * from the same router qualifies.
    */
   private static Optional<Cidr> successor(Optional<Cidr> current, List<ObservedPrefix> seen) {
     Optional<ObservedPrefix> kept =
@@ -67,8 +68,8 @@ public final class PrefixVote {
                             old -> old.router().equals(observed.router()) && isNewer(observed, old))
                         .orElse(true))
             .toList();
-    // Among prefixes that appeared within 10 s of each other, choose the lowest, so that all nodes
-    // vote for the same one.
+    // Choose the newest prefix. Among those that appeared within PrefixWatch.MAX_GAP of each other,
+    // choose the lowest, so that all nodes vote for the same one.
     return candidates.stream()
         .filter(observed -> candidates.stream().noneMatch(other -> isNewer(other, observed)))
         .min(Comparator.comparing(observed -> observed.prefix().address()))

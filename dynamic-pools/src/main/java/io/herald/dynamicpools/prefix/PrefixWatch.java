@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * addresses do not show this: an address stays preferred for hours after a single stray
  * advertisement, or after the router has stopped advertising its prefix. Routers also advertise
  * only every few minutes by themselves. So after each change, this class asks for router
- * solicitations to be sent for 40 s, and evaluates the answers.
+ * solicitations to be sent for {@link #HOLD_TIME} plus {@link #MAX_GAP}, and evaluates the answers.
  *
  * <p>Times are monotonic milliseconds. Not thread-safe.
  */
@@ -27,8 +27,8 @@ public final class PrefixWatch {
 
   /**
    * The longest gap in milliseconds between the advertisements of a new prefix. After a longer gap,
-   * the prefix is dropped, and its 30 s of observation start again. Prefixes that first appear
-   * within this time of each other count as equally new.
+   * the prefix is dropped, and has to be advertised for the whole {@link #HOLD_TIME} again.
+   * Prefixes that first appear within this time of each other count as equally new.
    */
   static final long MAX_GAP = 10_000;
 
@@ -118,9 +118,9 @@ public final class PrefixWatch {
   }
 
   /**
-   * Returns whether a prefix is no longer advertised. A new prefix is gone after a gap of 10 s. An
-   * established one is gone only after 30 s of router solicitations without it, because unsolicited
-   * advertisements are minutes apart.
+   * Returns whether a prefix is no longer advertised. A new prefix is gone after a gap of {@link
+   * #MAX_GAP}. An established one is gone only after routers have been solicited for {@link
+   * #HOLD_TIME} without advertising it, because unsolicited advertisements are minutes apart.
    */
   private boolean isGone(LastAdvertised last, long now) {
     return last.observed().steady()

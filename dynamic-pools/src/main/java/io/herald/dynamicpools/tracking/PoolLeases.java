@@ -59,8 +59,9 @@ final class PoolLeases {
     pool = next;
     services = snapshot.services();
     LeaseIdentity current = LeaseIdentity.of(pool, snapshot);
-    // Keep the previous identity while the cluster's ID is unknown. The default ID is the UID of
-    // the Service default/kubernetes, which is briefly missing if somebody deletes it.
+    // Keep deriving the leases' MAC addresses from the previous cluster ID while the current one is
+    // unknown. The default ID is the UID of the Service default/kubernetes, which is briefly
+    // missing if somebody deletes it.
     identity = current.cluster().isEmpty() ? identity : current;
     Set<IpAddress> nodes =
         snapshot.nodes().values().stream()
@@ -110,9 +111,10 @@ final class PoolLeases {
   }
 
   private void adopt(Service service, IpAddress address, Instant time) {
-    // Reuse a lease that was requested for this very Service and has none of its addresses, or else
-    // create one. Do not match by sharing key: another Service with the same key may have an
-    // address of its own, whose lease must stay.
+    // The Service's status has an address for which no lease is known, so record the address in a
+    // lease. Use one that was requested for this Service, unless it already holds another of the
+    // Service's addresses, or else create one. Do not take the lease of another Service with the
+    // same sharing key, because that Service may have an address of its own.
     leases.values().stream()
         .filter(lease -> lease.service().equals(service.key().toString()))
         .filter(own -> own.address().filter(service.ingress()::contains).isEmpty())
