@@ -56,8 +56,8 @@ public final class PolledCaptures {
 
   /**
    * Calls {@code onFrame} with the interface name and the bytes of each frame that the captures for
-   * {@code filter} have received, for up to 256 frames per interface. This method does not wait for
-   * frames.
+   * {@code filter} have received, for up to {@link #MAX_FRAMES_PER_POLL} frames per interface. This
+   * method does not wait for frames.
    */
   public void poll(String filter, BiConsumer<String, byte[]> onFrame) {
     for (Key key : keys(filter)) {

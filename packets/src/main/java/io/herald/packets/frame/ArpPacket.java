@@ -99,9 +99,10 @@ public record ArpPacket(
   }
 
   /**
-   * Builds a last-resort probe: an ARP probe that is also answered by a speaker that is giving
-   * {@code target} up, although such a speaker ignores the ordinary probes of other speakers. A
-   * node sends it if it should take the address only when no other node answers for it at all.
+   * Builds an ARP probe that tests whether any node at all still answers for {@code target}. A
+   * speaker that is giving an address up ignores the ordinary probes of other speakers, so that
+   * they take the address over, but it answers this one. A node sends it if it should take the
+   * address only as a last resort.
    *
    * <p>The probe is marked by having the sender's MAC address as its target hardware address, a
    * field that other hosts ignore.

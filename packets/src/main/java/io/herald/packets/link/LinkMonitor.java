@@ -67,7 +67,7 @@ public final class LinkMonitor implements Executor, AutoCloseable {
 
   /**
    * Returns whether the kernel reports interface changes through netlink. If it does not, the
-   * monitor polls the interfaces every second.
+   * monitor polls the interfaces once per {@link #POLL_INTERVAL}.
    */
   public boolean hasKernelEvents() {
     return signal.isSubscribed();
@@ -85,8 +85,9 @@ public final class LinkMonitor implements Executor, AutoCloseable {
   }
 
   /**
-   * Makes the monitor call its callback again in a second even if no interface has changed, so that
-   * the callback can retry what failed, such as opening an interface.
+   * Makes the monitor report the state of the interfaces to its callback again after {@link
+   * #POLL_INTERVAL} even if no interface has changed, so that the callback can retry what failed,
+   * such as opening an interface.
    */
   public void retrySoon() {
     retryRequested = true;

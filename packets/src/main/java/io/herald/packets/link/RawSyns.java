@@ -31,7 +31,10 @@ public final class RawSyns {
   private static final int IPV4_ADDRESS_OFFSET = 4;
   private static final int IPV6_ADDRESS_OFFSET = 8;
 
-  /** The source ports follow those of the forwarding check, and are used in turn. */
+  /**
+   * The lowest source port of the SYNs. Their ports are used in turn, and lie just above those of
+   * the forwarding check, so that the two do not overlap.
+   */
   private static final int FIRST_PORT = ProbeTarget.LAST_SOURCE_PORT + 1;
 
   private static final int LAST_PORT = 65535;

@@ -28,7 +28,10 @@ public final class SenderThread implements Executor, AutoCloseable {
    */
   private static final int MAX_COMMANDS_PER_ROUND = 20_000;
 
-  /** The most commands from {@link #executeMerged} that may wait at once. */
+  /**
+   * The most commands that captured frames may have queued at once through {@link #executeMerged}.
+   * Further ones are dropped, so that a flood of frames cannot exhaust the heap.
+   */
   static final int MAX_MERGED = 20_000;
 
   private final Set<Object> mergedKeys = ConcurrentHashMap.newKeySet();
@@ -63,9 +66,9 @@ public final class SenderThread implements Executor, AutoCloseable {
   }
 
   /**
-   * Queues a command that a captured frame has caused, unless a command with an equal key is still
-   * waiting, or {@link #MAX_MERGED} such commands are. Any host on the network can send frames
-   * faster than their commands run.
+   * Queues a command in reaction to a captured frame. The command is dropped if one with an equal
+   * key is still waiting, or if {@link #MAX_MERGED} such commands are. Any host on the network can
+   * send frames faster than their commands run, so the queue would otherwise grow without limit.
    */
   public void executeMerged(Object key, Runnable command) {
     if (mergedKeys.size() < MAX_MERGED && mergedKeys.add(key)) {
