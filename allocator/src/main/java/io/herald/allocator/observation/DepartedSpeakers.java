@@ -13,8 +13,7 @@ import java.util.Set;
  */
 final class DepartedSpeakers {
   /**
-   * How long a node keeps its addresses in the plan after its speaker has become unreachable or
-   * left the cluster, unless another node takes them over.
+   * How long the report of a speaker is kept after that speaker has become unreachable or has left the cluster.
    */
   static final Duration TIMEOUT = Duration.ofMinutes(10);
 

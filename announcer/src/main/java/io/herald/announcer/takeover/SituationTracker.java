@@ -178,7 +178,7 @@ public final class SituationTracker {
     }
     if (situation(address).betterCandidates().contains(other) || isReplacedBy(other, address)) {
       // Assume that the other node has taken over with the next epoch, so that this node yields.
-      // This node cannot carry the traffic, and may be unable to receive the other node's messages.
+      // This node cannot carry the traffic or was cut off, and may be unable to receive the other node's messages.
       return own.claim(address)
           .map(
               mine ->
