@@ -91,6 +91,11 @@ public final class KeytoolGenerator {
     command.environment().put("PASSWORD", password);
     Process keytool = command.redirectErrorStream(true).start();
     keytool.getOutputStream().close();
+    awaitSuccess(keytool);
+  }
+
+  /** Waits for {@code keytool} to succeed, and kills it after {@link #KEYTOOL_TIMEOUT_SECONDS}. */
+  static void awaitSuccess(Process keytool) throws IOException {
     try {
       // The output is a few lines, which fit into the pipe, so it can be read after the wait.
       if (!keytool.waitFor(KEYTOOL_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
