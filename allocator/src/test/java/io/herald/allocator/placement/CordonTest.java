@@ -188,4 +188,18 @@ class CordonTest {
     assertThat(site.explanation(ADDRESS)).endsWith("took over from a, which is retiring");
     assertThat(site.place().owner(sticky)).isEqualTo("a");
   }
+
+  /**
+   * Only its claim makes node a the owner. The claim counts although b has the pod, because that
+   * pod is not stable yet and no node is better off than retiring.
+   */
+  @Test
+  void retiringNode_handsOverAnAddressThatHasNoPlannedOwner() {
+    Stream.of("a", "b", "c").forEach(node -> site.label(node, Node.RETIRING_LABEL));
+    site.service(service("web").preferringSameNode(), ADDRESS).servingOn("web", "b");
+
+    site.claim(ADDRESS, "a", 1).place();
+
+    assertThat(site.explanation(ADDRESS)).isEqualTo("b took over from a, which is retiring");
+  }
 }
