@@ -7,6 +7,7 @@ import io.herald.bootstrap.testing.Loopback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
@@ -76,5 +77,25 @@ class CompatibilityTest {
   @Test
   void incompatibility_previousRelease_isEmpty() throws IOException {
     assertThat(incompatibility(200, "")).isEmpty();
+  }
+
+  @Test
+  void incompatibility_jvmHasAnHttpProxy_asksTheSpeakerDirectly() throws IOException {
+    HttpServer proxy = HttpServer.create(new InetSocketAddress(Loopback.host(1), 0), 0);
+    proxy.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(502, -1);
+          exchange.close();
+        });
+    proxy.start();
+    ProxySelector original = ProxySelector.getDefault();
+    ProxySelector.setDefault(ProxySelector.of(proxy.getAddress()));
+    try {
+      assertThat(incompatibility(404, "")).contains("runs a release that is too old");
+    } finally {
+      ProxySelector.setDefault(original);
+      proxy.stop(0);
+    }
   }
 }
