@@ -59,7 +59,7 @@ class PageTest {
     return speaker.process().context().state();
   }
 
-  private static void say(SpeakerThread speaker, String section, String json) {
+  private static void say(SpeakerThread speaker, StateSection section, String json) {
     state(speaker).section(section, () -> JsonParser.parseString(json));
   }
 
@@ -67,7 +67,7 @@ class PageTest {
   void openPage() {
     say(
         first,
-        "plan",
+        StateSection.PLAN,
         """
         {"version": {"term": 3, "sequence": 9}, "assignments": [
           {"address": "192.168.1.210", "services": ["default/web"],
@@ -80,22 +80,22 @@ class PageTest {
     // Speakers without packet I/O all report the same MAC address, which would be a third problem.
     say(
         first,
-        "speakers",
+        StateSection.SPEAKERS,
         """
         [{"node": "node-1", "lane": "%s:7946#1"}, {"node": "node-2", "lane": "%s:7946#1"}]
         """
             .formatted(Loopback.host(1), Loopback.host(2)));
-    say(second, "failedNodes", "[]");
-    say(second, "standsInFor", "[]");
-    say(second, "downNodes", "[]");
-    say(first, "deadNodes", "[]");
-    say(first, "ready", "true");
-    say(second, "ready", "true");
-    say(first, "announced", "[{\"address\": \"192.168.1.210\"}]");
-    say(second, "announced", "[{\"address\": \"192.168.1.211\"}]");
+    say(second, StateSection.FAILED_NODES, "[]");
+    say(second, StateSection.STANDS_IN_FOR, "[]");
+    say(second, StateSection.DOWN_NODES, "[]");
+    say(first, StateSection.DEAD_NODES, "[]");
+    say(first, StateSection.READY, "true");
+    say(second, StateSection.READY, "true");
+    say(first, StateSection.ANNOUNCED, "[{\"address\": \"192.168.1.210\"}]");
+    say(second, StateSection.ANNOUNCED, "[{\"address\": \"192.168.1.211\"}]");
     say(
         second,
-        "allocator",
+        StateSection.ALLOCATOR,
         """
         {"holding": true, "term": 3, "problems": [],
          "pools": [{"pool": "lan", "assignedIPv4": 2, "availableIPv4": 9,
@@ -158,7 +158,7 @@ class PageTest {
   void failedCheck_reportedByAnotherSpeaker_isShown() throws Exception {
     say(
         second,
-        "failedNodes",
+        StateSection.FAILED_NODES,
         """
         [{"node": "node-1", "check": "forwarding", "message": "it fails the forwarding check",
           "fix": "check kube-proxy's rules"},
@@ -180,14 +180,14 @@ class PageTest {
   void deadNode_isShownAsDownOnce_andMarkedAsAStandby() {
     say(
         first,
-        "plan",
+        StateSection.PLAN,
         """
         {"assignments": [{"address": "192.168.1.210", "services": ["default/web"],
           "candidates": [{"node": "node-1"}, {"node": "node-3"}, {"node": "node-2"}]}]}
         """);
-    say(first, "deadNodes", "[{\"node\": \"node-3\", \"message\": \"1 pod was withdrawn\"}]");
-    say(second, "downNodes", "[\"node-3\"]");
-    say(second, "failedNodes", "[{\"node\": \"node-3\", \"check\": \"kubelet\"}]");
+    say(first, StateSection.DEAD_NODES, "[{\"node\": \"node-3\", \"message\": \"1 pod was withdrawn\"}]");
+    say(second, StateSection.DOWN_NODES, "[\"node-3\"]");
+    say(second, StateSection.FAILED_NODES, "[{\"node\": \"node-3\", \"check\": \"kubelet\"}]");
 
     await().until(() -> browser.text("#problems tbody").contains("withdrawn"));
     assertThat(browser.text("#problems tbody"))
@@ -216,14 +216,14 @@ class PageTest {
 
   @Test
   void speakerThatIsNotReady_isLabeledAsInStatus() {
-    say(second, "ready", "false");
+    say(second, StateSection.READY, "false");
     await().until(() -> browser.line("#cards").contains("node-2 not ready"));
   }
 
   @Test
   void address_whoseSpeakerIsDown_namesTheStandIns() {
-    say(first, "announced", "[]");
-    say(second, "standsInFor", "[\"node-1\"]");
+    say(first, StateSection.ANNOUNCED, "[]");
+    say(second, StateSection.STANDS_IN_FOR, "[\"node-1\"]");
 
     await()
         .until(
@@ -237,7 +237,7 @@ class PageTest {
   void pool_withNothingLeft_looksFull_unlessItHasNoAddresses() {
     say(
         second,
-        "allocator",
+        StateSection.ALLOCATOR,
         """
         {"holding": true, "term": 3, "pools": [
           {"pool": "full", "assignedIPv4": 2, "availableIPv4": 0,
@@ -256,10 +256,10 @@ class PageTest {
   @Test
   void change_appearsAutomatically() {
     browser.run("window.stillTheSamePage = true");
-    say(first, "announced", "[]");
+    say(first, StateSection.ANNOUNCED, "[]");
     say(
         second,
-        "announced",
+        StateSection.ANNOUNCED,
         "[{\"address\": \"192.168.1.210\"}, {\"address\": \"192.168.1.211\"}]");
 
     await()
