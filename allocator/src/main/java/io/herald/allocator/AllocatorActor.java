@@ -571,8 +571,9 @@ final class AllocatorActor {
             settings.loadBalancerClass(),
             settings.node(),
             quarantine.addresses(),
-            inputs.multiAddressGate(), Optional.of(settings.namespace())),
- System.nanoTime());
+            inputs.multiAddressGate(),
+            Optional.of(settings.namespace())),
+        System.nanoTime());
   }
 
   /**

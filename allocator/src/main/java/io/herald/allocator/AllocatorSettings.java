@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 public record AllocatorSettings(
     String node,
- String namespace,
+    String namespace,
     Optional<String> loadBalancerClass,
     boolean ignoreExcludeLabel,
     boolean honourExcludeLabelStrictly,

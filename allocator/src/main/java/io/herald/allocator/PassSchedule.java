@@ -14,9 +14,9 @@ import java.time.Duration;
  *
  * <p>A pass normally follows a change at once. When changes keep coming, passes pause so that they
  * use at most a fifth of a CPU core ({@link CpuThrottle}), and for up to a second while many
- * statuses wait to be written ({@link WriteBacklog}). A periodic pass runs once per
- * {@link #RESYNC_INTERVAL}, or less often in a large cluster in which nothing changes
- * ({@link IdlePasses}).
+ * statuses wait to be written ({@link WriteBacklog}). A periodic pass runs once per {@link
+ * #RESYNC_INTERVAL}, or less often in a large cluster in which nothing changes ({@link
+ * IdlePasses}).
  */
 final class PassSchedule {
 
@@ -117,8 +117,8 @@ final class PassSchedule {
   }
 
   /**
-   * Records that the allocator is not idle, so that it skips no periodic allocation pass for
-   * {@link IdlePasses#IDLE_AFTER}.
+   * Records that the allocator is not idle, so that it skips no periodic allocation pass for {@link
+   * IdlePasses#IDLE_AFTER}.
    */
   void recordActivity() {
     idle.recordActivity(System.nanoTime());

@@ -3,7 +3,6 @@ package io.herald.allocator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.allocator.allocation.AllocationSettings;
-import io.herald.allocator.allocation.MultiAddressGate;
 import io.herald.allocator.placement.PlacementSettings;
 import io.herald.allocator.plan.Planner;
 import io.herald.allocator.report.ReportedClaims;
@@ -52,7 +51,9 @@ class ServiceReconcilerTest {
           event -> {});
   private final ServiceReconciler reconciler =
       new ServiceReconciler(
-          new AllocatorSettings("a", "herald-system",
+          new AllocatorSettings(
+              "a",
+              "herald-system",
               Optional.empty(),
               false,
               false,

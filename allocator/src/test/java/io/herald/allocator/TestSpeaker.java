@@ -63,7 +63,9 @@ public final class TestSpeaker {
           .withFallback(ConfigFactory.load());
 
   static final AllocatorSettings SETTINGS =
-      new AllocatorSettings("n1", "herald-system",
+      new AllocatorSettings(
+          "n1",
+          "herald-system",
           Optional.empty(),
           false,
           false,

@@ -26,10 +26,10 @@ import java.util.stream.Stream;
  * at once. A node that receives a lower claim replies with its own, and repeats its gratuitous
  * frames so that clients end up with the right MAC address.
  *
- * <p>Claims travel through the Akka cluster until the plan confirms them: on each
- * {@link AnnouncementCore#TICK} to the nodes that the plan lists for the address, and less often to
- * all others. They also go over the heartbeat sockets to speakers that the cluster does not reach
- * or that have just returned, because Akka takes seconds to reconnect. A node that was cut off
+ * <p>Claims travel through the Akka cluster until the plan confirms them: on each {@link
+ * AnnouncementCore#TICK} to the nodes that the plan lists for the address, and less often to all
+ * others. They also go over the heartbeat sockets to speakers that the cluster does not reach or
+ * that have just returned, because Akka takes seconds to reconnect. A node that was cut off
  * therefore yields about 50 ms after the partition ends.
  */
 final class Claims {
@@ -212,8 +212,8 @@ final class Claims {
 
   /**
    * Repeats this node's takeovers to the other speakers and the allocator until the plan confirms
-   * them. An address's owner and standbys forget a takeover that is not repeated within
-   * {@code ReceivedClaims.CLAIM_TTL}.
+   * them. An address's owner and standbys forget a takeover that is not repeated within {@code
+   * ReceivedClaims.CLAIM_TTL}.
    *
    * <p>After a partition, the Akka cluster may not reach a node whose heartbeats already arrive.
    * Such a node is told over the heartbeat sockets about all addresses that it shares with this

@@ -84,9 +84,9 @@ final class RunningConfiguration {
 
   /**
    * Returns a neighbor with the checksum of its settings, read from the route map that serves as
-   * its {@linkplain OwnershipMarkers ownership marker}. That route map is taken out of
-   * {@link #parts}, so that it is not deleted as unused. A neighbor that Herald has not finished
-   * creating, and anything but a neighbor, is returned unchanged.
+   * its {@linkplain OwnershipMarkers ownership marker}. That route map is taken out of {@link
+   * #parts}, so that it is not deleted as unused. A neighbor that Herald has not finished creating,
+   * and anything but a neighbor, is returned unchanged.
    */
   private Part takeMarker(Part part) {
     Optional<String> header = OwnershipMarkers.header(part);

@@ -15,9 +15,9 @@
  * be loading its files.
  *
  * <p>A neighbor is recreated only for a setting that needs a new session. A change that FRR rejects
- * is rolled back, reported, and retried with exponential backoff from
- * {@code FrrSettings.retryInterval} to {@code FrrRouter.MAX_BACKOFF}. A neighbor whose new settings
- * are rejected keeps its old ones.
+ * is rolled back, reported, and retried with exponential backoff from {@code
+ * FrrSettings.retryInterval} to {@code FrrRouter.MAX_BACKOFF}. A neighbor whose new settings are
+ * rejected keeps its old ones.
  *
  * <p>Start reading at {@code FrrRouter}. {@code RouteMaps} explains how a route gets its
  * attributes.

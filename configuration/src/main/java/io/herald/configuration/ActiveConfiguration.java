@@ -32,12 +32,12 @@ import org.slf4j.LoggerFactory;
  * custom resources change. An invalid object keeps its last valid version, as {@link
  * AcceptedChanges} decides. The package's Javadoc defines the terms. Not thread-safe.
  *
- * <p>A change that removes addresses or a pool's layer 2 announcement stays pending for
- * {@code ActiveConfiguration.DEBOUNCE}, because {@code kubectl apply} of several files arrives as
- * several changes, and no Service may lose its address in between. A new pool without an
- * advertisement waits too, or thousands of Services would report that they are not announced. So
- * does the removal of a BGP peer or advertisement, whose CRD may be about to disappear. All other
- * changes become active at once.
+ * <p>A change that removes addresses or a pool's layer 2 announcement stays pending for {@code
+ * ActiveConfiguration.DEBOUNCE}, because {@code kubectl apply} of several files arrives as several
+ * changes, and no Service may lose its address in between. A new pool without an advertisement
+ * waits too, or thousands of Services would report that they are not announced. So does the removal
+ * of a BGP peer or advertisement, whose CRD may be about to disappear. All other changes become
+ * active at once.
  *
  * <p>If there are no pools, the result depends on the reason:
  *
@@ -202,8 +202,8 @@ public final class ActiveConfiguration {
   }
 
   /**
-   * Returns the configuration's errors, followed by the warnings that have lasted for
-   * {@code ActiveConfiguration.DEBOUNCE}.
+   * Returns the configuration's errors, followed by the warnings that have lasted for {@code
+   * ActiveConfiguration.DEBOUNCE}.
    */
   public List<ConfigurationProblem> problems() {
     return problems.all();

@@ -98,8 +98,8 @@ final class CommunityAliases {
   }
 
   /**
-   * Adds to a problem the Community resources that may have caused it, so that
-   * {@link AcceptedChanges} can find the change to undo. A problem of a Community gets the other
+   * Adds to a problem the Community resources that may have caused it, so that {@link
+   * AcceptedChanges} can find the change to undo. A problem of a Community gets the other
    * Communities that define the same alias. The use of an undefined alias is marked as caused by a
    * missing Community.
    */

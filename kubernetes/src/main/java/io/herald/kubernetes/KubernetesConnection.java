@@ -95,8 +95,8 @@ public final class KubernetesConnection implements KubernetesApi {
   }
 
   /**
-   * Publishes one Kubernetes event over a temporary connection, and waits up to
-   * {@code Timeouts.REQUEST} for the write. A failure is only logged.
+   * Publishes one Kubernetes event over a temporary connection, and waits up to {@code
+   * Timeouts.REQUEST} for the write. A failure is only logged.
    */
   public static void publish(KubernetesSettings settings, Event event) {
     try (ApiConnection connection = ApiConnection.open(settings.kubeconfig())) {

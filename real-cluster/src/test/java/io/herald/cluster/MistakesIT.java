@@ -238,7 +238,9 @@ class MistakesIT {
             serviceOfPool("no-pool", "sparre"),
             serviceOfPool("no-pool", "lan"),
             "NoAddress",
-            "unknown pool", "the namespace herald-system", "metallb.io/address-pool"),
+            "unknown pool",
+            "the namespace herald-system",
+            "metallb.io/address-pool"),
         new Mistake(
             "no-pod",
             service("no-pod", "").replace("app: web", "app: wep"),

@@ -1,6 +1,5 @@
 package io.herald.cluster;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,6 +13,7 @@ import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,7 +34,7 @@ class SilentPodAssumptionsIT extends TrafficFixture {
   private static final Target OTHER = new Target(Target.Policy.Cluster, true, false, false);
 
   private static final String SAMPLES = "inet herald-samples syns4";
- private static final Pattern PACKETS = Pattern.compile("packets (\\d+)");
+  private static final Pattern PACKETS = Pattern.compile("packets (\\d+)");
 
   SilentPodAssumptionsIT(TestCluster herald, @TempDir Path folder) {
     super(herald, folder);
@@ -49,7 +49,6 @@ class SilentPodAssumptionsIT extends TrafficFixture {
   @AfterEach
   void repairClient() {
     cluster.clientHost().namespace().run("nft", "delete table inet test");
-    
   }
 
   @Test
@@ -109,11 +108,12 @@ class SilentPodAssumptionsIT extends TrafficFixture {
     requests.stop();
 
     try (var connections = OpenConnections.open(cluster.clientHost(), CLUSTER.subList(0, 1), 30)) {
- assertThat(connections.end(RECOVERY)).anyMatch(outcome -> outcome.greeting().node().equals(b.name()));
- }
- }
+      assertThat(connections.end(RECOVERY))
+          .anyMatch(outcome -> outcome.greeting().node().equals(b.name()));
+    }
+  }
 
-@Test
+  @Test
   void manyClientsMissOnePort_probesAreFewAndIncomplete_andOtherPortsAndServicesKeepThePod() {
     createOtherService("app: server");
     filter(
@@ -197,22 +197,23 @@ class SilentPodAssumptionsIT extends TrafficFixture {
   }
 
   private void createOtherService(String selector) {
-    herald.api().create("/api/v1/namespaces/default/services", Json.read(
-"""
+    herald
+        .api()
+        .create(
+            "/api/v1/namespaces/default/services",
+            Json.read(
+                """
         apiVersion: v1
         kind: Service
         metadata: {name: other, annotations: {metallb.io/loadBalancerIPs: %s}}
         spec: {type: LoadBalancer, selector: {%s}, ports: [{port: 80}]}
         """
-            .formatted(OTHER.address(), selector)));
+                    .formatted(OTHER.address(), selector)));
     workload.announceFrom(a, List.of(OTHER));
   }
 
   private void assertNothingIsSkipped() {
-    await()
-        .during(Duration.ofSeconds(7))
-        .atMost(Duration.ofSeconds(10))
-        .until(() -> !skipsPods(a));
+    await().during(Duration.ofSeconds(7)).atMost(Duration.ofSeconds(10)).until(() -> !skipsPods(a));
   }
 
   private static ProbeSpec echo() {

@@ -58,7 +58,7 @@ class ToolsIT {
 
     try (var output = process.inputReader()) {
       assertThat(output.lines().collect(Collectors.joining("\n")))
-          .contains("service-1: 192.168.1.21", "herald:0.5.0");
+          .contains("service-1: 192.168.1.21", "herald:0.6.0");
     }
     assertThat(process.waitFor()).isZero();
   }

@@ -1,7 +1,5 @@
 package io.herald.cluster;
 
-import io.herald.lab.probe.Client.RunningProbe;
-import io.herald.lab.probe.ProbeSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +8,8 @@ import io.herald.cluster.spread.OpenConnections.Outcome;
 import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.node.Node;
+import io.herald.lab.probe.Client.RunningProbe;
+import io.herald.lab.probe.ProbeSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -179,7 +179,9 @@ abstract class TrafficFixture {
     return node.namespace().run("nft", "list tables").orThrow("nft").contains("herald-dead-pods");
   }
 
-  /** Imitates a network plugin during a test, by giving each node one of the plugin's interfaces. */
+  /**
+   * Imitates a network plugin during a test, by giving each node one of the plugin's interfaces.
+   */
   void withInterface(String name, Runnable test) {
     cluster.nodes().forEach(node -> node.namespace().ip("link add " + name + " type bridge"));
     try {

@@ -46,8 +46,8 @@ final class Relays {
   }
 
   /**
-   * Reports that this speaker's shard of announcers is running. {@link TakeoverGate} and
-   * {@link OwnReport} both wait for that before they present this node as able to take addresses.
+   * Reports that this speaker's shard of announcers is running. {@link TakeoverGate} and {@link
+   * OwnReport} both wait for that before they present this node as able to take addresses.
    */
   record ShardRelay(TakeoverGate takeover, ActorRef<OwnReport.Command> ownReport)
       implements AnnouncementController.ShardListener {

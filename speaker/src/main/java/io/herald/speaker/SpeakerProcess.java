@@ -116,7 +116,9 @@ public final class SpeakerProcess implements SpeakerControl {
             new SpeakerKeys(settings),
             this);
     this.metrics = new ClusterMetrics(context.metrics(), context.cluster());
-    context.state().section(StateSection.CLUSTER, () -> SummaryFormat.write(context.cluster().own()));
+    context
+        .state()
+        .section(StateSection.CLUSTER, () -> SummaryFormat.write(context.cluster().own()));
   }
 
   public SpeakerContext context() {

@@ -68,14 +68,14 @@ class TimingRulesTest {
             setting("liveness.stalled-deadline"),
             "A paused speaker gets no less time than a dead node, because its node forwards."),
         before(
-            setting("liveness.stalled-deadline"),
-            constant("announcer.standin.RecentRequests.MAX_AGE"),
-            "The requests that a hung speaker left unanswered are still buffered at the takeover.")
+                setting("liveness.stalled-deadline"),
+                constant("announcer.standin.RecentRequests.MAX_AGE"),
+                "The requests that a hung speaker left unanswered are still buffered at the takeover.")
             .unless("liveness.stalled-deadline=max"),
         before(
-            setting("liveness.stalled-deadline"),
-            setting("cluster.unreachable-after"),
-            "The heartbeats detect a hung speaker before Akka marks it unreachable.")
+                setting("liveness.stalled-deadline"),
+                setting("cluster.unreachable-after"),
+                "The heartbeats detect a hung speaker before Akka marks it unreachable.")
             .unless("liveness.stalled-deadline=max", "cluster.unreachable-after=min"),
         before(
             constant("announcer.AnnouncementCore.TICK"),
@@ -99,9 +99,9 @@ class TimingRulesTest {
   Stream<DynamicTest> connections() {
     return check(
         before(
-            setting("liveness.hello-deadline"),
-            setting("node-rules.silent-node-timeout"),
-            "A silent node counts as dead before the connections through it are reset.")
+                setting("liveness.hello-deadline"),
+                setting("node-rules.silent-node-timeout"),
+                "A silent node counts as dead before the connections through it are reset.")
             .unless("liveness.hello-deadline=max", "node-rules.silent-node-timeout=min"),
         before(
             setting("node-rules.silent-node-timeout")
@@ -143,9 +143,9 @@ class TimingRulesTest {
             constant("datapath.rules.SilentPods.CLIENT_EVIDENCE"),
             "A client's missed SYN still counts when its pod may be skipped again."),
         before(
-            takeoverTime(),
-            constant("datapath.rules.SilentPods.REPORT_DELAY"),
-            "A dead node is reported as such, and not as a set of silent pods.")
+                takeoverTime(),
+                constant("datapath.rules.SilentPods.REPORT_DELAY"),
+                "A dead node is reported as such, and not as a set of silent pods.")
             .unless("liveness.hello-deadline=max", "liveness.takeover-delay=max"));
   }
 
@@ -229,23 +229,23 @@ class TimingRulesTest {
             constant("bootstrap.downing.Downing.STALL_THRESHOLD"),
             "A regular tick does not look like a pause, which would restart all removal timers."),
         before(
-            constant("bootstrap.downing.Downing.STALL_THRESHOLD"),
-            setting("cluster.unreachable-after"),
-            "A pause that makes the other members look unreachable restarts the removal timers.")
+                constant("bootstrap.downing.Downing.STALL_THRESHOLD"),
+                setting("cluster.unreachable-after"),
+                "A pause that makes the other members look unreachable restarts the removal timers.")
             .unless("cluster.unreachable-after=min"),
         notAfter(
             constant("bootstrap.forming.AkkaConfig.MEAN_HEARTBEAT_DELAY"),
             setting("cluster.unreachable-after"),
             "The heartbeat pause that Akka accepts is not negative."),
         before(
-            setting("cluster.remove-silent-after"),
-            setting("cluster.remove-after"),
-            "A member is removed sooner if two failure detectors agree.")
+                setting("cluster.remove-silent-after"),
+                setting("cluster.remove-after"),
+                "A member is removed sooner if two failure detectors agree.")
             .unless("cluster.remove-silent-after=max", "cluster.remove-after=min"),
         before(
-            manyLost().plus(constant("bootstrap.downing.DowningRule.HEAD_START")),
-            constant("health.liveness.NodeState.MAX_STAND_IN"),
-            "Even a minority removes many lost members before stand-ins end for a blocked speaker.")
+                manyLost().plus(constant("bootstrap.downing.DowningRule.HEAD_START")),
+                constant("health.liveness.NodeState.MAX_STAND_IN"),
+                "Even a minority removes many lost members before stand-ins end for a blocked speaker.")
             .unless("cluster.remove-after=max"),
         before(
             constant("bootstrap.keys.SpeakerKeys.READ_INTERVAL").times(2),
@@ -261,20 +261,24 @@ class TimingRulesTest {
   Stream<DynamicTest> lease() {
     return check(
         before(
-            // LeaseSteps adds up to a tenth as jitter, and retries after half a period.
-            setting("allocator.lease-retry-period").times(1.6),
-            setting("allocator.lease-renew-deadline"),
-            "One failed renewal does not stop the allocator.")
+                // LeaseSteps adds up to a tenth as jitter, and retries after half a period.
+                setting("allocator.lease-retry-period").times(1.6),
+                setting("allocator.lease-renew-deadline"),
+                "One failed renewal does not stop the allocator.")
             .unless("allocator.lease-retry-period=max"),
         before(
             setting("allocator.lease-renew-deadline"),
             setting("allocator.lease-duration"),
             "An allocator stops writing before another one can acquire its Lease."),
         before(
-            setting("allocator.lease-duration").plus(setting("allocator.lease-retry-period")),
-            setting("cluster.remove-after"),
-            "A new allocator takes over before another speaker decides on removals in its place.")
-            .unless("allocator.lease-duration=max", "allocator.lease-renew-deadline=max", "allocator.lease-retry-period=max", "cluster.remove-after=min"),
+                setting("allocator.lease-duration").plus(setting("allocator.lease-retry-period")),
+                setting("cluster.remove-after"),
+                "A new allocator takes over before another speaker decides on removals in its place.")
+            .unless(
+                "allocator.lease-duration=max",
+                "allocator.lease-renew-deadline=max",
+                "allocator.lease-retry-period=max",
+                "cluster.remove-after=min"),
         before(
             constant("allocator.AllocatorSupervisor.HEARTBEAT_INTERVAL"),
             constant("allocator.AllocatorHealth.HEARTBEAT_TIMEOUT"),
@@ -293,14 +297,14 @@ class TimingRulesTest {
             failsAfter("livenessProbe"),
             "A speaker gives up on its old actor system before the kubelet kills it."),
         before(
-            constant("announcer.NodeShutdown.HANDOVER_TIMEOUT"),
-            setting("cluster.leave-timeout"),
-            "A stopping speaker that waits for a standby still has time to leave the cluster.")
+                constant("announcer.NodeShutdown.HANDOVER_TIMEOUT"),
+                setting("cluster.leave-timeout"),
+                "A stopping speaker that waits for a standby still has time to leave the cluster.")
             .unless("cluster.leave-timeout=min"),
         before(
-            setting("cluster.leave-timeout"),
-            gracePeriod(),
-            "A stopping speaker finishes before the kubelet kills it.")
+                setting("cluster.leave-timeout"),
+                gracePeriod(),
+                "A stopping speaker finishes before the kubelet kills it.")
             .unless("cluster.leave-timeout=max"));
   }
 

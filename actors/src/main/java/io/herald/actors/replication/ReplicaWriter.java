@@ -147,8 +147,8 @@ public final class ReplicaWriter<R> {
 
   /**
    * Handles a change of the replicated entry. If another cluster member has overwritten this
-   * actor's value, the actor restores it at once. It does so at most once per
-   * {@link #VERIFY_AFTER}, so that two writers cannot overwrite each other in a tight loop.
+   * actor's value, the actor restores it at once. It does so at most once per {@link
+   * #VERIFY_AFTER}, so that two writers cannot overwrite each other in a tight loop.
    */
   private void onStored(LWWRegister<byte[]> register) {
     stored = register.getValue();

@@ -96,9 +96,9 @@ public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
 
   /**
    * Returns an actor that passes the reports of all nodes, by node name, to the listener whenever
-   * one of them changes. The actor collects reports for
-   * {@code ReplicatedReports.INITIAL_BATCH_DELAY} before the first call, because a speaker whose
-   * report is still missing would look dead.
+   * one of them changes. The actor collects reports for {@code
+   * ReplicatedReports.INITIAL_BATCH_DELAY} before the first call, because a speaker whose report is
+   * still missing would look dead.
    */
   public Behavior<?> follow(Consumer<Map<String, R>> listener) {
     return Behaviors.<Message<R>>setup(

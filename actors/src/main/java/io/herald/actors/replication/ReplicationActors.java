@@ -79,8 +79,8 @@ public final class ReplicationActors {
 
   /**
    * Returns the actor that replicates this speaker's own {@link SpeakerReport}. While another
-   * speaker is unreachable, the actor writes the report again once per
-   * {@code ReplicationActors.REPEAT}, so that it survives a removal on the other side of a network
+   * speaker is unreachable, the actor writes the report again once per {@code
+   * ReplicationActors.REPEAT}, so that it survives a removal on the other side of a network
    * partition.
    */
   public static Behavior<ReporterCommand> reporter(String node) {

@@ -7,8 +7,8 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.HeartbeatTrust;
 
 /**
- * An Akka {@link Setup} that gives all parts of a speaker's actor system the same
- * {@link HeartbeatTrust}, which decides when UDP heartbeats overrule Akka's failure detector.
+ * An Akka {@link Setup} that gives all parts of a speaker's actor system the same {@link
+ * HeartbeatTrust}, which decides when UDP heartbeats overrule Akka's failure detector.
  */
 public final class TrustSetup extends Setup {
   private final HeartbeatTrust trust;

@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Converts the data that the nodes' nftables rules need about each address
- * ({@link NodeRulesAddress}), and the speakers' reports about virtual MAC addresses, to Protocol
- * Buffers and back.
+ * Converts the data that the nodes' nftables rules need about each address ({@link
+ * NodeRulesAddress}), and the speakers' reports about virtual MAC addresses, to Protocol Buffers
+ * and back.
  */
 final class NodeRulesAddressMapping {
   private NodeRulesAddressMapping() {}

@@ -49,10 +49,11 @@ final class AddressChooser {
   private final Set<String> namespacesOverBudget;
 
   /** The namespace in which an operator must create pools, as messages name it. */
- private final String poolNamespace;
+  private final String poolNamespace;
 
- AddressChooser(PoolIndex pools, ClusterSnapshot snapshot, AddressTable table, Optional<String> namespace) {
- poolNamespace = namespace.map(name -> "the namespace " + name).orElse("Herald's namespace");
+  AddressChooser(
+      PoolIndex pools, ClusterSnapshot snapshot, AddressTable table, Optional<String> namespace) {
+    poolNamespace = namespace.map(name -> "the namespace " + name).orElse("Herald's namespace");
     this.pools = pools;
     services = snapshot.services().values();
     pendingPools = new PendingPools(snapshot);
@@ -320,7 +321,9 @@ final class AddressChooser {
           "unknown pool " + MetalLbFormat.quoted(name),
           "correct the annotation "
               + POOL_ANNOTATION
-              + ", or create the pool in " + poolNamespace + "; pools in other namespaces are ignored");
+              + ", or create the pool in "
+              + poolNamespace
+              + "; pools in other namespaces are ignored");
     }
     if (!pools.allows(pool.get(), service)) {
       return incompatible(pool.get());

@@ -12,14 +12,15 @@ import java.util.Optional;
  * @param quarantined the addresses that nodes or other hosts on the network use. They are never
  *     allocated. A Service that has one loses it, unless the host is a node
  * @param gate whether a Service may have several addresses of one IP family
- * @param namespace the namespace from which Herald reads its pools, which messages name; empty if it is unknown
+ * @param namespace the namespace from which Herald reads its pools, which messages name; empty if
+ *     it is unknown
  */
 public record AllocationSettings(
     Optional<String> loadBalancerClass,
     String node,
     Map<IpAddress, Occupant> quarantined,
     MultiAddressGate gate,
- Optional<String> namespace) {
+    Optional<String> namespace) {
 
   /** Creates settings that allow a Service to have several addresses of one IP family. */
   public AllocationSettings(

@@ -13,7 +13,8 @@ import java.util.Set;
  */
 final class DepartedSpeakers {
   /**
-   * How long the report of a speaker is kept after that speaker has become unreachable or has left the cluster.
+   * How long the report of a speaker is kept after that speaker has become unreachable or has left
+   * the cluster.
    */
   static final Duration TIMEOUT = Duration.ofMinutes(10);
 

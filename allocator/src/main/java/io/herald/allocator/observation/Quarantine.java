@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>A node's own address stays in quarantine while the node has it. If the node's speaker
- *       stops, its last report counts for the quarantine's duration
- *       ({@code AllocatorWiring.QUARANTINE}). A Service that has such an address already keeps it.
+ *       stops, its last report counts for the quarantine's duration ({@code
+ *       AllocatorWiring.QUARANTINE}). A Service that has such an address already keeps it.
  *   <li>Another host's address stays in quarantine for that duration after the host's last ARP or
  *       NDP answer. While a Service waits for the address, it is probed about every 3 s, and
  *       released early if the host is gone ({@link QuarantinedAddress}).

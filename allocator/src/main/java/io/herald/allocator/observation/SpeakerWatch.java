@@ -55,8 +55,8 @@ public final class SpeakerWatch {
    * The speakers' reports, sorted by whether the allocator can plan with each speaker.
    *
    * @param reports the reports of the live speakers, by node name
-   * @param missingSpeakers the last reports of the speakers that have been unreachable for
-   *     {@code SpeakerWatch.UNREACHABLE_TIMEOUT}, or were removed from the cluster, without having
+   * @param missingSpeakers the last reports of the speakers that have been unreachable for {@code
+   *     SpeakerWatch.UNREACHABLE_TIMEOUT}, or were removed from the cluster, without having
    *     announced their shutdown
    * @param departed the nodes of those missing speakers that are leaving or have left the cluster
    * @param links the network interfaces of each node that has a report, even if its speaker has
@@ -212,9 +212,9 @@ public final class SpeakerWatch {
   }
 
   /**
-   * Removes from the Akka cluster each speaker that has been unreachable for
-   * {@link #UNREACHABLE_TIMEOUT} and whose Node was deleted. A mistake does no lasting harm,
-   * because a speaker that is still alive rejoins.
+   * Removes from the Akka cluster each speaker that has been unreachable for {@link
+   * #UNREACHABLE_TIMEOUT} and whose Node was deleted. A mistake does no lasting harm, because a
+   * speaker that is still alive rejoins.
    */
   private Behavior<Command> onNodes(Nodes nodes) {
     Set<MemberId> timedOut = timedOut(unreachable());

@@ -240,11 +240,11 @@ final class Ownership {
 
   /**
    * Chooses as the address's owner the node that the annotation {@code herald.io/preferred-node}
-   * names, or returns empty if the annotation does not apply. It overrides
-   * {@code preferredNodeSelectors} and {@code PreferSameNode}, but is ignored if the node ranks
-   * lower for any other reason. A node whose speaker is unreachable is chosen only if it owns the
-   * address already. If a Service has several addresses of one IP family, the annotation applies
-   * only to the first.
+   * names, or returns empty if the annotation does not apply. It overrides {@code
+   * preferredNodeSelectors} and {@code PreferSameNode}, but is ignored if the node ranks lower for
+   * any other reason. A node whose speaker is unreachable is chosen only if it owns the address
+   * already. If a Service has several addresses of one IP family, the annotation applies only to
+   * the first.
    */
   private Optional<Choice> preferred(EvaluatedAddress evaluated, Optional<Assignment> before) {
     return evaluated.users().stream()

@@ -29,8 +29,8 @@ final class PodLocality {
   }
 
   /**
-   * Returns the owner {@code node} if it keeps the address for now, although the Service has
-   * {@code trafficDistribution: PreferSameNode} and only other nodes have ready pods. Returns empty
+   * Returns the owner {@code node} if it keeps the address for now, although the Service has {@code
+   * trafficDistribution: PreferSameNode} and only other nodes have ready pods. Returns empty
    * otherwise. The node keeps the address while any of the following is true:
    *
    * <ul>

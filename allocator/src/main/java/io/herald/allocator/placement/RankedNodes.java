@@ -105,9 +105,9 @@ final class RankedNodes {
   }
 
   /**
-   * Returns the named node if it ranks lower because it has no ready pod of a Service with
-   * {@code trafficDistribution: PreferSameNode}, while another node has one. Returns empty if it
-   * also ranks lower for a more important reason, such as being excluded from load balancers.
+   * Returns the named node if it ranks lower because it has no ready pod of a Service with {@code
+   * trafficDistribution: PreferSameNode}, while another node has one. Returns empty if it also
+   * ranks lower for a more important reason, such as being excluded from load balancers.
    */
   Optional<EligibleNode> lackingPods(String node) {
     // A node of the highest rank cannot be outranked, so return early for it. This method runs for

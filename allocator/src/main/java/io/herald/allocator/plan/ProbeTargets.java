@@ -27,11 +27,11 @@ import java.util.stream.Stream;
  * to test whether that node forwards traffic. The plan lists these targets for all speakers.
  *
  * <p>The targets are the API server's Service and, for each IP family, {@link #CLUSTER_PER_FAMILY}
- * Services with {@code externalTrafficPolicy: Cluster} and {@link #LOCAL_PER_NODE} with
- * {@code Local} on each node; {@link #MAX_TARGETS} at most. The oldest Services of each namespace
- * are preferred, so that new Services do not change the choice. Services with source ranges or
- * session affinity, or without a TCP port or a ready pod, are not probed. The time taken is linear
- * in the number of Services and their nodes.
+ * Services with {@code externalTrafficPolicy: Cluster} and {@link #LOCAL_PER_NODE} with {@code
+ * Local} on each node; {@link #MAX_TARGETS} at most. The oldest Services of each namespace are
+ * preferred, so that new Services do not change the choice. Services with source ranges or session
+ * affinity, or without a TCP port or a ready pod, are not probed. The time taken is linear in the
+ * number of Services and their nodes.
  */
 final class ProbeTargets {
 
@@ -140,9 +140,9 @@ final class ProbeTargets {
 
   /**
    * Returns the address and port at which speakers probe a Service to test whether nodes forward
-   * traffic. With {@code externalTrafficPolicy: Local}, the result also lists up to
-   * {@link #MAX_NODES} nodes that have a ready pod. The nodes in {@code chosenFor} come first,
-   * because the Service was picked to test them.
+   * traffic. With {@code externalTrafficPolicy: Local}, the result also lists up to {@link
+   * #MAX_NODES} nodes that have a ready pod. The nodes in {@code chosenFor} come first, because the
+   * Service was picked to test them.
    */
   private static ProbeTarget target(
       ClusterSnapshot snapshot, Option option, Set<String> chosenFor) {

@@ -11,8 +11,8 @@ import java.util.Map;
 /**
  * Decides which addresses move because their Service answers the speakers' probes through another
  * node, but not through the owner. The cause may be an overload, which would follow the address
- * from node to node. So an address moves only once, and may move again only after
- * {@link #QUIET_PERIOD} without such a failure. Not thread-safe.
+ * from node to node. So an address moves only once, and may move again only after {@link
+ * #QUIET_PERIOD} without such a failure. Not thread-safe.
  */
 final class UnservedAddresses {
 

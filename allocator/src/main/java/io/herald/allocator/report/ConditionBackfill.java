@@ -14,9 +14,9 @@ import java.util.Set;
  *
  * <p>There are two kinds of such Services. An <em>incomplete</em> one got its address from this
  * allocator before the first plan was made, and is completed as soon as possible. An
- * <em>adopted</em> one had its address already, for example from MetalLB. Starting
- * {@link #ADOPTION_DELAY} after the first plan, {@link #ADOPTION_BATCH} of those are written per
- * {@link #ADOPTION_INTERVAL}. Not thread-safe.
+ * <em>adopted</em> one had its address already, for example from MetalLB. Starting {@link
+ * #ADOPTION_DELAY} after the first plan, {@link #ADOPTION_BATCH} of those are written per {@link
+ * #ADOPTION_INTERVAL}. Not thread-safe.
  */
 final class ConditionBackfill {
   /**
@@ -29,8 +29,8 @@ final class ConditionBackfill {
   static final Duration ADOPTION_INTERVAL = Duration.ofSeconds(5);
 
   /**
-   * How many existing Services get their missing conditions in one batch. With one batch per
-   * {@link #ADOPTION_INTERVAL}, ten thousand Services take an hour and a half.
+   * How many existing Services get their missing conditions in one batch. With one batch per {@link
+   * #ADOPTION_INTERVAL}, ten thousand Services take an hour and a half.
    */
   static final int ADOPTION_BATCH = 10;
 

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * Limits the logging of failed status writes. Each reason is logged at most once per
- * {@link #LOG_INTERVAL}, however many Services and attempts it affects. Not thread-safe.
+ * Limits the logging of failed status writes. Each reason is logged at most once per {@link
+ * #LOG_INTERVAL}, however many Services and attempts it affects. Not thread-safe.
  */
 public final class FailedWrites {
 

@@ -30,9 +30,9 @@ public final class ReportedClaims {
   private record Reported(String uid, IpAddress address, String node) {
 
     /**
-     * Returns whether this record of a node announcing a Service's address is outdated by
-     * {@code latest}. It is if another node now announces the address, or the Service was recreated
-     * under the same name.
+     * Returns whether this record of a node announcing a Service's address is outdated by {@code
+     * latest}. It is if another node now announces the address, or the Service was recreated under
+     * the same name.
      */
     boolean isSupersededBy(Reported latest) {
       return !uid.equals(latest.uid)

@@ -183,8 +183,8 @@ public final class ServiceConditions {
 
   /**
    * Returns the conditions for a Service that has an address and is announced. They stay as they
-   * are, unless {@code Allocated} or {@code Announced} is missing and the rate limit of
-   * {@link ConditionBackfill} allows adding it now.
+   * are, unless {@code Allocated} or {@code Announced} is missing and the rate limit of {@link
+   * ConditionBackfill} allows adding it now.
    */
   private Map<String, ServiceCondition> ofHealthyService(
       Service service, Optional<Map<ServiceKey, Unannounced>> unannounced) {

@@ -78,9 +78,9 @@ final class PodNetworks {
 
   /**
    * Returns evidence that another node reaches the address's pods better than {@code node} does, or
-   * empty if there is none. Only a few addresses are probed. If an address with
-   * {@code externalTrafficPolicy: Cluster} has no probe result, the results for the other addresses
-   * of its IP family decide, since they all use the same pod network.
+   * empty if there is none. Only a few addresses are probed. If an address with {@code
+   * externalTrafficPolicy: Cluster} has no probe result, the results for the other addresses of its
+   * IP family decide, since they all use the same pod network.
    */
   private Optional<ReachComparison.Deficit> deficit(SpreadRequest request, String node) {
     IpAddress address = request.address();

@@ -29,10 +29,10 @@ import java.util.stream.Stream;
  * does no I/O.
  *
  * <p>An address starts inactive, so that all nodes have its nftables rules before the first packet
- * is passed to them. It becomes active when the announcing nodes are verified (see
- * {@link VerifiedPaths}) and all nodes have confirmed their rules, for which it waits up to
- * {@link #LOADING_TIMEOUT}. If an announcing node fails its probes, or only one node remains, the
- * address works as it does without spreading.
+ * is passed to them. It becomes active when the announcing nodes are verified (see {@link
+ * VerifiedPaths}) and all nodes have confirmed their rules, for which it waits up to {@link
+ * #LOADING_TIMEOUT}. If an announcing node fails its probes, or only one node remains, the address
+ * works as it does without spreading.
  *
  * <p>Not thread-safe. Times are those of {@link System#nanoTime}.
  */

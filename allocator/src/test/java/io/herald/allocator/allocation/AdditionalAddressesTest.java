@@ -36,7 +36,8 @@ class AdditionalAddressesTest {
     for (String address : occupied) {
       quarantined.put(IpAddress.parse(address), new Occupant(new MacAddress(1), Optional.empty()));
     }
-    api.settings = new AllocationSettings(Optional.empty(), "n1", quarantined, gate, Optional.empty());
+    api.settings =
+        new AllocationSettings(Optional.empty(), "n1", quarantined, gate, Optional.empty());
   }
 
   static List<Arguments> wishes() {

@@ -104,7 +104,8 @@ class AllocationPropertiesTest {
       case 2 -> {
         MultiAddressGate gate =
             MultiAddressGate.values()[random.nextInt(MultiAddressGate.values().length)];
-        api.settings = new AllocationSettings(Optional.empty(), "n1", Map.of(), gate, Optional.empty());
+        api.settings =
+            new AllocationSettings(Optional.empty(), "n1", Map.of(), gate, Optional.empty());
         api.restart();
       }
       case 3 -> {

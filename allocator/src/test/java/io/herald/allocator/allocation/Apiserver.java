@@ -38,7 +38,9 @@ final class Apiserver {
   List<ConfigurationProblem> problems = List.of();
   PendingConfiguration pending = PendingConfiguration.NONE;
   AllocationState state = AllocationState.EMPTY;
-  AllocationSettings settings = new AllocationSettings(Optional.empty(), "n1", Map.of(), MultiAddressGate.ALLOW, Optional.of("herald-system"));
+  AllocationSettings settings =
+      new AllocationSettings(
+          Optional.empty(), "n1", Map.of(), MultiAddressGate.ALLOW, Optional.of("herald-system"));
   final List<Event> events = new ArrayList<>();
   Map<ServiceKey, List<IpAddress>> held = Map.of();
   Map<ServiceKey, List<IpAddress>> announced = Map.of();

@@ -35,8 +35,8 @@ final class DeferredClients {
 
   /**
    * Records a client's broadcast or multicast request, and returns whether it is a retry: the same
-   * client requested the same address on this interface between {@link #MIN_RETRY_DELAY} and
-   * {@link #MAX_RETRY_DELAY} earlier.
+   * client requested the same address on this interface between {@link #MIN_RETRY_DELAY} and {@link
+   * #MAX_RETRY_DELAY} earlier.
    */
   synchronized boolean asksAgain(FramePort port, IpAddress address, MacAddress client, long now) {
     Request request = new Request(port.name(), address, client);

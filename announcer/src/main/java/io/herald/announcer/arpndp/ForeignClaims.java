@@ -30,8 +30,8 @@ public record ForeignClaims(
     void addressInUse(FramePort port, ProbeResult.Held held);
 
     /**
-     * Called when another host uses an address that this node answers for, at most once in
-     * {@code WireEntry.CONFLICT_INTERVAL_NANOS} for each address.
+     * Called when another host uses an address that this node answers for, at most once in {@code
+     * WireEntry.CONFLICT_INTERVAL_NANOS} for each address.
      */
     void conflict(FramePort port, WireEntry entry, Conflict conflict);
   }

@@ -51,8 +51,8 @@ final class RecentRequests {
   }
 
   /**
-   * Calls {@code action} for each buffered frame that is valid ARP or NDP and no older than
-   * {@link #MAX_AGE}, oldest first, with the interface that received it.
+   * Calls {@code action} for each buffered frame that is valid ARP or NDP and no older than {@link
+   * #MAX_AGE}, oldest first, with the interface that received it.
    */
   void forEach(BiConsumer<Port, EthernetFrame> action) {
     long now = nanoTime.getAsLong();

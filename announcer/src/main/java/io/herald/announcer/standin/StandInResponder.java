@@ -148,9 +148,9 @@ final class StandInResponder {
   }
 
   /**
-   * Answers the latest buffered ARP and NDP requests for a node's addresses, at most
-   * {@link #MAX_RECENT_REPLIES}. Those requests probably went unanswered, because they arrived
-   * before the node's speaker was known to be down.
+   * Answers the latest buffered ARP and NDP requests for a node's addresses, at most {@link
+   * #MAX_RECENT_REPLIES}. Those requests probably went unanswered, because they arrived before the
+   * node's speaker was known to be down.
    */
   void answerRecent(ProbedNode node) {
     List<Runnable> replies = new ArrayList<>();

@@ -43,10 +43,10 @@ public final class OwnClaims {
   }
 
   /**
-   * Returns whether the allocator may be told that this node announces the address of
-   * {@code claim}. It may not if this node took the address over while it seemed cut off, or within
-   * the last {@code IsolationTracker.GRACE_PERIOD}. A node that is cut off loses its peers one by
-   * one, so it notices that only after its first takeovers.
+   * Returns whether the allocator may be told that this node announces the address of {@code
+   * claim}. It may not if this node took the address over while it seemed cut off, or within the
+   * last {@code IsolationTracker.GRACE_PERIOD}. A node that is cut off loses its peers one by one,
+   * so it notices that only after its first takeovers.
    */
   public boolean isCertain(Claim claim) {
     long now = nanoTime.getAsLong();

@@ -159,8 +159,8 @@ public final class PeerFacts {
 
   /**
    * Returns the nodes whose heartbeats arrive, but which the Akka cluster may not reach. They are
-   * in another cluster or in none yet, or their heartbeats resumed within the last
-   * {@link #RECONNECT_TIME}.
+   * in another cluster or in none yet, or their heartbeats resumed within the last {@link
+   * #RECONNECT_TIME}.
    */
   public Set<String> disconnected() {
     Set<String> disconnected = new HashSet<>();

@@ -89,8 +89,8 @@ final class ProbeResultCache {
   }
 
   /**
-   * Returns whether a live speaker answered the last probe for the address, within the last
-   * {@link #TTL}, and no speaker has failed since.
+   * Returns whether a live speaker answered the last probe for the address, within the last {@link
+   * #TTL}, and no speaker has failed since.
    */
   boolean hadSpeaker(IpAddress address, long now) {
     Answer last = answers.get(address);

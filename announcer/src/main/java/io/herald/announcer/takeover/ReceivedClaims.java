@@ -62,17 +62,17 @@ final class ReceivedClaims {
   }
 
   /**
-   * Returns another node's message that it announces the address, if one arrived in the last
-   * {@link #CLAIM_TTL}.
+   * Returns another node's message that it announces the address, if one arrived in the last {@link
+   * #CLAIM_TTL}.
    */
   Optional<Claim> current(IpAddress address) {
     return receivedWithin(CLAIM_TTL, address);
   }
 
   /**
-   * Returns another node's message that it announces the address, if one arrived in the last
-   * {@link #MAX_PLAN_DELAY}. Unlike {@link #current}, this covers a takeover that has been
-   * confirmed by a plan which has not reached this node yet.
+   * Returns another node's message that it announces the address, if one arrived in the last {@link
+   * #MAX_PLAN_DELAY}. Unlike {@link #current}, this covers a takeover that has been confirmed by a
+   * plan which has not reached this node yet.
    */
   Optional<Claim> recent(IpAddress address) {
     return receivedWithin(MAX_PLAN_DELAY, address);

@@ -178,7 +178,8 @@ public final class SituationTracker {
     }
     if (situation(address).betterCandidates().contains(other) || isReplacedBy(other, address)) {
       // Assume that the other node has taken over with the next epoch, so that this node yields.
-      // This node cannot carry the traffic or was cut off, and may be unable to receive the other node's messages.
+      // This node cannot carry the traffic or was cut off, and may be unable to receive the other
+      // node's messages.
       return own.claim(address)
           .map(
               mine ->
@@ -415,9 +416,9 @@ public final class SituationTracker {
   }
 
   /**
-   * Returns whether this node began to announce the address within the last
-   * {@link ReceivedClaims#CLAIM_TTL}. Such an address is not handed back yet, because the previous
-   * owner may have handed it over under a plan that has not reached this node.
+   * Returns whether this node began to announce the address within the last {@link
+   * ReceivedClaims#CLAIM_TTL}. Such an address is not handed back yet, because the previous owner
+   * may have handed it over under a plan that has not reached this node.
    */
   private boolean isFresh(AnnouncedAddress announced) {
     return nanoTime.getAsLong() - announced.since() < ReceivedClaims.CLAIM_TTL.toNanos();

@@ -121,9 +121,9 @@ public final class Takeover {
    * standby still has. Clients get replies until another node answers.
    *
    * <p>The loss may have made this node unreachable. The standby then considers it dead and probes
-   * for the address, so this node ignores such probes from the start. If the loss lasts for
-   * {@code IpConnectivity.GRACE_PERIOD} and the standby's heartbeats still arrive, this node hands
-   * the address over itself.
+   * for the address, so this node ignores such probes from the start. If the loss lasts for {@code
+   * IpConnectivity.GRACE_PERIOD} and the standby's heartbeats still arrive, this node hands the
+   * address over itself.
    */
   private Decision yieldToBetterNode() {
     String reason = "this node lacks an address or a route that others have";

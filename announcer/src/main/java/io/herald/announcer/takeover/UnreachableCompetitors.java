@@ -40,9 +40,9 @@ final class UnreachableCompetitors {
   /**
    * Records that the speaker on node {@code competitor} was seen announcing an address of this
    * node, and guesses its epoch. At first the guess is below this node's epoch, so this node keeps
-   * the address. If the plan names the competitor as the owner, the guess is higher after
-   * {@link #CLAIM_TIMEOUT}, so this node yields. Otherwise it is equal after
-   * {@link #TIE_BREAK_AFTER}, so the node names decide.
+   * the address. If the plan names the competitor as the owner, the guess is higher after {@link
+   * #CLAIM_TIMEOUT}, so this node yields. Otherwise it is equal after {@link #TIE_BREAK_AFTER}, so
+   * the node names decide.
    *
    * @param mine this node's own announcement of the address
    * @param planned whether this node's plan names the competitor as the owner

@@ -251,10 +251,10 @@ final class ClusterLimits {
   }
 
   /**
-   * Warns about addresses whose pods and source ranges do not fit into the
-   * {@link NodeRulesAddressTable}, from which the speakers build their nftables rules. That table
-   * is replicated in parts of a limited size. Like the allocator, this method fills each part with
-   * the smallest entries first.
+   * Warns about addresses whose pods and source ranges do not fit into the {@link
+   * NodeRulesAddressTable}, from which the speakers build their nftables rules. That table is
+   * replicated in parts of a limited size. Like the allocator, this method fills each part with the
+   * smallest entries first.
    */
   private void nodeRulesTable() {
     Map<IpAddress, Integer> sizes = new HashMap<>();

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Shows what a command is doing in a single line on standard error, which each update overwrites.
- * The line appears only on a terminal, and only after the command has run for
- * {@code ProgressLine.DISPLAY_DELAY_MILLIS}.
+ * The line appears only on a terminal, and only after the command has run for {@code
+ * ProgressLine.DISPLAY_DELAY_MILLIS}.
  */
 public final class ProgressLine implements AutoCloseable {
   private static final long DISPLAY_DELAY_MILLIS = 1000;

@@ -339,8 +339,8 @@ public final class DrainCommand extends ClusterSubcommand {
   }
 
   /**
-   * Returns the addresses that would stay on the drained node despite the label
-   * {@code exclude-from-external-load-balancers}, each with the reason.
+   * Returns the addresses that would stay on the drained node despite the label {@code
+   * exclude-from-external-load-balancers}, each with the reason.
    */
   private Map<String, String> unmovableAddresses(Map<IpAddress, Situation> without) {
     Map<String, String> unmovable = new HashMap<>();

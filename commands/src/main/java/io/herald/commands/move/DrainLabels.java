@@ -29,9 +29,9 @@ final class DrainLabels {
   }
 
   /**
-   * Returns whether this is a control plane node that has the label
-   * {@code exclude-from-external-load-balancers} without having been drained, as kubeadm and Talos
-   * set it up.
+   * Returns whether this is a control plane node that has the label {@code
+   * exclude-from-external-load-balancers} without having been drained, as kubeadm and Talos set it
+   * up.
    */
   boolean isExcludedByPlatform() {
     return drainAnnotation.isEmpty() && labels.has(Node.EXCLUDE_LABEL) && labels.has(CONTROL_PLANE);

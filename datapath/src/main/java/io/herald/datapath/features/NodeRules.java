@@ -24,9 +24,9 @@ import java.util.Map;
  * </ul>
  *
  * <p>Both halves work alike. The speaker gives them the allocator's decisions, the status reports
- * of all speakers, and its own view of the other nodes. Classes without I/O in
- * {@code io.herald.datapath.rules} turn these inputs into scripts, which {@code Nft} applies. The
- * results come back through {@link #status}, and the speaker publishes them for the allocator.
+ * of all speakers, and its own view of the other nodes. Classes without I/O in {@code
+ * io.herald.datapath.rules} turn these inputs into scripts, which {@code Nft} applies. The results
+ * come back through {@link #status}, and the speaker publishes them for the allocator.
  *
  * <p>The rules outlive the process, so a restart of the speaker disturbs no connection. If no
  * speaker renews them, they stop working after a timeout such as {@code Schema.RULES_LEASE}.

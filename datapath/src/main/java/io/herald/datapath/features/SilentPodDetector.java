@@ -169,9 +169,9 @@ public final class SilentPodDetector implements AutoCloseable {
   }
 
   /**
-   * Returns up to {@link #MAX_REPORTED} pods that have not answered new connections for
-   * {@code SilentPods.REPORT_DELAY}, except those on dead nodes. A pod stays listed while it gets
-   * new connections again as a test of whether it has recovered.
+   * Returns up to {@link #MAX_REPORTED} pods that have not answered new connections for {@code
+   * SilentPods.REPORT_DELAY}, except those on dead nodes. A pod stays listed while it gets new
+   * connections again as a test of whether it has recovered.
    */
   public List<SilentPod> report() {
     return report;

@@ -119,9 +119,9 @@ final class IngressRules {
   /**
    * The rules for a client's packet that arrives with a low TTL. Nodes count hops in the same TTL
    * range when they pass a packet to each other in search of its connection, so the packet would
-   * seem to have visited some nodes already. The rules lower a TCP packet's TTL to at most
-   * {@link SearchRules#WIDE_START}, with which it visits up to {@link BucketRoute#MAX_RING} nodes.
-   * Packets over the rate limits get {@link SearchRules#WIDE_END}, and are not passed on.
+   * seem to have visited some nodes already. The rules lower a TCP packet's TTL to at most {@link
+   * SearchRules#WIDE_START}, with which it visits up to {@link BucketRoute#MAX_RING} nodes. Packets
+   * over the rate limits get {@link SearchRules#WIDE_END}, and are not passed on.
    */
   private static final String LOW_TTL =
       """

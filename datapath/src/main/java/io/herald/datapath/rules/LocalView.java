@@ -103,8 +103,8 @@ public record LocalView(
 
   /**
    * Returns this view with corrections to {@link #abandoned}, the nodes whose connections may be
-   * reset. A node normally enters that set after it has been down or unhealthy for
-   * {@link #timeout}.
+   * reset. A node normally enters that set after it has been down or unhealthy for {@link
+   * #timeout}.
    *
    * @param responsive the nodes that show signs of life. They are removed from the set
    * @param blocked the nodes that get no packets because they do not return this node's probes.

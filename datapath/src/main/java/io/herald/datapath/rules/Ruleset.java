@@ -334,8 +334,8 @@ public final class Ruleset {
   /**
    * Adds the changes to the nftables set {@code ordinary}, which lists the layer 2 addresses whose
    * connections survive a move. Such an address is one set element, while a spread address has one
-   * for each of its hash buckets. One call therefore changes up to {@link #MAX_BATCH} times
-   * {@link SpreadAddress#BUCKETS} addresses.
+   * for each of its hash buckets. One call therefore changes up to {@link #MAX_BATCH} times {@link
+   * SpreadAddress#BUCKETS} addresses.
    */
   private void loadMovableAddresses(Elements elements, Set<IpAddress> wanted) {
     List<IpAddress> changed =

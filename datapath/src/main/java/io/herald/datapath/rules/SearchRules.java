@@ -86,8 +86,8 @@ final class SearchRules {
 
   /**
    * The declarations of the maps for a large network segment, on which each address's packets are
-   * passed among only a few nodes. {@code ring_next} maps an address to the next node.
-   * {@code ring_size} maps it to the chain that allows the right number of hops.
+   * passed among only a few nodes. {@code ring_next} maps an address to the next node. {@code
+   * ring_size} maps it to the chain that allows the right number of hops.
    */
   static final String DEVICE_SETS =
       """

@@ -284,8 +284,8 @@ public final class SilentPods {
   /**
    * Returns whether the probe results of a Service port's pods can be forgotten, because no
    * client's SYN has been overdue for {@link #HOLD_DOWN}. If a pod may still be unresponsive, the
-   * wait is twice {@link #CLIENT_EVIDENCE} instead. The results are also kept for
-   * {@link #HOLD_DOWN} after a pod has recovered.
+   * wait is twice {@link #CLIENT_EVIDENCE} instead. The results are also kept for {@link
+   * #HOLD_DOWN} after a pod has recovered.
    */
   private static boolean isSettled(ExaminedPort port, long now) {
     boolean hasSuspects =

@@ -27,8 +27,8 @@ public final class ClaimSender implements ClaimChannel {
 
   /**
    * Decodes the claims in a message from {@code peer}, and stores that address so that {@link
-   * #tell} can reply. The sender may belong to another Akka cluster, in which case no
-   * speaker's report gives its address.
+   * #tell} can reply. The sender may belong to another Akka cluster, in which case no speaker's
+   * report gives its address.
    *
    * @throws IllegalArgumentException if the message is invalid
    */

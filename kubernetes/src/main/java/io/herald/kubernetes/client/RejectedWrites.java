@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Records the writes that the API server rejected, so that each is retried only after
- * {@link #RETRY}. Not thread-safe.
+ * Records the writes that the API server rejected, so that each is retried only after {@link
+ * #RETRY}. Not thread-safe.
  */
 public final class RejectedWrites {
 

@@ -8,8 +8,8 @@ import java.time.Duration;
  * Sends the idempotent requests that mark one dead node's pods as not ready, and chooses their
  * timeouts. The short {@code Timeouts.FIRST_ATTEMPT} applies at first, because the dead node may
  * have run an API server or the etcd leader, in which case a retry succeeds sooner than waiting. If
- * a request gets no response or a 429, it is sent again, and from then on all requests get
- * {@code Timeouts.REQUEST}. Thread-safe.
+ * a request gets no response or a 429, it is sent again, and from then on all requests get {@code
+ * Timeouts.REQUEST}. Thread-safe.
  */
 final class UrgentRequests {
 

@@ -80,9 +80,9 @@ public record ServiceAccountClient(URI server, Path folder, Duration timeout) {
   }
 
   /**
-   * Sends a GET request once, with {@link #FIRST_CONNECT_TIMEOUT} to connect and
-   * {@code Timeouts.FIRST_ATTEMPT} for each read. Unlike {@link #get}, it does not retry after a
-   * timeout or a 429, so it blocks for only a few seconds.
+   * Sends a GET request once, with {@link #FIRST_CONNECT_TIMEOUT} to connect and {@code
+   * Timeouts.FIRST_ATTEMPT} for each read. Unlike {@link #get}, it does not retry after a timeout
+   * or a 429, so it blocks for only a few seconds.
    */
   Answer getQuickly(String pathAndQuery) throws IOException {
     return attempt(

@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Filters a watch, so that the cached objects stay within a memory {@link Budget}. A new
- * {@link Ledger} for each list request decides which objects are passed on. While a namespace
- * exceeds its limit, changes cause the kind to be listed again, because only a full list can show
- * that the namespace fits again.
+ * Filters a watch, so that the cached objects stay within a memory {@link Budget}. A new {@link
+ * Ledger} for each list request decides which objects are passed on. While a namespace exceeds its
+ * limit, changes cause the kind to be listed again, because only a full list can show that the
+ * namespace fits again.
  */
 final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
   /**

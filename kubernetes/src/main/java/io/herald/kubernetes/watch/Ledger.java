@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides which objects of one kind the allocator caches, so that they stay within a memory
- * {@link Budget}. It does no I/O, and is not thread-safe.
+ * Decides which objects of one kind the allocator caches, so that they stay within a memory {@link
+ * Budget}. It does no I/O, and is not thread-safe.
  *
  * <p>All objects are kept until their namespace is <em>over budget</em>. A namespace is over budget
  * once it has exceeded its own limit, or has been the largest when all namespaces together exceeded

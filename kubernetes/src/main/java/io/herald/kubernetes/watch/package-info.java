@@ -3,8 +3,8 @@
  * into plain values, and one more thread delivers snapshots of all of them.
  *
  * <ul>
- *   <li>Only the fields that Herald uses are parsed and cached, so an object of any size takes a
- *       few KB of memory at most.
+ *   <li>Only the fields that Herald uses are parsed and cached, and each has a size limit, so an
+ *       object of any size takes a bounded amount of memory.
  *   <li>A field of an unexpected type is treated as absent.
  *   <li>A kind whose CRD is missing (404, but never 403) counts as empty, and is requested again at
  *       the {@code WatchSettings.absentKindInterval}. Objects that are already cached stay in use.

@@ -26,10 +26,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the result of validating the configuration: in MetalLB's ConfigurationState objects,
- * and as status conditions on the custom resources that have problems. A changed
- * {@link ConfigurationReport} is written at once. An unchanged one is compared with the objects on
- * the server at most once per {@code ConfigurationStateWriter.RESYNC_INTERVAL}, which repairs
- * objects that were deleted or edited. Thread-safe.
+ * and as status conditions on the custom resources that have problems. A changed {@link
+ * ConfigurationReport} is written at once. An unchanged one is compared with the objects on the
+ * server at most once per {@code ConfigurationStateWriter.RESYNC_INTERVAL}, which repairs objects
+ * that were deleted or edited. Thread-safe.
  */
 public final class ConfigurationStateWriter implements AutoCloseable {
 

@@ -61,10 +61,10 @@ final class PoolStatusObject {
   }
 
   /**
-   * Returns whether the pool's status on the server, {@code recorded}, is close enough to
-   * {@code wanted} to need no update. To avoid a write for every renewal of a DHCP lease, a lease's
-   * recorded expiry may be off by less than half the lease time, or
-   * {@link #MIN_RENEWAL_WRITE_SECONDS} if that is longer. Everything else must be equal.
+   * Returns whether the pool's status on the server, {@code recorded}, is close enough to {@code
+   * wanted} to need no update. To avoid a write for every renewal of a DHCP lease, a lease's
+   * recorded expiry may be off by less than half the lease time, or {@link
+   * #MIN_RENEWAL_WRITE_SECONDS} if that is longer. Everything else must be equal.
    */
   static boolean isCurrent(PoolStatus recorded, PoolStatus wanted) {
     NetworkState state = wanted.network();

@@ -1,9 +1,9 @@
 package io.herald.model.api;
 
 /**
- * The reasons of Herald's Kubernetes events, except for events whose reason is a
- * {@code ProblemCode}. Users filter events by reason, so the spellings must not change, and those
- * that come from MetalLB match MetalLB's. A test checks that docs/status.md explains exactly these.
+ * The reasons of Herald's Kubernetes events, except for events whose reason is a {@code
+ * ProblemCode}. Users filter events by reason, so the spellings must not change, and those that
+ * come from MetalLB match MetalLB's. A test checks that docs/status.md explains exactly these.
  */
 public enum EventReason {
   ADDITIONAL_ASSIGN_FAILED("AdditionalAssignFailed"),

@@ -41,10 +41,9 @@ public record StatusUpdate(
   }
 
   /**
-   * Returns the new value for the annotation that records the Service's addresses
-   * ({@code LastAddresses}), so that it can get them back later. The result is empty if the
-   * annotation should stay as it is. If this update removes the addresses, the value has the
-   * removed ones.
+   * Returns the new value for the annotation that records the Service's addresses ({@code
+   * LastAddresses}), so that it can get them back later. The result is empty if the annotation
+   * should stay as it is. If this update removes the addresses, the value has the removed ones.
    */
   public Optional<String> lastAddresses() {
     return Optional.of(ingress.isEmpty() ? service.ingress() : ingress)

@@ -145,9 +145,9 @@ public record NodeView(
 
   /**
    * Returns the time at which this node was probably cut off from the network, if it was. That is
-   * assumed if at least two of the nodes whose heartbeats it monitors went down within
-   * {@link #ISOLATION_WINDOW}, and they outnumber those that are not down. Nodes that went down
-   * earlier do not count.
+   * assumed if at least two of the nodes whose heartbeats it monitors went down within {@link
+   * #ISOLATION_WINDOW}, and they outnumber those that are not down. Nodes that went down earlier do
+   * not count.
    */
   public Optional<Long> isolatedSince() {
     List<Long> deaths =

@@ -110,8 +110,8 @@ public record Assignment(
   }
 
   /**
-   * Returns a copy whose list of Services is cut off where their namespaces and names exceed
-   * {@code characters} in total. At least one Service is kept. This limits the size of messages if
+   * Returns a copy whose list of Services is cut off where their namespaces and names exceed {@code
+   * characters} in total. At least one Service is kept. This limits the size of messages if
    * thousands of Services share the address.
    */
   public Assignment withFirstServices(int characters) {

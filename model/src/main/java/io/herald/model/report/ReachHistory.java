@@ -18,9 +18,9 @@ public final class ReachHistory {
 
   /**
    * The number of consecutive missed probes after which a node no longer counts as reaching a
-   * Service's pods, and has no result. Counting as losing probes takes longer, a full
-   * {@link #WINDOW}. If a Service dies, no node thus counts as losing probes while another still
-   * counts as reaching the pods.
+   * Service's pods, and has no result. Counting as losing probes takes longer, a full {@link
+   * #WINDOW}. If a Service dies, no node thus counts as losing probes while another still counts as
+   * reaching the pods.
    */
   private static final int RECENT = WINDOW / 2;
 

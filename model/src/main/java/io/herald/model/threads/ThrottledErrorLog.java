@@ -3,9 +3,9 @@ package io.herald.model.threads;
 import org.slf4j.Logger;
 
 /**
- * Logs errors that may occur many times a second. It writes at most one line per
- * {@link #INTERVAL_NANOS}, which includes the number of errors that were suppressed since the
- * previous line. Not thread-safe.
+ * Logs errors that may occur many times a second. It writes at most one line per {@link
+ * #INTERVAL_NANOS}, which includes the number of errors that were suppressed since the previous
+ * line. Not thread-safe.
  */
 public final class ThrottledErrorLog {
   private static final long INTERVAL_NANOS = 10_000_000_000L;
@@ -19,8 +19,8 @@ public final class ThrottledErrorLog {
   }
 
   /**
-   * Logs the error, or only counts it if another was logged within the last
-   * {@link #INTERVAL_NANOS}.
+   * Logs the error, or only counts it if another was logged within the last {@link
+   * #INTERVAL_NANOS}.
    *
    * @param now the current time in nanoseconds since any fixed moment
    */

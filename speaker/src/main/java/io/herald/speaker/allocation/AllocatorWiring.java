@@ -106,7 +106,8 @@ public final class AllocatorWiring {
   static AllocatorSettings allocatorSettings(Settings settings) {
     Settings.Services services = settings.services();
     return new AllocatorSettings(
- settings.node().name(), settings.node().namespace(),
+        settings.node().name(),
+        settings.node().namespace(),
         Optional.of(services.loadBalancerClass()).filter(name -> !name.isEmpty()),
         services.ignoreExcludeLabel(),
         services.honourExcludeLabelStrictly(),

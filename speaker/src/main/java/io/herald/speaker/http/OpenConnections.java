@@ -46,9 +46,9 @@ final class OpenConnections {
 
   /**
    * Returns the number of open connections to each of these addresses that has any, or empty if the
-   * conntrack table cannot be read. The table is read through netlink, which needs
-   * {@code NET_ADMIN}. A speaker that runs without Herald's nftables rules lacks that capability
-   * and falls back to {@code /proc/net/nf_conntrack}, which many kernels do not have.
+   * conntrack table cannot be read. The table is read through netlink, which needs {@code
+   * NET_ADMIN}. A speaker that runs without Herald's nftables rules lacks that capability and falls
+   * back to {@code /proc/net/nf_conntrack}, which many kernels do not have.
    *
    * @param links the interfaces on which external clients reach the node
    */

@@ -83,7 +83,8 @@ public final class StateSections {
       Supplier<List<PeerView>> peers) {
     ClusterState cluster = speaker.cluster();
     state.section(StateSection.PLAN, () -> write(PlanEntry.of(cluster.plan())));
-    state.section(StateSection.ANNOUNCED, () -> each(speaker.announced(), StateSections::announced));
+    state.section(
+        StateSection.ANNOUNCED, () -> each(speaker.announced(), StateSections::announced));
     state.section(
         StateSection.CONNECTIONS,
         () -> connections(node, speaker, wire).map(StateSections::total).orElse(JsonNull.INSTANCE));
@@ -96,7 +97,8 @@ public final class StateSections {
     state.section(StateSection.SPEAKERS, () -> each(cluster.speakers().values(), ReportEntry::of));
     state.section(StateSection.PEERS, () -> write(peers(peers.get(), cluster)));
     state.section(
-        StateSection.STANDS_IN_FOR, () -> write(new TreeSet<>(cluster.nodes().names(NodeView.Entry::standIn))));
+        StateSection.STANDS_IN_FOR,
+        () -> write(new TreeSet<>(cluster.nodes().names(NodeView.Entry::standIn))));
     state.section(StateSection.DOWN_NODES, () -> write(downNodes(cluster.nodes())));
     state.section(StateSection.READY, () -> write(state.notReady().isEmpty()));
     state.section(
@@ -107,7 +109,8 @@ public final class StateSections {
                 entry -> FailedNode.of(entry.getKey(), entry.getValue())));
     state.section(StateSection.ALLOCATOR, () -> AllocatorFormat.write(speaker.allocator()));
     state.section(
-        StateSection.WIRE, () -> each(wire.map(Wire::problems).orElse(List.of()), StateSections::problem));
+        StateSection.WIRE,
+        () -> each(wire.map(Wire::problems).orElse(List.of()), StateSections::problem));
     state.section(
         StateSection.DEFAULT_ROUTES,
         () ->
@@ -189,7 +192,8 @@ public final class StateSections {
   }
 
   public static void registerDeadNodes(StateRegistry state, WithdrawnPods withdrawnPods) {
-    state.section(StateSection.DEAD_NODES, () -> each(withdrawnPods.dead(), StateSections::deadNode));
+    state.section(
+        StateSection.DEAD_NODES, () -> each(withdrawnPods.dead(), StateSections::deadNode));
   }
 
   public static void registerSpeakerInfo(StateRegistry state, Settings settings) {
@@ -209,9 +213,9 @@ public final class StateSections {
 
   /**
    * Registers the section {@code variables} of {@code /state}, which is served only to requests
-   * that name it. It has the environment variable of every setting, with its value in
-   * {@code environment} or null. Undoing a failed rolling update restores the settings from a
-   * speaker that was not updated yet, because the ConfigMap keeps no earlier values.
+   * that name it. It has the environment variable of every setting, with its value in {@code
+   * environment} or null. Undoing a failed rolling update restores the settings from a speaker that
+   * was not updated yet, because the ConfigMap keeps no earlier values.
    */
   public static void registerVariables(StateRegistry state, Map<String, String> environment) {
     state.section(

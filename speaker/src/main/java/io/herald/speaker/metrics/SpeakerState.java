@@ -137,8 +137,8 @@ public final class SpeakerState implements AnnouncerListener {
   }
 
   /**
-   * Returns the MAC addresses of the other hosts that have sent ARP or NDP in the last
-   * {@link ConflictingHosts#RETENTION} for an address that this node announces.
+   * Returns the MAC addresses of the other hosts that have sent ARP or NDP in the last {@link
+   * ConflictingHosts#RETENTION} for an address that this node announces.
    */
   Set<MacAddress> competitors(IpAddress address) {
     return conflictingHosts.others(address, nanoTime.getAsLong());

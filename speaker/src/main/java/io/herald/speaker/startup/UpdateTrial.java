@@ -160,10 +160,9 @@ public final class UpdateTrial {
    * also adds the configured length to the period, so that a pod that keeps crashing does not pass
    * by luck.
    *
-   * <p>A speaker skips the period if its revision already works on other nodes
-   * ({@link PodUpdate#isProven}). If it has a fault that they do not have, it still waits until the
-   * fault or the period ends, so that its BGP sessions can come up before the next speaker is
-   * replaced.
+   * <p>A speaker skips the period if its revision already works on other nodes ({@link
+   * PodUpdate#isProven}). If it has a fault that they do not have, it still waits until the fault
+   * or the period ends, so that its BGP sessions can come up before the next speaker is replaced.
    *
    * @param serves whether the speaker meets the other readiness conditions
    */

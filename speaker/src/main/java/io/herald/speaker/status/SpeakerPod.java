@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * @param port the speaker's management port
  * @param notRunningReason why the speaker's container is not running, such as {@code
  *     CrashLoopBackOff}; empty if it is running
- * @param beingReplaced whether the pod has been stopping or starting for less than
- *     {@link #START_TIME}, as in a rolling update
+ * @param beingReplaced whether the pod has been stopping or starting for less than {@link
+ *     #START_TIME}, as in a rolling update
  */
 public record SpeakerPod(
     String namespace,

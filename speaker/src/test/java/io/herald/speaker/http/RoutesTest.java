@@ -80,7 +80,11 @@ class RoutesTest {
 
   @Test
   void state_sectionOfAComponent_isShown() throws Exception {
-    speaker.process().context().state().section(StateSection.SPREAD, () -> new JsonPrimitive("here"));
+    speaker
+        .process()
+        .context()
+        .state()
+        .section(StateSection.SPREAD, () -> new JsonPrimitive("here"));
 
     assertThat(get("state").body()).contains("\"spread\":\"here\"", "\"cluster\":{");
   }

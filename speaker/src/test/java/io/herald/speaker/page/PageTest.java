@@ -185,7 +185,10 @@ class PageTest {
         {"assignments": [{"address": "192.168.1.210", "services": ["default/web"],
           "candidates": [{"node": "node-1"}, {"node": "node-3"}, {"node": "node-2"}]}]}
         """);
-    say(first, StateSection.DEAD_NODES, "[{\"node\": \"node-3\", \"message\": \"1 pod was withdrawn\"}]");
+    say(
+        first,
+        StateSection.DEAD_NODES,
+        "[{\"node\": \"node-3\", \"message\": \"1 pod was withdrawn\"}]");
     say(second, StateSection.DOWN_NODES, "[\"node-3\"]");
     say(second, StateSection.FAILED_NODES, "[{\"node\": \"node-3\", \"check\": \"kubelet\"}]");
 

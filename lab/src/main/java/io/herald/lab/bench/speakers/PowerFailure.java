@@ -64,7 +64,10 @@ record PowerFailure(
   /** Waits until the pods of all nodes are ready, as after the last failure. */
   static void awaitPods(SpeakerLab speakers) {
     var workload = new Workload(speakers.lab());
-    speakers.lab().nodes().forEach(node -> workload.awaitReadiness(node, "True", speakers.timeout()));
+    speakers
+        .lab()
+        .nodes()
+        .forEach(node -> workload.awaitReadiness(node, "True", speakers.timeout()));
   }
 
   private static long firstClaim(SpeakerLab speakers, String address, Node victim, long since) {
