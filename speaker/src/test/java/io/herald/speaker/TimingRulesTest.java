@@ -156,7 +156,9 @@ class TimingRulesTest {
     Term serviceSilence = constant("health.forwarding.Findings.SERVICE_SILENCE");
     Term report =
         interval.plus(nodeSilence).plus(constant("health.forwarding.ForwardingProber.TIMEOUT"));
-    int services = (int) field("allocator.plan.ProbeTargets.CLUSTER_PER_FAMILY", null);
+    int services =
+        (int) field("allocator.plan.ProbeTargets.CLUSTER_PER_FAMILY", null)
+            + (int) field("allocator.plan.ProbeTargets.LOCAL_PER_NODE", null);
     return check(
         before(
             constant("health.forwarding.OwnVerdict.CLIENT_MARGIN"),
@@ -181,7 +183,7 @@ class TimingRulesTest {
         before(
             serviceSilence.plus(interval).times(services - 1),
             constant("health.forwarding.OwnVerdict.FILTER_DELAY"),
-            "Behind a firewall, all Cluster Services are reported before the first one moves."));
+            "Behind a firewall, all probed Services are reported before the first one moves."));
   }
 
   @TestFactory

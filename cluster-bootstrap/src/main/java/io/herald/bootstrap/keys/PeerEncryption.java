@@ -2,6 +2,7 @@ package io.herald.bootstrap.keys;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.security.GeneralSecurityException;
@@ -40,7 +41,7 @@ public enum PeerEncryption {
   public static PeerEncryption probe(String host, int port) {
     AtomicBoolean encrypts = new AtomicBoolean();
     boolean connected = false;
-    try (Socket socket = new Socket()) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, new TrustManager[] {new CertificateDetector(encrypts)}, null);
       socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MILLIS);

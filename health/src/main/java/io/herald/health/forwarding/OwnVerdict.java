@@ -64,7 +64,7 @@ final class OwnVerdict {
    * seems to drop the probes. The firewall is confirmed once a Service that clients do reach is
    * reported as silent too. That report may come late, because the Services are probed in turn.
    */
-  private static final Duration FILTER_DELAY = Duration.ofMinutes(1);
+  private static final Duration FILTER_DELAY = Duration.ofMinutes(2);
 
   /**
    * A Service address, together with the interface of this node through which other speakers probe

@@ -652,7 +652,7 @@ class ForwardingCheckTest {
 
       lan.network = drops((via, address) -> via.equals("n1") && !address.equals(IPV4));
 
-      assertThat(lan.run(55).everMoved).isEmpty();
+      assertThat(lan.run(115).everMoved).isEmpty();
       assertThat(lan.run(40).everMoved).containsExactly(other);
       assertThat(lan.everFailed).isEmpty();
     }
