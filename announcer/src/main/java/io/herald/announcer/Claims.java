@@ -167,12 +167,14 @@ final class Claims {
   }
 
   /**
-   * Records which speakers the Akka cluster reaches. Each newly reached speaker is told what it
-   * cannot find in the plan: this node's unconfirmed takeovers, and the nodes that still work
+   * Records which speakers the Akka cluster reaches, and tells each newly reached speaker two
+   * things that the plan does not show. The first is which addresses this node has taken over
+   * although the plan does not name it as their owner yet. The second is which nodes still work
    * although their speaker is down.
    *
-   * @param downClaims supplies, for each such node, a message that it announces one of its
-   *     addresses, which keeps the receiver from taking them over
+   * @param downClaims supplies one claim for each working node whose speaker is down. The claim
+   *     says that the node still announces an address, so that the newly reached speaker does not
+   *     take over that node's addresses
    */
   void onConnected(Set<String> hostPorts, Supplier<List<Claim>> downClaims) {
     connectedSince.keySet().retainAll(hostPorts);

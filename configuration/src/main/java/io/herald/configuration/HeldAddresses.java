@@ -115,9 +115,17 @@ final class HeldAddresses {
 
   /**
    * Adds the addresses in a Service's status to its pool if that pool is invalid, so that the
-   * Service keeps them. Nothing is added if a valid pool has one of them. If neither the Service's
-   * annotation nor its addresses identify a pool, the first invalid pool is used, because that may
-   * be the Service's pool under a new name.
+   * Service keeps them.
+   *
+   * <p>The Service's pool is the one that its annotation {@code ip-allocated-from-pool} names, or
+   * else the first one that has one of its addresses. If there is neither, the first invalid pool
+   * is used, because that may be the Service's pool under a new name. If the chosen pool is invalid
+   * and has no advertisement, the pool that has the addresses now is used instead, provided that it
+   * {@link #accepts} the Service.
+   *
+   * <p>Nothing is added if a valid pool has one of the addresses. Nor is anything added for a
+   * Service that has a {@code loadBalancerClass} but lacks the annotation, because its addresses
+   * may come from another load balancer.
    */
   private void keep(Service service, Map<String, AddressPool> pools, TreeSet<String> invalid) {
     Optional<String> named = annotation(service, "ip-allocated-from-pool");

@@ -38,8 +38,10 @@ final class AddressChooser {
   private final Collection<Service> services;
 
   /**
-   * The cached results of {@link #findUnaskedUsers}, because thousands of Services may wait for one
-   * pool.
+   * For each full pool, by name, a few Services that have one of its addresses although they
+   * request neither the pool nor an address. They are named in the error message of a Service that
+   * does request the pool. The lists are cached because finding them reads all Services, and
+   * thousands of Services may wait for one pool.
    */
   private final Map<String, List<ServiceKey>> unaskedUsers = new HashMap<>();
 

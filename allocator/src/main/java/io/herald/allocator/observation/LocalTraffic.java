@@ -164,8 +164,10 @@ public final class LocalTraffic {
   }
 
   /**
-   * Returns the snapshot without the endpoints on nodes whose kube-proxy has not reported its new
-   * pod yet. A Service keeps all its endpoints if none would remain.
+   * Returns the snapshot without the endpoints of nodes that would still drop a Service's traffic.
+   * Such a node has just got its first ready pod of the Service, but its kube-proxy does not yet
+   * report a local pod when the allocator asks at the Service's {@code healthCheckNodePort}. A
+   * Service keeps all its endpoints if none would remain.
    */
   public ClusterSnapshot withoutUnverified(ClusterSnapshot snapshot) {
     if (pendingChecks.isEmpty()) {

@@ -31,17 +31,20 @@ final class PodLocality {
   /**
    * Returns the owner {@code node} if it keeps the address for now, although the Service has {@code
    * trafficDistribution: PreferSameNode} and only other nodes have ready pods. Returns empty
-   * otherwise. The node keeps the address while any of the following is true:
+   * otherwise. The possible successors are the reachable nodes among those that placement finds
+   * most suitable for the address ({@link RankedNodes#best()}). The owner keeps the address in each
+   * of these cases:
    *
    * <ul>
    *   <li>Its own pods are terminating.
    *   <li>Its speaker is unreachable.
-   *   <li>No reachable node of the highest rank has had the pods for long enough to be in {@link
+   *   <li>No possible successor has had the pods for long enough to be in {@link
    *       PlacementInput#stablePodNodes}.
    * </ul>
    *
-   * <p>Unless the node's pods are terminating, keeping the address also records the other nodes for
-   * {@link #nodesWithLocalPods}.
+   * <p>In the last two cases, this method records the possible successors in {@link
+   * #nodesWithLocalPods}, from which the caller measures how long each has had the pods. In the
+   * first case it records nothing, so that this time starts only when the owner's pods are gone.
    */
   Optional<EligibleNode> keptUntilPodsAreStable(EvaluatedAddress evaluated, String node) {
     Optional<EligibleNode> ownerWithoutPods = evaluated.eligibleNodes().lackingPods(node);

@@ -18,9 +18,10 @@ import java.util.concurrent.atomic.LongAdder;
 public final class WireEntry {
 
   /**
-   * The minimum time between two reports that another host uses this address. It is also the
-   * minimum time between two of the requests that show a conflicting speaker that this node is
-   * alive.
+   * The minimum time between two reports that another host uses this address, and also between two
+   * liveness signals. A liveness signal is a unicast ARP or NDP request that this node sends to
+   * another speaker that uses the same address. It shows that speaker that this node is alive and
+   * still has the address.
    */
   private static final long CONFLICT_INTERVAL_NANOS = 1_000_000_000;
 

@@ -45,10 +45,13 @@ final class NeighborProbe {
   private static final long MAX_LATENESS = Duration.ofMillis(5).toNanos();
 
   /**
-   * The time without a reply from the probed node after which this speaker accepts that it handles
-   * timeouts late. Until then, a timeout that is handled more than {@link #MAX_LATENESS} late does
-   * not count as a missed reply. Afterwards the limit is {@link ProbeBudget#REPLY_TIMEOUT}, so that
-   * a busy speaker still detects a dead node.
+   * The time without a reply from the probed node after which a busy speaker counts missed replies
+   * more readily, so that it still detects a dead node.
+   *
+   * <p>A speaker that handles a probe's timeout late may not have read the reply yet, so it waits
+   * again instead of counting a miss. During this grace period, a delay of {@link #MAX_LATENESS} is
+   * enough for it to wait again. Afterwards, that takes the much longer delay of {@link
+   * ProbeBudget#REPLY_TIMEOUT}.
    */
   private static final long BUSY_GRACE = Duration.ofSeconds(1).toNanos();
 

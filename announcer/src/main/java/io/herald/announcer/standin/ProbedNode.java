@@ -76,7 +76,6 @@ final class ProbedNode {
             .anyMatch(links -> links.includes(link.name()));
   }
 
-  /** Returns whether {@code mac} belongs to an interface of the probed node. */
   boolean hasMac(MacAddress mac) {
     return target.identity().links().stream().flatMap(Link::macs).anyMatch(mac::equals);
   }

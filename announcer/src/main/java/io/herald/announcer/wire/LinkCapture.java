@@ -255,9 +255,9 @@ final class LinkCapture implements FramePort, AutoCloseable {
   }
 
   /**
-   * Undoes {@link #deferTo} if {@code port} is this interface or the one that it defers to. This
-   * method is called after {@code port} has come up or changed, because it may be connected to a
-   * different segment.
+   * Forgets that another local interface is on the same segment and answers ARP and NDP instead of
+   * this one, if {@code port} is either of the two. This method is called after {@code port} has
+   * come up or changed, because the two interfaces may then be on different segments.
    */
   void forgetSegmentOf(LinkCapture port) {
     if (port == this || primary == port) {

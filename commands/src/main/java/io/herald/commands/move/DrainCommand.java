@@ -271,10 +271,14 @@ public final class DrainCommand extends ClusterSubcommand {
   }
 
   /**
-   * Waits, before the addresses move, for the node's connections to close. The node has the label
-   * {@code herald.io/retiring} by then, so it keeps its current clients while new ones go to
-   * another node. Addresses that can move without disturbing their clients are moved at once by the
-   * allocator. The wait ends early if no address is left that could move.
+   * Waits for the node's connections to close, before the command takes away the addresses whose
+   * clients would notice a move. The node has the label {@code herald.io/retiring} by then, so it
+   * keeps the current clients of those addresses, while new clients go to another node. The label
+   * also makes the allocator move the node's other addresses at once.
+   *
+   * <p>The wait ends early if the node has nothing left to hand over, because it announces only
+   * {@code unmovable} addresses, which no other node can take, or none at all. {@link
+   * ConnectionDrain} has the further conditions for spread addresses.
    */
   private void awaitConnectionsBeforeMove(
       HeraldClient client,

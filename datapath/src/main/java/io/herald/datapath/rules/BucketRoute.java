@@ -167,9 +167,10 @@ record BucketRoute(
             Stream.of(owner.stream(), awaited, all.stream()).flatMap(nodes -> nodes),
             view.self(),
             spare),
-        // When a TCP packet visits only the likeliest nodes, use one hop less than a full lap. If
-        // no node knows the connection, the last node can reset it, so the packet need not return
-        // to the first.
+        // A TCP packet of an unknown connection normally visits only the nodes in "narrow": the
+        // bucket's current and former owners, or at least the first few nodes in its succession.
+        // Allow one hop less than there are nodes, so that the packet visits each once and does not
+        // return to the first. If none knows the connection, the last one can reset it.
         search(narrow.stream(), view.self(), -1)
             .filter(
                 search ->

@@ -117,11 +117,17 @@ final class IngressRules {
           .formatted(SearchRules.WIDE_START);
 
   /**
-   * The rules for a client's packet that arrives with a low TTL. Nodes count hops in the same TTL
-   * range when they pass a packet to each other in search of its connection, so the packet would
-   * seem to have visited some nodes already. The rules lower a TCP packet's TTL to at most {@link
-   * SearchRules#WIDE_START}, with which it visits up to {@link BucketRoute#MAX_RING} nodes. Packets
-   * over the rate limits get {@link SearchRules#WIDE_END}, and are not passed on.
+   * The rules for a client's packet that arrives with a low TTL.
+   *
+   * <p>Nodes pass a packet to each other until one knows its connection, and they count the
+   * remaining hops in its TTL (see {@link SearchRules}). A search of a few likely nodes counts down
+   * in one range of TTLs. A <em>wide</em> search of up to {@link BucketRoute#MAX_RING} nodes counts
+   * down in a lower range, from {@link SearchRules#WIDE_START} to {@link SearchRules#WIDE_END}.
+   *
+   * <p>A client's TTL in the upper range would look like a short search that is partly done, so the
+   * packet could miss the node that has its connection. The rules therefore lower the TTL of any
+   * packet other than UDP to at most {@code WIDE_START}, which makes its search a wide one. That is
+   * expensive, so packets over the rate limits get the TTL {@code WIDE_END}, and are not passed on.
    */
   private static final String LOW_TTL =
       """

@@ -22,14 +22,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The probes with which this node tests whether it can serve the spread addresses.
+ * The probes with which this node tests whether it can serve the spread addresses. In each round,
+ * the node sends probes to other nodes, which send them back, so that they arrive like a client's
+ * packets.
  *
- * @param paths the probes for each combination of interface, IP family and port. A list is empty
- *     while no other node can send its probes back
- * @param replies for each interface and IP family, the probes that a pod may answer. One of them is
- *     sent each time, to find out through which interface replies leave
- * @param pods those probes in {@code replies} that are sent every time, to find out whether this
- *     node reaches the pods
+ * @param paths the probes that test whether forwarded packets reach this node, for each combination
+ *     of interface, IP family and port. All of them are sent in every round. A list is empty while
+ *     no other node can send its probes back
+ * @param replies for each interface and IP family, the probes that go on to a Service's pod, whose
+ *     reply shows through which interface this node routes replies. Any Service will do, so only
+ *     one probe of each list is chosen for this purpose in a round
+ * @param pods the probes that test whether this node reaches the pods of a sample of the Services.
+ *     They are a subset of those in {@code replies}, and all of them are sent in every round
  */
 public record PathProbePlan(
     Map<Path, List<PathProbe>> paths,

@@ -110,7 +110,10 @@ public record Topology(
         .flatMap(report -> report.checks().silentPaths().stream());
   }
 
-  /** Returns the unanswered probe paths that all running speakers report. */
+  /**
+   * Returns the findings of every running speaker, one after another. Each finding says that one
+   * speaker's probes of a Service through one interface of another node get no answer.
+   */
   Stream<SilentPath> findings() {
     return reports.keySet().stream().flatMap(this::findingsOf);
   }
@@ -179,9 +182,14 @@ public record Topology(
   }
 
   /**
-   * Returns the routes for probing the API server's Service through one additional node, if that
-   * Service is silent through both nodes that this speaker normally probes. Those nodes can fail
-   * the check only in comparison with a node through which the Service answers.
+   * Returns the routes for probing the API server's Service through one additional node, or none if
+   * that is not needed.
+   *
+   * <p>A speaker normally probes through {@link #PROBERS} other nodes. A node fails the forwarding
+   * check only if the Service answers through some other node, because the Service itself may be
+   * down. If this speaker gets no answer through any of its usual nodes, it lacks that comparison.
+   * It then also probes through the next running node for which no speaker reports unanswered
+   * probes of the Service.
    */
   private Stream<ProbeRoute> extraReference(ProbeTarget apiServer) {
     List<SilentPath> own =

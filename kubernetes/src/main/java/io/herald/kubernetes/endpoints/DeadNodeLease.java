@@ -71,8 +71,9 @@ final class DeadNodeLease {
   }
 
   /**
-   * Records in the Lease that the node is dead, and returns all nodes that any speaker has
-   * currently recorded there. If the server refuses the write, returns only this instance's node.
+   * Records in the Lease that this speaker considers {@link #node} dead, and returns all nodes that
+   * any speaker currently records there as dead. If the API server refuses the write, the result
+   * contains only that one dead node.
    *
    * @param now the API server's time
    * @throws ApiException if the server is unreachable or busy, so that another attempt may succeed

@@ -118,8 +118,8 @@ public record PodList(List<Pod> pods) {
   }
 
   /**
-   * Returns the pods for which a rolling update waits. They are not ready, and have a later
-   * revision than the {@link #oldestReady} pod.
+   * Returns the pods for which a rolling update waits. They are not ready, were created after the
+   * {@link #oldestReady} pod, and have a different revision than that pod.
    */
   public List<Pod> awaited() {
     return oldestReady().stream()

@@ -1,10 +1,11 @@
 package io.herald.kubernetes.watch;
 
 /**
- * Divides the JVM's heap among the kinds of objects that tenants can write. Together they get half.
- * The rest is for the speaker itself, for queued events, and for the temporary objects of an
- * allocation pass. Services and EndpointSlices share their part, because clusters have them in very
- * different proportions. Thread-safe.
+ * Divides the JVM's heap among the kinds of objects that tenants can write. Together they get 51%:
+ * 49% for Services and EndpointSlices, and 2% for the labels of Namespaces. The rest is for the
+ * speaker itself, for queued events, and for the temporary objects of an allocation pass. Services
+ * and EndpointSlices share their part, because clusters have them in very different proportions.
+ * Thread-safe.
  */
 final class HeapShares {
   private static final int SERVICES_AND_SLICES_PERCENT = 49;

@@ -25,9 +25,11 @@ public final class ReachHistory {
   private static final int RECENT = WINDOW / 2;
 
   /**
-   * The number of missed probes among the last {@link #WINDOW} at which a node counts as losing
-   * probes. A single miss is ordinary packet loss. Once that state has begun, however, it lasts
-   * until no miss is left among them, or a pod on another node answers.
+   * The number of unanswered TCP probes, among the last {@link #WINDOW} that were sent to the
+   * Service through the node, at which the node counts as losing probes. That state suggests that
+   * the node cannot reach the pods on other nodes, whereas a single miss is ordinary packet loss.
+   * The state lasts until the window holds no miss, or until a pod on another node answers, which
+   * proves that the node does reach such pods.
    */
   private static final int MISSES_TO_BEGIN = 2;
 
