@@ -640,20 +640,15 @@ class ForwardingCheckTest {
     }
 
     @Test
-    void behindAFirewallForTheApiServersProbes_aServiceThatReallyFailsMovesAfterTheDelay() {
-      IpAddress other = IPV4.next();
+    void firewallDropsTheProbes_andOnlyAnUnprobedServiceHasClients_probedOnesMoveAfterTheDelay() {
       SimulatedLan lan =
-          new SimulatedLan(3, 1)
-              .services(new ProbeTarget(IPV4, 80, Set.of()), new ProbeTarget(other, 80, Set.of()))
-              .run(20);
-      lan.startClients(IPV4);
-      lan.network = drops((via, address) -> via.equals("n1") && address.equals(SimulatedLan.API));
-      assertThat(lan.run(20).reports().get("n1").checks().filteredLinks()).containsExactly("eth0");
+          new SimulatedLan(3, 1).services(new ProbeTarget(IPV4, 80, Set.of())).run(20);
+      lan.startClients(IPV4.next());
 
-      lan.network = drops((via, address) -> via.equals("n1") && !address.equals(IPV4));
+      lan.network = dropsThrough("n1");
 
-      assertThat(lan.run(115).everMoved).isEmpty();
-      assertThat(lan.run(40).everMoved).containsExactly(other);
+      assertThat(lan.run(120).everMoved).isEmpty();
+      assertThat(lan.run(60).everMoved).containsExactly(IPV4);
       assertThat(lan.everFailed).isEmpty();
     }
 
