@@ -198,6 +198,7 @@ public final class ConnectionRules implements AutoCloseable {
       listener.run();
     }
     if (!unfinished && inputs.get().equals(current)) {
+      activeRuleset.ifPresent(StaleConnections::delete);
       progress.markIdle();
       LockSupport.parkNanos(this, reconciler.nanosUntilNextRound());
     }

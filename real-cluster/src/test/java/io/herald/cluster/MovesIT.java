@@ -5,9 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.herald.cluster.spread.OpenConnections;
 import io.herald.cluster.spread.OpenConnections.Outcome;
+import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.HostNames;
 import io.herald.lab.node.Node;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
@@ -365,6 +370,57 @@ class MovesIT extends TrafficFixture {
             command("drain --undo " + b);
           }
         });
+  }
+
+  @Test
+  @Order(1)
+  @Tag("gate")
+  void clientReusesThePortOfAClosedConnectionOnAnotherNode_itsConnectionSurvivesAMoveBack()
+      throws IOException {
+    installAsTheReadmeSays();
+    settle();
+    for (var target : targets) {
+      try (var closed = connectFromFixedPort(target)) {
+        assertThat(page(closed)).contains("200 OK");
+      }
+    }
+    workload.announceFrom(b, targets);
+    var held = targets.stream().map(this::connectFromFixedPort).toList();
+    try {
+      workload.announceFrom(a, targets);
+
+      for (var socket : held) {
+        long begun = System.nanoTime();
+        assertThat(page(socket)).contains("200 OK");
+        Figures.print(
+            "a client reuses its port",
+            "answered after " + Figures.seconds(Duration.ofNanos(System.nanoTime() - begun)));
+      }
+    } finally {
+      for (var socket : held) {
+        socket.close();
+      }
+    }
+  }
+
+  private Socket connectFromFixedPort(Target target) {
+    return cluster
+        .clientHost()
+        .namespace()
+        .call(
+            () -> {
+              var socket = new Socket();
+              socket.setReuseAddress(true);
+              socket.setSoTimeout(15_000);
+              socket.bind(new InetSocketAddress(20_000 + targets.indexOf(target)));
+              socket.connect(target.port(Target.WEB_PORT), 5000);
+              return socket;
+            });
+  }
+
+  private static String page(Socket socket) throws IOException {
+    socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
   }
 
   private void assertCordonMovesNothing(String what) {

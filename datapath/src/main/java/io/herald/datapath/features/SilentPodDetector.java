@@ -251,13 +251,7 @@ public final class SilentPodDetector implements AutoCloseable {
   }
 
   private static Sample sample(ByteBuffer key, IpFamily family) {
-    return new Sample(
-        NfTables.interfaceIndex(key),
-        new TcpConnection(
-            NfTables.address(key, family),
-            NfTables.port(key),
-            NfTables.address(key, family),
-            NfTables.port(key)));
+    return new Sample(NfTables.interfaceIndex(key), NfTables.connection(key, family));
   }
 
   /**

@@ -8,8 +8,10 @@ import io.herald.model.net.TcpConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -38,6 +40,7 @@ public final class Conntrack {
   private static final int TCP_INFO = 1;
   private static final int TCP_STATE = 1;
   private static final int ESTABLISHED = 3;
+  private static final int TIME_WAIT = 7;
   private static final int SEEN_REPLY = 0x2;
   private static final int ASSURED = 0x4;
   private static final int AF_INET = 2;
@@ -92,6 +95,24 @@ public final class Conntrack {
         connections,
         (connection, entry) -> flows.put(connection, flow(entry.position(FAMILY_HEADER))));
     return flows;
+  }
+
+  /**
+   * Deletes the conntrack entries of those of these connections that are in the state TIME_WAIT.
+   */
+  public static void deleteIfClosed(Collection<TcpConnection> connections) throws IOException {
+    List<TcpConnection> closed = new ArrayList<>();
+    requestEach(
+        GET,
+        connections,
+        (connection, entry) -> {
+          ByteBuffer state =
+              attribute(entry.position(FAMILY_HEADER), PROTOCOL_INFO, TCP_INFO, TCP_STATE);
+          if (state.hasRemaining() && state.get() == TIME_WAIT) {
+            closed.add(connection);
+          }
+        });
+    delete(closed);
   }
 
   private static void requestEach(

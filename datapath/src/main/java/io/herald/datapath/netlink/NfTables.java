@@ -5,6 +5,7 @@ import static io.herald.datapath.netlink.Netlink.attribute;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.MacAddress;
+import io.herald.model.net.TcpConnection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -102,6 +103,14 @@ public final class NfTables {
     return family == IpFamily.IPV4
         ? new IpAddress(family, 0, Integer.toUnsignedLong(key.getInt()))
         : new IpAddress(family, key.getLong(), key.getLong());
+  }
+
+  /**
+   * Reads the next four fields of a set element: the source's address and port, and then the
+   * destination's.
+   */
+  public static TcpConnection connection(ByteBuffer key, IpFamily family) {
+    return new TcpConnection(address(key, family), port(key), address(key, family), port(key));
   }
 
   /** Reads the next field of a set element as a port, which the kernel pads to four bytes. */

@@ -41,6 +41,7 @@ final class SearchRules {
 
   static final String SETS =
       """
+      add set $ip $table out_of_window { type $type . inet_service . $type . inet_service; flags dynamic, timeout; timeout 2s; size 256; }
       add set $ip $table incomplete { type classid; }
       add set $ip $table narrow_routes { type classid; }
       add set $ip $table narrow_addresses { type $type; }
@@ -148,13 +149,17 @@ final class SearchRules {
       "$ttl > %d $ttl < %d " + PassRules.UNKNOWN_TCP + " reject with tcp reset\n";
 
   /**
-   * The rule that keeps a TCP packet on this node if conntrack classifies it as invalid, for
-   * example because it is outside the window. The rule is used only with {@code
+   * The rules that keep a TCP packet on this node if conntrack classifies it as invalid, for
+   * example because it is outside the window. They are used only with {@code
    * nf_conntrack_tcp_loose}. With that setting, an ACK of an unknown connection counts as new, so
-   * an invalid one must belong to a connection on this node.
+   * an invalid one must match a connection on this node. That connection may be closed, so the
+   * first rule lists it for {@code StaleConnections}.
    */
   private static final String OUT_OF_WINDOW =
-      "ct state invalid tcp flags & (fin | syn | rst) == 0 return\n";
+      """
+      ct state invalid tcp flags & (fin | syn | rst) == 0 add @out_of_window { $ip saddr . tcp sport . $ip daddr . tcp dport }
+      ct state invalid tcp flags & (fin | syn | rst) == 0 return
+      """;
 
   private static final String TCP =
       """

@@ -1,0 +1,41 @@
+package io.herald.datapath;
+
+import io.herald.datapath.netlink.Conntrack;
+import io.herald.datapath.netlink.NfTables;
+import io.herald.datapath.rules.Ruleset;
+import io.herald.datapath.rules.Schema;
+import io.herald.model.net.IpFamily;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the conntrack entry of a closed TCP connection if it blocks a newer connection.
+ *
+ * <p>Conntrack keeps a closed connection for two minutes, in the state TIME_WAIT. Meanwhile, the
+ * client can use the same port for a connection through another node. If a packet of that
+ * connection comes to this node, conntrack matches it with the old entry and calls it invalid, so
+ * the packet is dropped instead of being passed to the other node. The nftables rules list the
+ * connections of such packets. Once the old entry is deleted, the client's retransmission is passed
+ * on.
+ */
+final class StaleConnections {
+  private static final Logger log = LoggerFactory.getLogger(StaleConnections.class);
+
+  private StaleConnections() {}
+
+  static void delete(Ruleset ruleset) {
+    try {
+      for (IpFamily family : ruleset.schema().families()) {
+        Conntrack.deleteIfClosed(
+            NfTables.expiring(
+                    Schema.tableFamily(family) + " " + ruleset.table(),
+                    "out_of_window",
+                    key -> NfTables.connection(key, family))
+                .keySet());
+      }
+    } catch (IOException e) {
+      log.debug("cannot delete the conntrack entries of closed connections", e);
+    }
+  }
+}
