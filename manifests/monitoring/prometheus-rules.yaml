@@ -218,9 +218,8 @@ groups:
           description: >-
             Other nodes answer for its addresses, if they are eligible. Run `kubectl herald doctor` to learn why it is down. If an
             update is the cause, run `kubectl herald undo` before any node restarts. A normal rolling update or a drain does not
-            raise this alert. The speakers forget a missing speaker after ten minutes, unless its pod is pending. Speakers up to
-            version 0.5.0 forget it even then. If the node has no speaker pod, no alert remains after that, but `doctor` still
-            reports it.
+            raise this alert. If the node has no speaker pod, the alert ends after ten minutes, but `doctor` still reports the
+            node. With speakers up to version 0.5.0, it also ends if the pod is pending.
       - alert: HeraldUpdateStopped
         # The range bridges the times in which a crashing pod is ready, or another speaker takes over the reporting.
         expr: max by (updated_node) (max_over_time(herald_update_waiting[2m]))

@@ -16,6 +16,7 @@ final class AlertsReference {
 
       **The [critical](#critical) alerts are the ones that should page you.** Herald does not configure Alertmanager, so route the alerts by
       their label `severity`. A single failed node or speaker is only a [warning](#warning), because other nodes answer for its addresses.
+      `HeraldAddressWithoutNode` is also a warning. Let it page you too, unless you leave some addresses unannounced on purpose.
 
       The column *For* says how long the condition must hold before the alert fires. Prometheus fills in the names in angle brackets.
       Alerts that begin with `MetalLB` use the [metrics](metrics.md) that Herald shares with MetalLB.
