@@ -268,7 +268,6 @@ final class FakeApiServer {
     /** The number of watches that were started. */
     volatile int watches;
 
-    /** The problem that this connection reports. */
     volatile String problem = "";
 
     /** Whether this connection has read a CA that the server no longer uses. */

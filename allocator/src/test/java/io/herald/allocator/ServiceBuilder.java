@@ -56,7 +56,6 @@ public final class ServiceBuilder {
         name.contains("/") ? ServiceKey.parse(name) : new ServiceKey("default", name));
   }
 
-  /** Returns a builder for a modified copy of {@code service}. */
   public static ServiceBuilder from(Service service) {
     ServiceBuilder builder = new ServiceBuilder(service.key());
     builder.uid = service.uid();
@@ -136,7 +135,6 @@ public final class ServiceBuilder {
     return this;
   }
 
-  /** Sets {@code trafficDistribution: PreferSameNode}. */
   public ServiceBuilder preferringSameNode() {
     sameNode = true;
     return this;

@@ -104,7 +104,6 @@ public final class TestSpeaker {
     return start(node, seed, ConfigFactory.empty());
   }
 
-  /** Starts a speaker with other Akka settings. */
   public static TestSpeaker start(String node, @Nullable TestSpeaker seed, Config config) {
     TestSpeaker speaker = new TestSpeaker(node, config);
     Cluster cluster = speaker.cluster();
@@ -183,7 +182,6 @@ public final class TestSpeaker {
     PlanReplica.writeAll(kit.system(), other, Replicator.writeLocal());
   }
 
-  /** The plan that this speaker knows. */
   public Plan plan() {
     return plan.get();
   }

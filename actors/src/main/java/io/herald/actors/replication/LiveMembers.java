@@ -84,9 +84,6 @@ public final class LiveMembers implements Extension {
         : members == 1 ? Replicator.readLocal() : new Replicator.ReadFrom(members, timeout);
   }
 
-  /**
-   * Returns the consistency level for reading from a majority of the responsive cluster members.
-   */
   public Replicator.ReadConsistency readMajority(Duration timeout) {
     int members = count();
     return members == 0

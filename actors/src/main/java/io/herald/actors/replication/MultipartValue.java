@@ -15,10 +15,6 @@ import java.util.function.Consumer;
  * A replicated value that may be too large for one message, such as the plan. It is stored in
  * several registers of Akka Distributed Data: a head with the data about the whole value, and
  * numbered parts that each fit into a message.
- *
- * @param table the registers
- * @param heads the codec for the head
- * @param parts the codec for each part
  */
 public record MultipartValue<H, P>(ReplicatedTable table, Codec<H> heads, Codec<P> parts) {
 

@@ -30,7 +30,6 @@ import java.util.function.Consumer;
  * should trust it only while that process is a cluster member.
  *
  * @param table the registers, one for each node
- * @param reports the codec for the reports
  */
 public record ReplicatedReports<R>(ReplicatedTable table, Codec<R> reports) {
 

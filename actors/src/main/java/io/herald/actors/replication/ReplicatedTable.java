@@ -30,8 +30,6 @@ import org.slf4j.LoggerFactory;
  * <p>Akka's own replicated maps are not used. After a network partition, each side permanently
  * prunes from them the entries that the other side's members wrote, so a returning node would
  * remove those entries everywhere.
- *
- * @param prefix the prefix of the registers' keys
  */
 public record ReplicatedTable(String prefix) {
 

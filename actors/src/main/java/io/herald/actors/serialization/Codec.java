@@ -17,7 +17,6 @@ public record Codec<T>(Function<T, byte[]> writer, Reader<T> reader) {
     T read(byte[] bytes) throws IOException;
   }
 
-  /** Returns a codec that encodes values as Protocol Buffers messages. */
   static <T, M extends MessageLite> Codec<T> of(
       Function<T, M> toProto, Parser<M> parser, Function<M, T> fromProto) {
     return new Codec<>(

@@ -27,7 +27,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MultipartPlanTest {
-  /** The Akka frame size that speakers use. */
   private static final int FRAME = FrameSize.BYTES;
 
   private static final List<String> TEAMS = List.of("payments", "search", "web-shop", "logistics");

@@ -117,7 +117,6 @@ final class AdditionalAddresses {
     return ordered;
   }
 
-  /** Returns how many addresses of each family the Service may keep. */
   private int maxPerFamily(Service service) {
     if (gate == MultiAddressGate.REMOVE) {
       return 1;

@@ -157,7 +157,6 @@ final class AddressTable {
     awaited.add(address);
   }
 
-  /** Records that a Service has found no address in this pool. */
   void recordExhausted(AddressPool pool) {
     exhausted.add(pool);
   }
@@ -174,7 +173,6 @@ final class AddressTable {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the Services that use {@code address} so far. */
   Set<ServiceKey> users(IpAddress address) {
     Use use = uses.get(address);
     return use == null ? Set.of() : use.services.keySet();

@@ -13,7 +13,6 @@ import java.util.Set;
  *
  * @param uid the Service's UID, since a new Service of the same name inherits nothing
  * @param addresses the addresses, in the order of the Service's status
- * @param pool the name of the pool that the addresses come from
  * @param deferredAt present while an edit has made the Service conflict with others that share its
  *     addresses, and {@link SharingGrace} tolerates that. It is the time of the latest edit of any
  *     of those Services. The other components then describe the Service before its edit

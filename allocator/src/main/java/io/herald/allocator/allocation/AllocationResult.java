@@ -15,8 +15,6 @@ import java.util.stream.Stream;
  * The result of one allocation pass over all Services.
  *
  * @param state the state to pass to the next allocation pass
- * @param writes the Service statuses to write
- * @param events the events to publish
  * @param addressesByService the addresses of each Service, whether its status shows them yet or not
  * @param adoptedAddresses the addresses that this pass found in a Service's status, and that this
  *     allocator had not allocated

@@ -106,7 +106,6 @@ public final class Annotations {
     return "metadata.annotations." + (current ? annotation.key() : annotation.deprecatedKey());
   }
 
-  /** Returns whether a Service asks for its connections to be spread over the nodes. */
   public static boolean wantsSpreading(Service service) {
     return "true"
         .equalsIgnoreCase(

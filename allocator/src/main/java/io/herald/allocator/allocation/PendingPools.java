@@ -45,7 +45,6 @@ final class PendingPools {
             .toList();
   }
 
-  /** Returns whether a new configuration is about to become active. */
   boolean willActivateSoon() {
     return activatesSoon;
   }

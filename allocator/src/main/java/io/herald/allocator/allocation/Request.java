@@ -38,7 +38,6 @@ record Request(
     additional = List.copyOf(additional);
   }
 
-  /** Returns a copy of this request that asks only for {@code address}. */
   Request only(IpAddress address) {
     return new Request(List.of(address), List.of(), pool, problem);
   }

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
  * @param error the error, in MetalLB's words if it has the same one, since users' alerts match on
  *     them
  * @param detail further explanation; may be empty
- * @param fix what the user can do about it
  */
 public record Unassigned(Cause cause, String field, String error, String detail, String fix) {
 

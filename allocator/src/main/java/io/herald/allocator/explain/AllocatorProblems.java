@@ -161,7 +161,6 @@ public final class AllocatorProblems {
         "delete some of these %s, or make them smaller (see docs/security.md)".formatted(objects));
   }
 
-  /** Returns all problems of a Service. */
   List<Problem> ofService(Service service) {
     List<Problem> problems = new ArrayList<>();
     ofAllocation(service).ifPresent(problems::add);

@@ -14,8 +14,6 @@ import java.util.Optional;
  * @param ours whether Herald allocates the Service's addresses
  * @param foreign the addresses from another controller or {@code externalIPs} that Herald announces
  * @param foreignRefused why Herald refuses to announce other such addresses, or an empty string
- * @param unassigned why the Service has no address
- * @param unannounced why the Service is not announced
  * @param unannouncedByNodes whether a node that is down or fails a health check may be the cause of
  *     {@code unannounced}
  * @param routed whether BGP announces the Service

@@ -41,7 +41,6 @@ record PlacedAddress(
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Returns, for each Service at this address that is not announced, the reason why it is not. */
   Map<ServiceKey, Unannounced> unannounced() {
     Map<ServiceKey, Unannounced> unannounced = new HashMap<>();
     for (AddressUser user : evaluated.users()) {

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * and the Node object.
  *
  * @param links the node's interfaces, as the speaker last reported them
- * @param networkUnavailable whether the Node's condition {@code NetworkUnavailable} is true
  * @param reachable whether the allocator can reach the speaker. If not, its report may be outdated
  */
 record Speaker(

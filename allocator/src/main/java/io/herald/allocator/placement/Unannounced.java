@@ -13,9 +13,6 @@ import java.util.stream.Collectors;
  * The reason why an address, or one Service at it, is not announced, or is announced by a node that
  * cannot serve its traffic. Operators see it in the Service's condition {@code Announced} and in
  * events.
- *
- * @param message a description of the problem
- * @param fix advice on how to solve the problem
  */
 public record Unannounced(Cause cause, String message, String fix) {
 
@@ -49,10 +46,6 @@ public record Unannounced(Cause cause, String message, String fix) {
             + " more";
   }
 
-  /**
-   * Returns the reason to report for a Service that is not announced because none of its endpoints
-   * is serving.
-   */
   public static Unannounced withoutEndpoints(Service service) {
     return new Unannounced(Cause.NO_ENDPOINTS, "no endpoint of " + service.key() + " serves");
   }

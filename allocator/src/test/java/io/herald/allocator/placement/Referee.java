@@ -107,7 +107,6 @@ final class Referee {
                 .collect(Collectors.toSet()));
   }
 
-  /** The Services that {@code node} can serve at {@code address}. */
   Set<ServiceKey> served(String node, IpAddress address) {
     return announced(address)
         .filter(

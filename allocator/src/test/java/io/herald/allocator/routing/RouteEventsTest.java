@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the events that users get about routes. */
 class RouteEventsTest {
   private final List<Event> events = new ArrayList<>();
   private final RoutedSite site =

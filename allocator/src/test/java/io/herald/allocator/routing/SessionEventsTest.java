@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests the events that users get about sessions. */
 class SessionEventsTest {
   private static final Map<String, ObjectRef> PEERS =
       Map.of("tor", new ObjectRef("metallb.io/v1beta2", "BGPPeer", "herald", "tor", "1"));

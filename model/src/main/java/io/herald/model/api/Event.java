@@ -5,7 +5,6 @@ import io.herald.model.meta.ObjectRef;
 /**
  * A Kubernetes Event that Herald publishes.
  *
- * @param regarding the object that the event is about
  * @param reason the label of an {@link EventReason}, or the code of a problem
  * @param component the reporting component: {@link #ALLOCATOR} or {@link #SPEAKER}
  * @param node the node that is shown as the event's source

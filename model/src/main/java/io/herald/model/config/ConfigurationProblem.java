@@ -9,7 +9,6 @@ import java.util.List;
  * @param field the path of the faulty field, such as {@code spec.addresses[1]}; empty if the
  *     problem concerns the whole object
  * @param reason what is wrong. If two objects conflict, it names the other one
- * @param fix what the operator can do about the problem
  * @param conflicting the other objects with which {@code object} conflicts
  * @param missingKind the kind of object whose absence is the problem, such as {@code
  *     IPAddressPool}, or an empty string
@@ -107,7 +106,6 @@ public record ConfigurationProblem(
     return severity == Severity.ERROR || severity == Severity.REFUSED;
   }
 
-  /** Returns whether the problem makes its object invalid. */
   public boolean isInvalidating() {
     return severity == Severity.ERROR;
   }

@@ -48,7 +48,6 @@ public record DhcpLease(
   /**
    * The latest attempt to obtain or renew a DHCP lease.
    *
-   * @param node the node that made the attempt
    * @param failures the number of consecutive attempts that have failed
    * @param problem why the latest attempt failed, or an empty string
    */

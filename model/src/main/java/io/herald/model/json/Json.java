@@ -42,7 +42,6 @@ public final class Json {
     return new Field(name, value(value));
   }
 
-  /** Returns a JSON array with the result of {@code format} for each element. */
   public static <E> JsonArray array(Collection<E> elements, Function<E, ?> format) {
     JsonArray array = new JsonArray(elements.size());
     elements.forEach(element -> array.add(value(format.apply(element))));

@@ -3,8 +3,6 @@ package io.herald.model.meta;
 /**
  * A reference to one object of the Kubernetes API, like an event's {@code involvedObject}.
  *
- * @param apiVersion the group and version, such as {@code v1} or {@code metallb.io/v1beta1}
- * @param kind the kind, such as {@code Service}
  * @param uid the object's UID, or an empty string if it is unknown
  */
 public record ObjectRef(String apiVersion, String kind, String namespace, String name, String uid) {

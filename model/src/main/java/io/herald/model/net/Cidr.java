@@ -36,7 +36,6 @@ public record Cidr(IpAddress address, int prefixLength) {
     return new Cidr(network(), prefixLength);
   }
 
-  /** Returns the address with its host bits cleared. */
   public IpAddress network() {
     return new IpAddress(
         address.family(), address.high() & ~highHostMask(), address.low() & ~lowHostMask());

@@ -70,7 +70,6 @@ public record IpRange(IpAddress first, IpAddress last) implements Comparable<IpR
         last.compareTo(other.last) < 0 ? last : other.last);
   }
 
-  /** Returns the parts of this range that are not in {@code hole}. */
   public List<IpRange> without(IpRange hole) {
     if (!overlaps(hole)) {
       return List.of(this);

@@ -27,7 +27,6 @@ public record Link(
     List<Cidr> unrouted,
     List<MacAddress> memberMacs) {
 
-  /** The destination of the default route in each IP family: 0.0.0.0/0 and ::/0. */
   public static final Map<IpFamily, Cidr> DEFAULT_ROUTES =
       Map.of(
           IpFamily.IPV4, new Cidr(IpAddress.first(IpFamily.IPV4), 0),

@@ -33,7 +33,6 @@ public record MacAddress(long value) implements Comparable<MacAddress> {
     return of(TEXT.parseHex(text), 0);
   }
 
-  /** Reads the six octets that start at {@code offset}. */
   public static MacAddress of(byte[] bytes, int offset) {
     if (bytes.length - offset < 6) {
       throw new IllegalArgumentException("a hardware address has six octets");

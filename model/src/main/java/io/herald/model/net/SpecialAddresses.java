@@ -60,7 +60,6 @@ public enum SpecialAddresses {
     return IpRange.parse(cidr);
   }
 
-  /** Returns the address's special purpose, if it has one. */
   public static Optional<SpecialAddresses> of(IpAddress address) {
     return ofAll(new IpRange(address, address));
   }

@@ -25,7 +25,6 @@ public record SpeakerlessNode(IpAddress address, Status status, long since, bool
     SILENT
   }
 
-  /** Returns the node's state after one more probe, which it has answered or missed. */
   public SpeakerlessNode afterProbe(boolean answered, long now) {
     Status next = answered ? Status.ANSWERS : afterMiss();
     boolean unchanged = next == status || next == Status.SILENT;

@@ -41,7 +41,6 @@ public record Assignment(
    */
   public static final long FIRST_EPOCH = 1;
 
-  /** How many former owners the plan lists for an address. */
   public static final int MAX_FORMER_OWNERS = 5;
 
   private static final Interner<Assignment> SHARED = new Interner<>();
@@ -56,7 +55,6 @@ public record Assignment(
     formerOwners = List.copyOf(formerOwners);
   }
 
-  /** Creates an assignment without fallbacks and former owners. */
   public Assignment(
       IpAddress address,
       SortedSet<ServiceKey> services,

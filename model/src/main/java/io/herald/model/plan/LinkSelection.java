@@ -38,8 +38,6 @@ public record LinkSelection(boolean all, SortedSet<String> names) {
    * Returns those of the selected interfaces whose subnet contains the address. Most clients are in
    * that subnet, so the other interfaces are no substitute for these. The selection is returned
    * unchanged if it names fewer than two interfaces, or none in that subnet.
-   *
-   * @param links the node's interfaces
    */
   public LinkSelection primary(List<Link> links, IpAddress address) {
     if (names.size() < 2) {

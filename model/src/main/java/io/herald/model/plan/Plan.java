@@ -33,7 +33,6 @@ public record Plan(
     probeTargets = List.copyOf(probeTargets);
   }
 
-  /** Creates a plan without targets for the forwarding check. */
   public Plan(
       PlanVersion version, SortedMap<IpAddress, Assignment> assignments, List<IpRange> pools) {
     this(version, assignments, pools, List.of());

@@ -71,7 +71,6 @@ public record Problem(String code, Severity severity, String subject, String mes
     return expected ? new Problem(code, Severity.WARNING, subject, message, fix) : this;
   }
 
-  /** Returns whether this problem has one of the codes. */
   public boolean is(ProblemCode... codes) {
     return Stream.of(codes).map(ProblemCode::label).anyMatch(code::equals);
   }

@@ -17,7 +17,6 @@ import java.util.regex.Pattern;
  */
 public final class SecretText {
 
-  /** The text that is shown in place of a secret. */
   public static final String REDACTED = "(left out)";
 
   private static final Pattern URL = Pattern.compile("://[^\\s\"'<>]++");

@@ -135,7 +135,6 @@ public record CheckReport(
     this(result, kubeProxy, servedElsewhere, silentPaths, refused, DataPlane.KUBE_PROXY, List.of());
   }
 
-  /** Creates a report in which no Service port refuses the probes of the forwarding check. */
   public CheckReport(
       Result result,
       KubeProxy kubeProxy,

@@ -88,10 +88,6 @@ public record NodeRulesStatus(
     rings = List.copyOf(rings);
   }
 
-  /**
-   * Creates a status that says nothing about virtual MAC addresses, about probes of pods, or about
-   * the nodes to which this node can pass packets.
-   */
   public NodeRulesStatus(
       String problem,
       boolean settled,

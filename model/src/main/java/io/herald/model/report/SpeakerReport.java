@@ -10,7 +10,6 @@ import java.util.Optional;
  * The report that a speaker replicates about its own node. The allocator uses the reports to decide
  * which nodes may announce an address.
  *
- * @param memberId the speaker's ID as a cluster member
  * @param links the node's usable interfaces, without those that the settings exclude
  * @param leaving whether the speaker is about to stop, and is handing its addresses over
  * @param process the random number that identifies the speaker's process in its heartbeats, or 0 if
@@ -35,10 +34,6 @@ public record SpeakerReport(
     CheckReport checks,
     Optional<NodeRulesStatus> nodeRules) {
 
-  /**
-   * Creates a report without a failed health check, results of the forwarding check, or a state of
-   * Herald's nftables rules.
-   */
   public SpeakerReport(
       String node, MemberId memberId, List<Link> links, boolean leaving, long process) {
     this(
@@ -71,7 +66,6 @@ public record SpeakerReport(
         node, memberId, links, leaving, process, true, failure, checks, nodeRules);
   }
 
-  /** Returns a copy with the results of the forwarding check. */
   public SpeakerReport withChecks(Optional<NodeFailure> own, CheckReport others) {
     return new SpeakerReport(
         node, memberId, links, leaving, process, unreachable, own, others, nodeRules);

@@ -37,7 +37,6 @@ public record Endpoints(
             : Collections.unmodifiableSortedSet(new TreeSet<>(readyNodes));
   }
 
-  /** Creates an instance without the addresses of the pods. */
   public Endpoints(
       boolean anyServing,
       SortedSet<String> servingNodes,

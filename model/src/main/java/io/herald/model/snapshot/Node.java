@@ -13,12 +13,10 @@ import java.util.Set;
  * The fields of a Kubernetes Node that the allocator uses, together with what the speakers report
  * about that node.
  *
- * @param networkUnavailable whether the condition {@code NetworkUnavailable} is true
  * @param leaving whether the Node has the out-of-service taint or a shutdown taint
  * @param addresses the IP addresses at which other nodes reach this one
  * @param readyUnknown whether the condition {@code Ready} is {@code Unknown}, which means that the
  *     kubelet has stopped reporting
- * @param unschedulable whether the Node is cordoned
  * @param failure the health check that the node fails, according to the speakers
  * @param links the interfaces that the node's speaker last reported, even if that speaker is gone
  * @param frozenRules present only while the node's kube-proxy is down: the Service addresses for

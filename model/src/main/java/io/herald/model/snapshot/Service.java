@@ -17,7 +17,6 @@ import java.util.Optional;
  * @param resourceVersion the version at which the Service was read. A status write fails if the
  *     Service has changed since
  * @param labels the labels, or a placeholder if there are {@linkplain Labels#bounded too many}
- * @param loadBalancer whether {@code spec.type} is {@code LoadBalancer}
  * @param localTrafficOnly whether {@code spec.externalTrafficPolicy} is {@code Local}
  * @param healthCheckNodePort the port of kube-proxy's health check, or 0 if it is not set
  * @param clusterIps the cluster IPs, without the value {@code None}

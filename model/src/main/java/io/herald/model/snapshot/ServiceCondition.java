@@ -9,7 +9,6 @@ import java.util.List;
  * @param type {@link #ALLOCATED}, {@link #ANNOUNCED}, {@link #SPREAD} or {@link #VIRTUAL_MAC}
  * @param holds whether the condition's status is {@code True}
  * @param reason a word in CamelCase
- * @param message a sentence for the operator
  */
 public record ServiceCondition(String type, boolean holds, String reason, String message) {
 

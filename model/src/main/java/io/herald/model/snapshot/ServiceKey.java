@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 /** The namespace and name of a Service. */
 public record ServiceKey(String namespace, String name) implements Comparable<ServiceKey> {
 
-  /** The Service of the API server, which every cluster has. */
   public static final ServiceKey API_SERVER = new ServiceKey("default", "kubernetes");
 
   public static ServiceKey parse(String text) {

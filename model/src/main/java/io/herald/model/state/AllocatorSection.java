@@ -15,7 +15,6 @@ import java.util.List;
  * @param problems the errors and warnings about the latest configuration
  * @param quarantined the addresses that the allocator withholds because another host uses them
  * @param moves the last move of each address that has moved
- * @param cordoned the nodes that are cordoned
  */
 public record AllocatorSection(
     boolean holding,

@@ -66,7 +66,6 @@ public record Table<S, E extends AddressEntry>(S shared, List<E> entries) {
             head.shared(), parts.stream().flatMap(part -> part.entries().stream()).toList()));
   }
 
-  /** Returns the index of the replicated part that holds the entries for an address. */
   public static int partOf(IpAddress address) {
     return Hashes.block(address) & (PARTS - 1);
   }

@@ -12,7 +12,6 @@ public final class Threads {
 
   private Threads() {}
 
-  /** Runs a task on a new daemon thread with this name. */
   public static void start(String name, Runnable task) {
     daemon(name, task).start();
   }

@@ -24,7 +24,6 @@ public final class TokenBucket {
     return tokens >= 1;
   }
 
-  /** Removes a token if the bucket has one, and returns whether it had one. */
   public boolean tryTake(long now) {
     boolean available = hasToken(now);
     if (available) {
