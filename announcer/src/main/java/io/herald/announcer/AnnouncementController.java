@@ -68,7 +68,6 @@ public final class AnnouncementController implements SpeakerOutput {
   /**
    * Creates the controller's behavior, which also starts Cluster Sharding for the announcers.
    *
-   * @param node the name of this node
    * @param wire the packet I/O, which stores the addresses that this node answers for and outlives
    *     this actor
    */

@@ -127,7 +127,6 @@ public final class AnnouncerActor {
   private static final EntityTypeKey<AnnouncerCommand> TYPE_KEY =
       EntityTypeKey.create(AnnouncerCommand.class, "announcer");
 
-  /** Starts this speaker's shard region for announcers. */
   static void initSharding(ActorSystem<?> system, AnnouncerContext context) {
     ClusterSharding.get(system)
         .init(

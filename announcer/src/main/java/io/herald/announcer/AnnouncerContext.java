@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
 /**
  * The dependencies that the controller and all announcers of one speaker share.
  *
- * @param node the name of this node
  * @param memberId this speaker's cluster member ID, which is also the ID of its shard
  * @param wire the packet I/O, which stores the addresses that this node answers for
  * @param out sends messages to other actors and other speakers

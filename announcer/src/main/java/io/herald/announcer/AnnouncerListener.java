@@ -9,7 +9,6 @@ import io.herald.model.net.MacAddress;
  */
 public interface AnnouncerListener {
 
-  /** A listener that ignores everything. */
   AnnouncerListener NONE = new AnnouncerListener() {};
 
   /** Called when this node has stopped answering for {@code address}. */

@@ -64,7 +64,6 @@ final class Reconciliation {
     List.copyOf(pendingAddresses).forEach(this::reconcile);
   }
 
-  /** Decides what to do about one address, and does it. */
   void reconcile(IpAddress address) {
     Situation situation = tracker.situation(address);
     Decision decision = Takeover.decide(situation);

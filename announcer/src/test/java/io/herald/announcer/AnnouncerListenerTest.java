@@ -21,7 +21,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the notifications that the listener gets from one announcer. */
 @Tag("actors")
 class AnnouncerListenerTest {
   private static final ActorTestKit KIT = ActorTestKit.create();

@@ -118,7 +118,6 @@ public final class ConnectionRules implements AutoCloseable {
     update(old -> new Inputs(old.table(), old.plan(), reports, old.nodes()));
   }
 
-  /** Replaces this speaker's view of which other nodes are up, down or failing a health check. */
   public void updateNodes(NodeView nodes) {
     update(old -> new Inputs(old.table(), old.plan(), old.reports(), nodes));
   }

@@ -168,7 +168,6 @@ public final class Nft {
         program.run("", "list", "set", Schema.tableFamily(family), table, "probes"));
   }
 
-  /** Reads the packet and byte counters of the spread addresses of one IP family. */
   Map<IpAddress, Traffic> traffic(String table, IpFamily family)
       throws IOException, InterruptedException {
     return COUNTER

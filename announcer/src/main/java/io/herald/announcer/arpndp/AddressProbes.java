@@ -118,7 +118,6 @@ public final class AddressProbes {
     this.ceiling = ceiling;
   }
 
-  /** Returns whether this node is currently probing for {@code address}. */
   public boolean isProbing(IpAddress address) {
     return running.containsKey(address);
   }

@@ -4,7 +4,6 @@ package io.herald.announcer.arpndp;
  * The ARP or NDP counters of one address since this node started to answer for it.
  *
  * @param requestsReceived the requests for the address on the interfaces where it is announced
- * @param responsesSent the replies to those requests
  * @param gratuitousSent the gratuitous announcements, including periodic ones and those that answer
  *     a conflict
  * @param clientUpdatesSent the unicast requests that were sent to known clients to update their

@@ -41,7 +41,6 @@ public final class ClientCache {
     this.capacity = capacity;
   }
 
-  /** Records that {@code client} has just sent an ARP or NDP request for {@code address}. */
   synchronized void remember(IpAddress address, Client client) {
     Pair pair = new Pair(address, client);
     LinkedHashSet<Client> clients =

@@ -8,7 +8,6 @@ import io.herald.announcer.standin.Port;
  */
 public interface FramePort extends Port {
 
-  /** Returns the cache of the clients that have sent ARP or NDP requests on this interface. */
   ClientCache clients();
 
   /**

@@ -9,7 +9,6 @@ import java.util.Set;
  * an address, before it announces that address.
  *
  * @param probes the number of probes, at least 1
- * @param interval the time between two probes
  * @param lastWait how long to wait for a reply after the last probe
  * @param unicastTo the hosts that probably have the address. They are also probed by unicast,
  *     because a switch may answer a broadcast itself instead of forwarding it (RFC 9161)

@@ -35,10 +35,6 @@ public final class ProbeBudget {
     void sent(long now);
   }
 
-  /**
-   * The {@link Ceiling} for a speaker without a configured packet rate limit. It never delays a
-   * packet.
-   */
   public static final Ceiling UNLIMITED =
       new Ceiling() {
         @Override

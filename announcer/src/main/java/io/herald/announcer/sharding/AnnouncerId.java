@@ -8,7 +8,6 @@ import io.herald.model.plan.MemberId;
  *
  * @param memberId the cluster member ID of the speaker that runs the announcer, which is also the
  *     shard ID
- * @param address the address that the announcer announces
  */
 public record AnnouncerId(MemberId memberId, IpAddress address) {
 

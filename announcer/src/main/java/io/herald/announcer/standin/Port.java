@@ -22,7 +22,6 @@ public interface Port {
     return link().name();
   }
 
-  /** Returns the interface's MAC address, which is the source of the frames that it sends. */
   default MacAddress mac() {
     return link().mac();
   }

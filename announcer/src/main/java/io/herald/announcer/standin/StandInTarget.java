@@ -12,7 +12,6 @@ import java.util.stream.Stream;
  * A node whose speaker is down, with everything that this speaker needs to probe the node and to
  * answer ARP and NDP for it.
  *
- * @param node the node's name
  * @param identity the node's interfaces and IP addresses, as its speaker last reported them
  * @param addresses the addresses that the node owns, each with the interfaces that it is announced
  *     on

@@ -4,7 +4,6 @@ package io.herald.announcer.takeover;
 public enum LanProbeState {
   /** The address has not been probed, or the result has expired. */
   NOT_PROBED,
-  /** A probe is in progress. */
   PENDING,
   /** No host answered the probe in time. */
   NOBODY,

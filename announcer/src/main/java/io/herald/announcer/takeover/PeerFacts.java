@@ -177,7 +177,6 @@ public final class PeerFacts {
     return disconnected;
   }
 
-  /** Returns the name of the node whose speaker is the Akka cluster member at {@code host:port}. */
   Optional<String> nodeAt(String hostPort) {
     return reports.entrySet().stream()
         .filter(known -> known.getValue().report().memberId().hostPort().equals(hostPort))

@@ -213,7 +213,6 @@ public final class SituationTracker {
         address, LanProbeState.PENDING, plannedEpoch(address), nanoTime.getAsLong());
   }
 
-  /** Records who answered an ARP or NDP probe for the address. */
   public void recordProbeResult(IpAddress address, LanProbeState answer) {
     probeResults.put(address, answer, plannedEpoch(address), nanoTime.getAsLong());
   }
@@ -378,7 +377,6 @@ public final class SituationTracker {
     return newClientAddresses;
   }
 
-  /** Returns the facts from which {@link Takeover} decides about {@code address}. */
   public Situation situation(IpAddress address) {
     // Read this node's state for the address only once, because the announcer may change it from
     // another thread at any time.

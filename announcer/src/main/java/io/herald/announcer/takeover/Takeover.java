@@ -36,7 +36,6 @@ public final class Takeover {
     this.assignment = assignment;
   }
 
-  /** Decides what this node does about an address. */
   public static Decision decide(Situation situation) {
     return situation
         .assignment()

@@ -87,7 +87,6 @@ final class LinkCapture implements FramePort, AutoCloseable {
    *
    * @param onFrame gets every frame that passes {@code filter}, on the capture thread
    * @param onDeath called on the capture thread when capturing ends without {@link #close}
-   * @throws PcapNativeException when the interface cannot be opened
    */
   LinkCapture(
       Link link,

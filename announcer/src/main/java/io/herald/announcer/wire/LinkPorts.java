@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkPorts implements AutoCloseable {
 
-  /** Receives the changes of the open network interfaces. */
   interface Events {
 
     /**
@@ -83,7 +82,6 @@ final class LinkPorts implements AutoCloseable {
     this.problems = problems;
   }
 
-  /** Returns the network interfaces on which frames are currently captured. */
   Collection<LinkCapture> openPorts() {
     return openPorts.values();
   }

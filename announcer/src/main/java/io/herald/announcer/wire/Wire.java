@@ -262,7 +262,6 @@ public final class Wire implements LanHostProbes, AutoCloseable {
     return links;
   }
 
-  /** Returns the problems that currently interfere with announcing. */
   public List<WireProblem> problems() {
     List<WireProblem> all = new ArrayList<>(problems.current());
     Map<IpAddress, LinkSelection> selections = new HashMap<>();

@@ -13,7 +13,6 @@ import java.util.Set;
  */
 public interface WireListener {
 
-  /** A listener that ignores everything. */
   WireListener NONE = new WireListener() {};
 
   /**

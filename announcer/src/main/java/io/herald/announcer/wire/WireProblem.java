@@ -4,8 +4,6 @@ package io.herald.announcer.wire;
  * A problem that interferes with announcing, and its fix.
  *
  * @param subject the affected interface, capability or library
- * @param message what is wrong
- * @param fix what the operator can do
  */
 public record WireProblem(Kind kind, String subject, String message, String fix) {
 
@@ -14,7 +12,6 @@ public record WireProblem(Kind kind, String subject, String message, String fix)
     MISSING_CAPABILITY,
     /** The library libpcap is missing or broken, so no address can be announced. */
     MISSING_LIBRARY,
-    /** The node has no usable interface. */
     NO_USABLE_INTERFACE,
     /**
      * The state of one interface, or of all, cannot be read from {@code /sys/class/net}. Reading is

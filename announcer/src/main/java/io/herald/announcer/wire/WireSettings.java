@@ -8,7 +8,6 @@ import java.util.regex.Pattern;
  * The settings of the packet I/O ({@link Wire}).
  *
  * @param excludedInterfaces an interface is ignored if one of these patterns is found in its name
- * @param promiscuous whether interfaces are put into promiscuous mode
  * @param refreshInterval the mean interval at which the announcement of an address is repeated, or
  *     zero for never. The repeats keep the node's entry in the switches' MAC tables from expiring,
  *     and detect other hosts that use the address without announcing it

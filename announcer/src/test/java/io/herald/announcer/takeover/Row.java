@@ -57,7 +57,6 @@ final class Row {
     return new Row(what, Optional.of(assignment(5, candidates)));
   }
 
-  /** Creates a row with a different plan epoch. */
   static Row row(String what, long epoch, String... candidates) {
     return new Row(what, Optional.of(assignment(epoch, List.of(candidates))));
   }
@@ -107,7 +106,6 @@ final class Row {
     return this;
   }
 
-  /** Sets an epoch that was seen earlier. */
   Row seen(long epoch) {
     seen = Math.max(seen, epoch);
     return this;

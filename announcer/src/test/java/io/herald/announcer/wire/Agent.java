@@ -87,7 +87,6 @@ final class Agent implements AutoCloseable {
     return greeting;
   }
 
-  /** Sends a command and returns the reply. */
   String ask(String command) {
     commands.println(command);
     return reply();

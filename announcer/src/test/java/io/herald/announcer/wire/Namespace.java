@@ -39,7 +39,6 @@ final class Namespace implements AutoCloseable {
     return run(command);
   }
 
-  /** Runs a command here. */
   String exec(String... command) {
     return run(inside(command));
   }

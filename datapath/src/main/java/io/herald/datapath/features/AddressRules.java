@@ -83,7 +83,6 @@ public final class AddressRules implements AutoCloseable {
    *
    * @param skippedPods for each Service address, the IP addresses of the pods on dead nodes that
    *     get no new connections
-   * @param pingableAddresses the number of addresses that answer ping
    * @param problems the error message of each feature that does not work, keyed by a phrase such as
    *     "answer ping"
    */

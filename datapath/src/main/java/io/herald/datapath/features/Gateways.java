@@ -43,7 +43,6 @@ public final class Gateways {
     /** Returns the names of the interfaces that have a default route. */
     Set<String> defaultLinks();
 
-    /** Returns the next hops of the default routes through an interface. */
     List<IpAddress> defaultRouters(String link);
 
     /**

@@ -40,7 +40,6 @@ public record NodeRules(
     addressRules.updateReports(reports);
   }
 
-  /** Replaces this speaker's view of which other nodes are up, down or failing a health check. */
   public void updateNodes(NodeView nodes) {
     connectionRules.updateNodes(nodes);
     addressRules.updateNodes(nodes);

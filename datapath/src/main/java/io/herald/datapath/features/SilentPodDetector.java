@@ -147,9 +147,6 @@ public final class SilentPodDetector implements AutoCloseable {
     onChange = listener;
   }
 
-  /**
-   * Replaces the announced addresses, this node's interfaces, and the nodes that are declared dead.
-   */
   void update(List<NodeRulesAddress> table, List<Link> links, Set<String> deadNodes) {
     inputs = Optional.of(new Inputs(table, links, deadNodes));
   }

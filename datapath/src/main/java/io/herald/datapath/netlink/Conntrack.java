@@ -159,7 +159,6 @@ public final class Conntrack {
     return ByteBuffer.allocate(Short.BYTES).putChar(0, (char) number);
   }
 
-  /** Passes each of the kernel's conntrack entries to the consumer. */
   public static void forEach(Consumer<Flow> consumer) throws IOException {
     try (Netlink kernel = new Netlink(Netlink.NETFILTER)) {
       dump(kernel, entry -> consumer.accept(flow(entry)));

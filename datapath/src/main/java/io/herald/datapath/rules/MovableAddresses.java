@@ -53,9 +53,6 @@ public record MovableAddresses(
   /**
    * Returns the layer 2 addresses of the plan, and the nodes that share a network segment with this
    * node.
-   *
-   * @param own the status report of this node's speaker
-   * @param reports the status reports of all speakers
    */
   public static MovableAddresses of(
       Plan plan, SpeakerReport own, Collection<SpeakerReport> reports) {

@@ -41,7 +41,6 @@ public record PathProbe(String link, MacAddress via, IpAddress address, ServiceP
     return ttl == ProbeRules.RING_TTL;
   }
 
-  /** Returns the source IP address of all probes of an IP family. */
   public static IpAddress source(IpFamily family) {
     return family == IpFamily.IPV4 ? IPV4_SOURCE : IPV6_SOURCE;
   }

@@ -190,7 +190,6 @@ public final class SilentPods {
     }
   }
 
-  /** Records whether a client's SYN was answered in time. */
   public void recordClient(Destination destination, boolean answered, long now) {
     if (!answered) {
       suspect(destination, now);
@@ -198,7 +197,6 @@ public final class SilentPods {
     history(destination).ifPresent(history -> history.recordClient(answered, now));
   }
 
-  /** Records how a pod has reacted to one of the test SYNs from {@link #probes}. */
   public void recordProbe(Destination destination, Reply reply) {
     history(destination)
         .ifPresent(

@@ -51,7 +51,6 @@ public final class ForwardingCheck {
   /**
    * Creates a forwarding check that has no results yet.
    *
-   * @param send sends a probe
    * @param cancel sends a TCP reset for a probe that got no reply
    * @param clientAnswers supplies the handshakes that clients have recently completed through this
    *     node
@@ -82,7 +81,6 @@ public final class ForwardingCheck {
     verdict.conclude(now);
   }
 
-  /** Records a SYN-ACK or a reset that has arrived in reply to a probe. */
   public void replied(Reply reply) {
     prober.replied(topology, reply);
   }

@@ -70,7 +70,6 @@ final class ProbeHistory {
   /** The time of the first answer that followed more than {@link #MAX_GAP} without any answer. */
   private long answeringSince;
 
-  /** The time of the latest answer. */
   private Optional<Long> answeredAt = Optional.empty();
 
   /** The time of the latest answer that showed that the probed node passed the probe on. */

@@ -23,10 +23,6 @@ final class HeartbeatCounters {
     rejected.get(reason).increment();
   }
 
-  /**
-   * Returns a snapshot of these counters, together with the counts of TCP probes from {@code
-   * probes}.
-   */
   HeartbeatStats stats(PeerKernelProbes probes) {
     Map<Rejection, Long> reasons = new EnumMap<>(Rejection.class);
     rejected.forEach((reason, count) -> reasons.put(reason, count.sum()));

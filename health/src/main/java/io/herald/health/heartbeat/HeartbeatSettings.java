@@ -20,7 +20,6 @@ public record HeartbeatSettings(Duration interval, Duration deadline, Duration s
    */
   public static final int MIN_DEADLINE_INTERVALS = 5;
 
-  /** The shortest heartbeat interval that an operator may choose. */
   public static final Duration MIN_INTERVAL = Duration.ofMillis(20);
 
   /**
@@ -29,7 +28,6 @@ public record HeartbeatSettings(Duration interval, Duration deadline, Duration s
    */
   public static final Duration MAX_INTERVAL = Duration.ofSeconds(5);
 
-  /** The shortest heartbeat deadline that an operator may choose. */
   public static final Duration MIN_DEADLINE = Duration.ofMillis(100);
 
   /**

@@ -36,7 +36,6 @@ public record PeerSet(Set<InetSocketAddress> listed, Set<InetSocketAddress> watc
     watched = Collections.unmodifiableSet(some);
   }
 
-  /** Returns a peer set in which all of {@code peers} are both listed and watched. */
   public static PeerSet watchAll(Set<InetSocketAddress> peers) {
     return new PeerSet(peers, peers);
   }

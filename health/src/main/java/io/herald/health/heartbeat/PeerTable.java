@@ -96,7 +96,6 @@ public final class PeerTable {
     this.nextTick = now;
   }
 
-  /** Returns when {@link #wake} has to be called next. */
   public long wakeAt() {
     return Math.min(nextTick, nextCheck);
   }

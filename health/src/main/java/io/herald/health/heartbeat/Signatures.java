@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class Signatures {
-  /** The length of a signature in bytes. */
   static final int BYTES = 16;
 
   private static final int KEY_ID_AT = 4;

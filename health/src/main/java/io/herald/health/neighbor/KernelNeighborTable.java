@@ -36,9 +36,6 @@ public final class KernelNeighborTable {
     this.folder = folder;
   }
 
-  /**
-   * Returns the next hops of this host's default routes through the interface named {@code link}.
-   */
   public static List<IpAddress> defaultRouters(String link) {
     return new KernelNeighborTable(Path.of("/proc/net"))
         .neighbors().stream()

@@ -68,7 +68,6 @@ public record NodeIdentity(IpAddress host, List<Link> links, Set<IpAddress> shar
     return sharedAddresses;
   }
 
-  /** Returns whether {@code address} is one of the node's IP addresses. */
   public boolean has(IpAddress address) {
     return host.equals(address) || links.stream().anyMatch(link -> has(link, address));
   }

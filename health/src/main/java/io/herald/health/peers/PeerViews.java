@@ -44,7 +44,6 @@ public final class PeerViews implements Supplier<List<PeerView>> {
    * Returns a warning for each peer from which at least {@link #MIN_LOSS_PERCENT} percent of the
    * heartbeats are lost.
    *
-   * @param node the name of this speaker's node
    * @param names maps a peer's IP address to its node name
    */
   public List<Problem> problems(String node, Function<String, String> names) {

@@ -24,7 +24,6 @@ public final class KubeletClient implements KubeletProbes {
 
   private final InetAddress local;
 
-  /** Creates a client whose connections have the source address {@code local}. */
   public KubeletClient(InetAddress local) {
     this.local = local;
   }

@@ -8,7 +8,6 @@ public interface PendingProbe extends AutoCloseable {
    */
   TcpProbe.Result result();
 
-  /** Abandons the probe. */
   @Override
   default void close() {}
 }

@@ -41,7 +41,6 @@ public final class TcpProbe implements PendingProbe {
     ANSWERED,
     /** The kernel accepted the connection, so a process has the port open. */
     ACCEPTED,
-    /** The kernel refused the connection. */
     REFUSED,
     /** The probed host has not replied, or not yet. */
     NONE;

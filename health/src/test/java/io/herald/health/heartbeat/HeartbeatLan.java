@@ -109,7 +109,6 @@ final class HeartbeatLan {
     }
   }
 
-  /** Sends a signal to the node's process. */
   void signal(int node, String signal) throws IOException, InterruptedException {
     run("kill", "-" + signal, Long.toString(processes.get(node).pid()));
   }

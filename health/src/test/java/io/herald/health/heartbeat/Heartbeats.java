@@ -6,7 +6,6 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Shared fixtures for the tests of this package. */
 final class Heartbeats {
   static final int PORT = 7946;
   static final MeshKeys KEYS = MeshKeys.of(key("the secret of this mesh"));

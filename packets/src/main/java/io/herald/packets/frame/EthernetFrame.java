@@ -27,7 +27,6 @@ public record EthernetFrame(MacAddress destination, MacAddress source, Payload p
     /** Returns the number of bytes that {@link #encode} writes. */
     int length();
 
-    /** Writes the payload at the buffer's position. */
     void encode(ByteBuffer out);
   }
 

@@ -34,7 +34,6 @@ public final class IpFrames {
         new Endpoint(mac, linkLocal, 0), ALL_ROUTERS, 255, ICMPV6, message, ICMP_CHECKSUM_OFFSET);
   }
 
-  /** Builds the frame of a UDP datagram without data. */
   public static byte[] emptyDatagram(Endpoint source, Endpoint destination, int hopLimit) {
     return datagram(source, destination, hopLimit, new byte[0]);
   }

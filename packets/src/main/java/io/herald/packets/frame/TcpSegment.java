@@ -49,7 +49,6 @@ public record TcpSegment(
     }
   }
 
-  /** Returns a SYN, the segment that opens a connection. */
   public static TcpSegment syn(Endpoint source, Endpoint destination, int sequence) {
     return new TcpSegment(source, destination, sequence, 0, SYN, DEFAULT_HOP_LIMIT);
   }

@@ -73,7 +73,6 @@ public final class LinkMonitor implements Executor, AutoCloseable {
     return signal.isSubscribed();
   }
 
-  /** Queues {@code task} to run on the monitor's thread. */
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
