@@ -33,7 +33,6 @@ final class FrrNames {
 
   private FrrNames() {}
 
-  /** Returns the name of a neighbor's outbound route map. */
   static String outbound(String peer) {
     return HERALD + "-to-" + peer;
   }

@@ -306,14 +306,12 @@ final class PeerRendering {
         : ((Neighbor.Through) peer.neighbor()).name();
   }
 
-  /** Returns the address families that the session carries. */
   static Set<IpFamily> families(BgpPeer peer) {
     return peer.neighbor() instanceof Neighbor.At at && !peer.dualStackAddressFamily()
         ? EnumSet.of(at.address().family())
         : EnumSet.allOf(IpFamily.class);
   }
 
-  /** Returns whether the session is iBGP. */
   static boolean isInternal(BgpPeer peer) {
     return peer.remoteAs() == RemoteAs.Dynamic.INTERNAL
         || peer.remoteAs().equals(new RemoteAs.Fixed(peer.myAsn()));

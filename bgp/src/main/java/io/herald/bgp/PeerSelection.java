@@ -62,7 +62,6 @@ final class PeerSelection {
     routing.peers().stream().sorted(Comparator.comparing(BgpPeer::name)).forEach(this::consider);
   }
 
-  /** Returns a message for each refused peer. */
   List<String> refusals() {
     List<String> messages = new ArrayList<>();
     refused.forEach(

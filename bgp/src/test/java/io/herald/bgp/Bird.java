@@ -36,7 +36,6 @@ final class Bird {
         folder.resolve("bird.log"), PROGRAM + " -f -c " + configuration + " -s " + control);
   }
 
-  /** Whether BIRD is installed. */
   static boolean isInstalled() {
     return Files.isExecutable(PROGRAM);
   }

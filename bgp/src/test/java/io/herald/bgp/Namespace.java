@@ -69,7 +69,6 @@ final class Namespace implements AutoCloseable {
     return output.text;
   }
 
-  /** The exit status and output of a command. */
   record Output(int status, String text) {}
 
   static Output output(List<String> command) {

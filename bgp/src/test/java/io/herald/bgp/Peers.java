@@ -35,7 +35,6 @@ final class Peers {
     this.neighbor = neighbor;
   }
 
-  /** A peer at an address. */
   static Peers at(String name, String address) {
     return new Peers(name, new Neighbor.At(IpAddress.parse(address)));
   }
@@ -45,7 +44,6 @@ final class Peers {
     return new Peers(name, new Neighbor.Through(link));
   }
 
-  /** Applies these settings. */
   Peers with(java.util.function.Consumer<Peers> settings) {
     settings.accept(this);
     return this;

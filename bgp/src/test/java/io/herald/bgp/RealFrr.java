@@ -60,12 +60,10 @@ final class RealFrr {
     start("bgpd");
   }
 
-  /** Whether FRR's programs are installed. */
   static boolean isInstalled() {
     return has("bgpd");
   }
 
-  /** Whether this FRR program or script is installed. */
   static boolean has(String program) {
     return Files.isExecutable(Path.of(DEBIAN + PROGRAMS, program));
   }
@@ -152,7 +150,6 @@ final class RealFrr {
     Namespace.run(List.of("kill", "-STOP", String.valueOf(daemons.get(daemon).pid())));
   }
 
-  /** Kills a daemon as a crash would. */
   void crash(String daemon) {
     Namespace.kill(daemons.get(daemon));
   }

@@ -6,7 +6,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Records what a router reported. */
 final class Recorder implements RouterListener {
 
   final List<String> problems = new CopyOnWriteArrayList<>();
@@ -33,7 +32,6 @@ final class Recorder implements RouterListener {
     return problems.isEmpty() ? "" : problems.get(problems.size() - 1);
   }
 
-  /** Returns the current sessions, by peer. */
   Map<String, Session> sessionsByPeer() {
     return sessions.isEmpty()
         ? Map.of()

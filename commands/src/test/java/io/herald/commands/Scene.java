@@ -73,7 +73,6 @@ public final class Scene {
   private String labels = "x: y";
   private PreviewSettings settings = new PreviewSettings(Optional.empty(), false, false);
 
-  /** Adds these objects. */
   public Scene with(String... documents) {
     objects.addAll(List.of(documents));
     return this;

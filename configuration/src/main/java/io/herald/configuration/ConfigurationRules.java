@@ -161,7 +161,6 @@ public final class ConfigurationRules {
     return merged;
   }
 
-  /** Returns the parts of {@code ranges} that are in none of the {@code holes}. */
   static List<IpRange> without(List<IpRange> ranges, List<IpRange> holes) {
     List<IpRange> rest = ranges;
     for (IpRange hole : holes) {

@@ -46,7 +46,6 @@ final class JsonTree {
     return new Value.Scalar(text, whole ? Value.Form.INTEGER : Value.Form.OTHER, 0);
   }
 
-  /** Converts a {@link Value} tree back to JSON. */
   static JsonElement write(Value value) {
     if (value instanceof Value.Mapping mapping) {
       JsonObject object = new JsonObject();

@@ -25,14 +25,12 @@ public final class MistypedRanges {
 
   private MistypedRanges() {}
 
-  /** Returns a warning for each range of an IPAddressPool that is probably mistyped. */
   public static List<ConfigurationProblem> of(ResourceSource pool) {
     Problems problems = new Problems(pool.ref());
     check(Fields.ofResource(pool.spec(), "spec", problems));
     return warnings(problems);
   }
 
-  /** Returns a warning for each range in the ConfigMap's pools that is probably mistyped. */
   public static List<ConfigurationProblem> of(ConfigMapSource configMap) {
     Problems problems = new Problems(configMap.ref());
     Value root = YamlTree.parse(configMap.text().orElse(""), new Problems(configMap.ref()));

@@ -47,7 +47,6 @@ public final class FakeApiServer implements AutoCloseable {
       return new Answer(429, statusBody(429, "slow down"), Map.of("Retry-After", "" + seconds));
     }
 
-    /** A Status object. */
     public static Answer status(int code, String message) {
       return new Answer(code, statusBody(code, message), Map.of());
     }
@@ -68,7 +67,6 @@ public final class FakeApiServer implements AutoCloseable {
   private long version = 100;
   private long forgottenBefore;
 
-  /** Every request so far. */
   public final List<Request> requests = new CopyOnWriteArrayList<>();
 
   /** Authorization headers seen, and the subjects of client certificates. */
@@ -135,7 +133,6 @@ public final class FakeApiServer implements AutoCloseable {
 
   // ---- Test controls ----
 
-  /** Creates or replaces the object at {@code path}. */
   public synchronized JsonObject put(String path, String json) {
     return store(path, JsonParser.parseString(json).getAsJsonObject());
   }
@@ -161,7 +158,6 @@ public final class FakeApiServer implements AutoCloseable {
     return List.copyOf(objects.subMap(prefix, prefix + "\uffff").values());
   }
 
-  /** Aborts every open watch. */
   public void breakWatches() {
     // A client may reconnect before the last watch is closed, and its new watch must be kept.
     List<HttpExchange> open = List.copyOf(watches);

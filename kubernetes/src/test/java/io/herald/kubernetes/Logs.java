@@ -30,7 +30,6 @@ public final class Logs implements AutoCloseable {
     }
   }
 
-  /** All lines so far. */
   public List<String> lines() {
     synchronized (appender) {
       return appender.list.stream().map(Logs::text).toList();

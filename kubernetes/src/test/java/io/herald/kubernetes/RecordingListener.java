@@ -41,7 +41,6 @@ public final class RecordingListener implements ClusterListener {
     return snapshots.get(snapshots.size() - 1);
   }
 
-  /** Waits for a snapshot that satisfies {@code condition} and returns it. */
   public ClusterSnapshot await(Predicate<ClusterSnapshot> condition) {
     Awaitility.await()
         .pollInterval(Duration.ofMillis(5))

@@ -13,7 +13,6 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
  * The thread-safe objects that a speaker's components share for the life of the process. Only the
  * classes that assemble the speaker see this record, and they pass each component what it needs.
  *
- * @param settings the validated, immutable settings
  * @param metrics the registry that is served at {@code /metrics}
  * @param state the registry that is served at {@code /state}, {@code /ready} and {@code /alive}
  * @param cluster the Akka cluster that this speaker currently belongs to

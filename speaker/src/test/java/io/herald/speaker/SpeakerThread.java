@@ -23,7 +23,6 @@ public final class SpeakerThread implements AutoCloseable {
     thread.start();
   }
 
-  /** The running process. */
   public SpeakerProcess process() {
     return process;
   }
@@ -33,7 +32,6 @@ public final class SpeakerThread implements AutoCloseable {
     return system().map(Members::up).orElse(Set.of());
   }
 
-  /** The current actor system. */
   public Optional<ActorSystem<SpeakerGuardian.Command>> system() {
     return process.system();
   }

@@ -56,7 +56,6 @@ public final class HandshakeRate extends Setup {
         .orElseGet(() -> new HandshakeRate(host -> false, System::nanoTime));
   }
 
-  /** Records that a peer has begun a handshake. */
   public synchronized void onStart() {
     unfinished.spend(1);
   }

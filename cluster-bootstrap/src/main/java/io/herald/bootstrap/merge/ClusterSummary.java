@@ -24,7 +24,6 @@ public record ClusterSummary(Optional<UUID> identity, Set<String> members, Set<S
     joining = Collections.unmodifiableSortedSet(new TreeSet<>(joining));
   }
 
-  /** Creates a summary without joining members. */
   public ClusterSummary(Optional<UUID> identity, Set<String> members) {
     this(identity, members, Set.of());
   }

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 /**
  * A speaker's view of the members of its own cluster, in the form that {@link MergeRule} needs.
  *
- * @param self this speaker's member ID
  * @param members the oldest first, without those that are marked as down; empty before the speaker
  *     has joined
  */
@@ -28,7 +27,6 @@ public record Membership(MemberId self, List<Entry> members) {
   /**
    * One member of this speaker's cluster.
    *
-   * @param memberId the member's ID
    * @param admitted whether it is a full member; false while its Akka status is Joining or WeaklyUp
    * @param seenGossip whether it is known to have seen the same version of Akka's membership gossip
    *     as this speaker

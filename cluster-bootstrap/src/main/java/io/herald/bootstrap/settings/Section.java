@@ -58,7 +58,6 @@ record Section(Config config, String path, List<String> problems) {
     return read(() -> config.getInt(key(name)), 0);
   }
 
-  /** Returns whether the user has left the setting at its default. */
   boolean isDefault(String name) {
     return config.getValue(key(name)).origin().resource() != null;
   }

@@ -93,7 +93,6 @@ public final class Keys {
     }
   }
 
-  /** Writes files into a folder. */
   public static Path write(Path folder, Map<String, byte[]> files) throws IOException {
     Files.createDirectories(folder);
     for (var file : files.entrySet()) {

@@ -52,7 +52,6 @@ public final class Loopback {
     return meshPort;
   }
 
-  /** Management port of every node. */
   public int managementPort() {
     return managementPort;
   }

@@ -54,7 +54,6 @@ public abstract class Subcommand implements Callable<Integer> {
     }
   }
 
-  /** Runs the command and returns the exit status. */
   protected abstract int run() throws IOException;
 
   public PrintWriter out() {

@@ -39,7 +39,6 @@ public abstract class ClusterSubcommand extends Subcommand {
     }
   }
 
-  /** Runs the command and returns the exit status. */
   protected abstract int run(HeraldClient client, ProgressLine progress) throws IOException;
 
   /** Returns standard output, after erasing the progress line so that the two do not mix. */

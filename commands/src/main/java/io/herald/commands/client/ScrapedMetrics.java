@@ -19,7 +19,6 @@ public record ScrapedMetrics(String text) {
     }
   }
 
-  /** Returns all series of a metric. */
   public List<Sample> of(String name) {
     return text.lines()
         .filter(line -> line.startsWith(name + "{") || line.startsWith(name + " "))

@@ -168,7 +168,6 @@ public final class AllocatorDecisions {
     return Allocation.isOurs(service, allocationSettings.loadBalancerClass());
   }
 
-  /** Returns the addresses that Herald allocates to a Service. */
   public List<IpAddress> allocated(ServiceKey service) {
     return allocation.addressesByService().getOrDefault(service, List.of());
   }
@@ -219,12 +218,10 @@ public final class AllocatorDecisions {
     return allocation.foreignAddresses().containsKey(service);
   }
 
-  /** Returns why a Service cannot get an address. */
   public Optional<Unassigned> unassigned(ServiceKey service) {
     return Optional.ofNullable(allocation.unassigned().get(service));
   }
 
-  /** Returns why one of a Service's addresses is not announced. */
   public Optional<Unannounced> unannounced(ServiceKey service) {
     return Optional.ofNullable(unannounced.get(service));
   }

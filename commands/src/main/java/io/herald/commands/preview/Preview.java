@@ -52,7 +52,6 @@ public final class Preview {
     this.announcers = announcers;
   }
 
-  /** Returns the allocator's decisions for {@code snapshot}. */
   public AllocatorDecisions decisions(ClusterSnapshot snapshot) {
     List<Link> links = new ArrayList<>();
     Stream.concat(

@@ -41,7 +41,6 @@ public final class ClusterAccess implements AutoCloseable {
     return connection.server();
   }
 
-  /** Returns the JSON object at {@code path}. */
   public Tree get(String path) throws AccessException {
     return ask("read", path, () -> Tree.of(connection.get(path, Map.of(), Timeouts.REQUEST)));
   }

@@ -86,7 +86,6 @@ public record Tree(Map<String, Object> fields) {
     return fields.get(name) instanceof Number number ? number.longValue() : 0;
   }
 
-  /** Returns whether the field is {@code true}. */
   public boolean flag(String name) {
     return Boolean.TRUE.equals(fields.get(name));
   }

@@ -87,7 +87,6 @@ public final class ApiConnection implements AutoCloseable {
 
   private static final int TOO_MANY_REQUESTS = 429;
 
-  /** The maximum number of bytes that are read from the body of an error response. */
   private static final long MAX_ERROR_BYTES = 1 << 16;
 
   static {
@@ -307,7 +306,6 @@ public final class ApiConnection implements AutoCloseable {
    *
    * @param version the list's resource version
    * @param next the continue token for the next page, or an empty string on the last page
-   * @param objects the number of objects in the page
    * @param length the length of the page in characters
    */
   private record Page(String version, String next, int objects, long length) {}

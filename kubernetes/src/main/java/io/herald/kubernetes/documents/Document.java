@@ -104,7 +104,6 @@ public record Document(
     return Json.child(content, "metadata");
   }
 
-  /** Returns a copy in another namespace. */
   Document inNamespace(String namespace) {
     if (content.has("metadata") && !content.get("metadata").isJsonObject()) {
       return this;

@@ -21,7 +21,6 @@ public final class TreeWriter {
 
   private TreeWriter() {}
 
-  /** Formats a tree of maps, lists and scalars as one YAML document. */
   public static String yaml(Object tree) {
     return yaml(false).dump(tree);
   }

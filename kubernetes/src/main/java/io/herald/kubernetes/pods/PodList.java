@@ -41,7 +41,6 @@ public record PodList(List<Pod> pods) {
       long restarts,
       String memoryLimit) {
 
-    /** Parses a Pod object. */
     public static Pod of(JsonObject pod) {
       JsonObject metadata = Json.child(pod, "metadata");
       JsonObject spec = Json.child(pod, "spec");

@@ -24,7 +24,6 @@ final class FairQueue<T> {
     this.capacity = capacity;
   }
 
-  /** Adds an item, or returns false if there is no room for it. */
   synchronized boolean offer(String group, T item) {
     boolean hasFew = !groups.containsKey(group) || groups.get(group).size() < FEW_ITEMS;
     if (size >= (hasFew ? capacity : capacity / 4 * 3)) {

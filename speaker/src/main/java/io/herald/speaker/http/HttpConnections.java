@@ -36,7 +36,6 @@ final class HttpConnections {
    */
   static final int RESERVED_FOR_NODE = 8;
 
-  /** An open connection. */
   final class Connection {
     private final InetAddress client;
     private final boolean fromNode;

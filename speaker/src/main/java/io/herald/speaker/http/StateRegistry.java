@@ -51,7 +51,6 @@ public final class StateRegistry {
     return lastAllocationPass.get();
   }
 
-  /** Registers the supplier of a section of {@code /state}. */
   public void section(StateSection section, Supplier<JsonElement> value) {
     sections.put(section, value);
   }

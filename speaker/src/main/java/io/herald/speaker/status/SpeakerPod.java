@@ -95,7 +95,6 @@ public record SpeakerPod(
     return new SpeakerPod("", node, node, port, ready, "", "", false);
   }
 
-  /** Parses a Pod object. */
   public static SpeakerPod of(Tree pod) {
     Tree status = pod.at("status");
     Tree container = named(pod.at("spec").objects("containers").stream(), CONTAINER);

@@ -191,7 +191,6 @@ public record Speakers(List<SpeakerView> all, Map<String, String> nodeReadiness)
     return standIns;
   }
 
-  /** Returns the allocator's reason why a Service has no address. */
   public Optional<String> unassigned(ServiceKey service) {
     return allocation().unassigned().stream()
         .filter(entry -> entry.service().equals(service.toString()))

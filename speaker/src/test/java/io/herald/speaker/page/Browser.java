@@ -86,7 +86,6 @@ final class Browser implements AutoCloseable {
     driver.executeScript("document.querySelector(arguments[0]).click()", selector);
   }
 
-  /** Returns the element that has the keyboard focus. */
   WebElement focused() {
     return driver.switchTo().activeElement();
   }

@@ -161,7 +161,6 @@ final class Chaos {
     }
   }
 
-  /** Repairs all faults. */
   private void repair() {
     if (faults) {
       happens(null, "all is repaired", () -> {});

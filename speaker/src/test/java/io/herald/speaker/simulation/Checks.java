@@ -62,7 +62,6 @@ final class Checks {
     world.after(EVERY, this::look);
   }
 
-  /** Records a disturbance. */
   void disturbed(Disturbance kind) {
     disturbedAt = world.now;
     latest = kind;

@@ -121,7 +121,6 @@ final class Machine {
     }
   }
 
-  /** Returns whether the node's actor system is a cluster member. */
   boolean isMember() {
     return running && world.now >= memberFrom;
   }

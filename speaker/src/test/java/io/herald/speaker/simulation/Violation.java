@@ -1,6 +1,5 @@
 package io.herald.speaker.simulation;
 
-/** Thrown when an invariant is violated. */
 final class Violation extends RuntimeException {
   private static final long serialVersionUID = 1;
 
