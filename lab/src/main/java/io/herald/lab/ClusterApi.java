@@ -58,7 +58,6 @@ public final class ClusterApi implements AutoCloseable {
     }
   }
 
-  /** Returns an object, if it exists. */
   public Optional<ObjectNode> get(String path) {
     try {
       return Optional.of(tree(connection.get(path, Map.of(), LIMIT)));
@@ -79,7 +78,6 @@ public final class ClusterApi implements AutoCloseable {
     }
   }
 
-  /** The objects of a collection. */
   public List<ObjectNode> list(String path) {
     var items = new ArrayList<ObjectNode>();
     list(path, items::add);
@@ -95,7 +93,6 @@ public final class ClusterApi implements AutoCloseable {
     }
   }
 
-  /** Creates an object in a collection. */
   public ObjectNode create(String path, ObjectNode object) {
     return write("POST", path, object, ApiConnection.OBJECT);
   }

@@ -9,7 +9,6 @@ public final class Expectations extends SpeakerExpectations {
   private final Lab lab;
 
   /**
-   * @param lab the lab to observe
    * @param waitTimeout how long each method waits
    */
   public Expectations(Lab lab, Duration waitTimeout) {

@@ -30,9 +30,7 @@ public final class HostNames {
   /**
    * Every host of a lab with its addresses.
    *
-   * @param nodes how many nodes
    * @param api whether the API server has a host of its own
-   * @param plan the addresses
    */
   public static Map<String, HostAddresses> all(int nodes, boolean api, AddressPlan plan) {
     var hosts = new LinkedHashMap<String, HostAddresses>();

@@ -15,7 +15,6 @@ import java.util.List;
  * the loopback interface. Thread-safe.
  *
  * @param program the kubectl executable
- * @param kubeconfig the kubeconfig of the cluster
  */
 public record Kubectl(String program, Path kubeconfig) {
   /** The timeout is long because a kubectl command may itself wait for a condition. */

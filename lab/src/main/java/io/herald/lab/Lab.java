@@ -191,7 +191,6 @@ public final class Lab implements Rig, AutoCloseable {
     return directory.path();
   }
 
-  /** The address assignments of the lab. */
   public AddressPlan addresses() {
     return plan;
   }
@@ -226,7 +225,6 @@ public final class Lab implements Rig, AutoCloseable {
     return software.get(node.number() - 1);
   }
 
-  /** The speaker process of a node. */
   public Daemon speaker(Node node) {
     return Objects.requireNonNull(speakers.get(node.name()));
   }
@@ -240,14 +238,12 @@ public final class Lab implements Rig, AutoCloseable {
    * Returns the command line of an additional speaker that has no peers and no API server. Tests
    * use it to check what a misconfigured speaker prints.
    *
-   * @param host the host to run it on
    * @param environment additional environment variables
    */
   public List<String> loneSpeaker(Host host, Map<String, String> environment) {
     return Speakers.alone(host, environment);
   }
 
-  /** The client's host on the LAN. */
   public Host clientHost() {
     return lan.host(HostNames.CLIENT);
   }
@@ -260,7 +256,6 @@ public final class Lab implements Rig, AutoCloseable {
     return client;
   }
 
-  /** The API server. */
   public ControlPlane controlPlane() {
     return controlPlane;
   }

@@ -61,7 +61,6 @@ public record LabOptions(
         false);
   }
 
-  /** Returns a copy with another number of nodes. */
   public LabOptions withNodes(int number) {
     return new LabOptions(
         number,
@@ -78,7 +77,6 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** Returns a copy with other LAN subnets. */
   public LabOptions withSubnets(String ipv4, String ipv6) {
     return new LabOptions(
         nodes,
@@ -95,7 +93,6 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** Returns a copy with another multicast behavior of the switch. */
   public LabOptions withMulticast(Multicast how) {
     return new LabOptions(
         nodes,
@@ -129,7 +126,6 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** Returns a copy with another delay until a node failure is detected. */
   public LabOptions withNodeGrace(Duration grace) {
     return new LabOptions(
         nodes,
@@ -163,7 +159,6 @@ public record LabOptions(
         clusterNetwork);
   }
 
-  /** Returns a copy with environment variables for every speaker. */
   public LabOptions withSpeakerEnvironment(Map<String, String> environment) {
     return new LabOptions(
         nodes,

@@ -13,7 +13,6 @@ import java.util.List;
 public final class Opened implements AutoCloseable {
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
-  /** Remembers a resource. */
   public <T extends AutoCloseable> T add(T resource) {
     resources.push(resource);
     return resource;

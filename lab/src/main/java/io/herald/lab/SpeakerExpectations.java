@@ -36,7 +36,6 @@ public class SpeakerExpectations {
     this.waitTimeout = waitTimeout;
   }
 
-  /** How long each method waits. */
   protected final Duration waitTimeout() {
     return waitTimeout;
   }

@@ -95,7 +95,6 @@ final class Speakers {
   /**
    * The command line of an additional speaker that has no peers and no API server.
    *
-   * @param host the host to run it on
    * @param extra additional environment variables
    */
   static List<String> alone(Host host, Map<String, String> extra) {

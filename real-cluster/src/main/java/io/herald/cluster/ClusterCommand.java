@@ -103,7 +103,6 @@ public final class ClusterCommand implements Callable<Integer> {
           "run etcd, API server, controllers and scheduler on each of the first three nodes, as k3s and Talos do")
   private boolean controlPlaneOnNodes;
 
-  /** Runs the command line. */
   public static void main(String[] arguments) {
     System.exit(LabCommand.commandLine(new ClusterCommand()).execute(arguments));
   }
@@ -154,7 +153,6 @@ public final class ClusterCommand implements Callable<Integer> {
     out.flush();
   }
 
-  /** {@code bin/cluster power-off-leader}. */
   @Command(
       name = "power-off-leader",
       mixinStandardHelpOptions = true,
@@ -168,7 +166,6 @@ public final class ClusterCommand implements Callable<Integer> {
     }
   }
 
-  /** {@code bin/cluster writes}. */
   @Command(
       name = "writes",
       mixinStandardHelpOptions = true,
@@ -199,7 +196,6 @@ public final class ClusterCommand implements Callable<Integer> {
     }
   }
 
-  /** {@code bin/cluster load}. */
   @Command(
       name = "load",
       mixinStandardHelpOptions = true,

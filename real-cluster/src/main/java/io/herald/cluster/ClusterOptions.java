@@ -8,7 +8,6 @@ import java.util.List;
  * The options of a cluster.
  *
  * @param nodes the number of nodes, up to 189; with 0, only the control plane runs
- * @param proxy the kube-proxy mode
  * @param images image archives that every node loads before anything is scheduled to it
  * @param kubernetes a version such as 1.29.4, or empty for the version that is built
  * @param clusterNetwork whether node IPs, pod routes, the API server and the speakers are on a
@@ -42,7 +41,6 @@ public record ClusterOptions(
     return new ClusterOptions(3, ProxyMode.iptables, List.of(), "");
   }
 
-  /** Returns a copy with these images. */
   public ClusterOptions withImages(List<Path> archives) {
     return new ClusterOptions(
         nodes, proxy, archives, kubernetes, clusterNetwork, controlPlaneNodes);

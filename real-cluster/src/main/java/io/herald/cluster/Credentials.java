@@ -12,7 +12,6 @@ import java.util.List;
 final class Credentials {
   private final Authority authority = Authority.create("kubernetes-ca");
 
-  /** The authority's certificate as PEM. */
   String authorityPem() {
     return authority.pem();
   }

@@ -61,7 +61,6 @@ final class DelayingWebhook implements AutoCloseable {
     return certificates.authorityPem();
   }
 
-  /** Sets the delay of later requests. */
   void delay(Duration length) {
     delay = length;
   }

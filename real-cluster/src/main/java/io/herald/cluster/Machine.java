@@ -66,7 +66,6 @@ public final class Machine implements NodeSoftware {
     node.onBoot(() -> ControlGroups.remove(disk));
   }
 
-  /** Switches kube-proxy to another mode. */
   public synchronized void useProxy(ProxyMode mode) {
     proxy = mode;
     writeProxyConfiguration();
@@ -257,7 +256,6 @@ public final class Machine implements NodeSoftware {
     node.namespace().run("kill", "-STOP", pid).orThrow("stopping the speaker on " + node);
   }
 
-  /** The process of Herald's speaker. */
   public ProcessHandle speaker() {
     return findSpeaker().orElseThrow(() -> new LabException("no speaker runs on " + node));
   }

@@ -216,7 +216,6 @@ public final class RealCluster implements Rig, AutoCloseable {
     return directory.disk();
   }
 
-  /** Returns the addresses of all hosts. */
   public AddressPlan addresses() {
     return plan;
   }
@@ -271,7 +270,6 @@ public final class RealCluster implements Rig, AutoCloseable {
     return client;
   }
 
-  /** Returns the client's host on the LAN. */
   public Host clientHost() {
     return lan.host(HostNames.CLIENT);
   }
@@ -281,7 +279,6 @@ public final class RealCluster implements Rig, AutoCloseable {
     return new Answerers(client, nodes);
   }
 
-  /** Returns the control plane. */
   public ControlPlane controlPlane() {
     return controlPlane;
   }

@@ -114,7 +114,6 @@ final class Manual {
     }
   }
 
-  /** Returns all commands of the page. */
   List<Command> commands() {
     return List.copyOf(commands);
   }

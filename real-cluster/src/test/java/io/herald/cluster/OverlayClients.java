@@ -42,7 +42,6 @@ final class OverlayClients implements AutoCloseable {
             volumes: [{name: usr, hostPath: {path: /usr}}]
       """;
 
-  /** Where a client is. */
   enum Place {
     LAN,
     NODE,

@@ -195,7 +195,6 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** The name of {@link #IMAGE}. */
   public String image() {
     return ImageArchive.name(cluster, IMAGE);
   }
@@ -205,7 +204,6 @@ public final class TestCluster implements AutoCloseable {
     return cluster.kubectl(command.split(" ")).orThrow("kubectl " + command);
   }
 
-  /** Applies manifests. */
   void apply(String yaml) {
     cluster.kubectlWithInput(yaml, "apply", "-f", "-").orThrow("kubectl apply");
   }
@@ -292,7 +290,6 @@ public final class TestCluster implements AutoCloseable {
     return Json.at(service, "status", "loadBalancer", "ingress").findValuesAsText("ip");
   }
 
-  /** Waits until a Service has an address. */
   String awaitAddress(String service) {
     return awaitAddresses(service, 1).get(0);
   }

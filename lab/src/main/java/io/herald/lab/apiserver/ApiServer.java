@@ -153,7 +153,6 @@ public final class ApiServer implements AutoCloseable {
     return certificates.authorityPem();
   }
 
-  /** A kubeconfig for this server. */
   public Path kubeconfig() {
     return options.folder().resolve("kubeconfig");
   }
@@ -168,7 +167,6 @@ public final class ApiServer implements AutoCloseable {
     return calls;
   }
 
-  /** The faults that can be injected into the server. */
   public Faults faults() {
     return faults;
   }

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of a server.
  *
- * @param bindAddress the IP address to listen on
  * @param port the TCP port, 0 for a free one
  * @param names host names and IP addresses in the certificate, in addition to the bind address and
  *     the loopback addresses; the first is used in the kubeconfig

@@ -18,7 +18,6 @@ public final class BusyLoops implements AutoCloseable {
 
   private BusyLoops() {}
 
-  /** Starts the loops. */
   public static BusyLoops start(List<Node> nodes) {
     var loops = new BusyLoops();
     for (int i = 0; i < LOOPS; i++) {

@@ -18,7 +18,6 @@ public final class ClassArchive {
 
   private ClassArchive() {}
 
-  /** Whether the archive exists. */
   public static boolean exists() {
     return Files.exists(ARCHIVE);
   }

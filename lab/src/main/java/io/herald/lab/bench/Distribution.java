@@ -27,7 +27,6 @@ public record Distribution(int count, double best, double median, double p95, do
     return new Distribution(n, sorted[0], median, sorted[rank - 1], sorted[n - 1]);
   }
 
-  /** See {@link #of(double...)}. */
   public static Distribution of(Collection<? extends Number> values) {
     return of(values.stream().mapToDouble(Number::doubleValue).toArray());
   }

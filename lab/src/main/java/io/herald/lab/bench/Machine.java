@@ -21,7 +21,6 @@ import java.util.Locale;
 public record Machine(
     String at, int cores, long memoryMiB, String kernel, String java, double load) {
 
-  /** This machine, now. */
   public static Machine now() {
     return new Machine(
         Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
@@ -37,7 +36,6 @@ public record Machine(
     return Double.parseDouble(word("/proc/loadavg", 0));
   }
 
-  /** Returns a one-line description. */
   @Override
   public String toString() {
     return String.format(

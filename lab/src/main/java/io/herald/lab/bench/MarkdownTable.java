@@ -16,7 +16,6 @@ public final class MarkdownTable {
   private final List<String> header;
   private final List<List<String>> rows = new ArrayList<>();
 
-  /** A table with these column titles and no rows. */
   public MarkdownTable(String... titles) {
     header = List.of(titles);
   }

@@ -39,7 +39,6 @@ public record ProcessMemory(long rss, long pss, long anonymous, long unshared) {
         value(values, "Private_Clean:") + value(values, "Private_Dirty:"));
   }
 
-  /** Reads the memory of a running process. */
   public static ProcessMemory of(long pid) {
     try {
       return parse(Files.readString(Path.of("/proc", Long.toString(pid), "smaps_rollup")));
@@ -53,7 +52,6 @@ public record ProcessMemory(long rss, long pss, long anonymous, long unshared) {
     return anonymous * 1024 / 1e6;
   }
 
-  /** Resident memory in MiB. */
   public double residentMib() {
     return rss / 1024.0;
   }

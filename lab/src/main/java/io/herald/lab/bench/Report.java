@@ -14,7 +14,6 @@ import java.util.Optional;
  * The result of a benchmark, written as {@code target/bench/NAME.md} and {@code NAME.json}.
  *
  * @param name the benchmark, such as {@code latency}
- * @param machine where it was measured
  * @param loadAfter the load average at the end
  * @param markdown the human-readable page, without the line about the machine
  * @param data all measurements, as any value that serializes to a JSON object
@@ -69,7 +68,6 @@ public record Report(String name, Machine machine, double loadAfter, String mark
     }
   }
 
-  /** The folder of all reports. */
   public static Path folder() {
     return Checkout.file(FOLDER.toString());
   }

@@ -18,8 +18,6 @@ import java.util.stream.Stream;
 
 /**
  * The decisions that speakers logged, in order of time, on the clock of {@link System#nanoTime()}.
- *
- * @param lines the lines
  */
 public record SpeakerLog(List<Line> lines) {
 
@@ -27,7 +25,6 @@ public record SpeakerLog(List<Line> lines) {
    * One decision.
    *
    * @param at when it was logged, as {@link System#nanoTime()}
-   * @param message the log message
    * @param address the address that it concerns; empty if there is none
    * @param provisional whether the decision is marked as not yet in the plan
    */

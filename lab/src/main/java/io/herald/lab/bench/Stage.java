@@ -52,7 +52,6 @@ public final class Stage implements AutoCloseable {
     expect = new Expectations(lab, WAIT_TIMEOUT);
   }
 
-  /** Brings a cluster up. */
   public static Stage open(int nodes, int services) {
     return BenchLabs.start(
         BenchLabs.wideLan(nodes).withNodeGrace(NODE_GRACE),
@@ -138,12 +137,10 @@ public final class Stage implements AutoCloseable {
                 : Optional.empty());
   }
 
-  /** Every Service's address. */
   public Map<String, String> addresses() {
     return addresses;
   }
 
-  /** The address that a Service has now. */
   public String currentAddress(String service) {
     return workload.awaitAddress(service, WAIT_TIMEOUT);
   }
@@ -157,8 +154,6 @@ public final class Stage implements AutoCloseable {
    * Two addresses of one node, served by a pod on another node, so that nothing but the addresses
    * depends on the victim.
    *
-   * @param node the node
-   * @param addresses its two addresses
    * @param survivor the node with the pod
    */
   public record Victim(Node node, List<String> addresses, Node survivor) {}
@@ -193,7 +188,6 @@ public final class Stage implements AutoCloseable {
     throw new LabException("no eligible node announces two addresses: " + owners);
   }
 
-  /** Finds a victim on which the allocator does not run. */
   public Victim victimBesideAllocator() {
     var allocator = allocator();
     return victim(node -> node != allocator);

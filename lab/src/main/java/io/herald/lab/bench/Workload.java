@@ -59,11 +59,7 @@ public final class Workload {
     lab.api().apply(map);
   }
 
-  /**
-   * Puts a pod on each node and waits until all are ready.
-   *
-   * @param waitTimeout how long to wait
-   */
+  /** Puts a pod on each node and waits until all are ready. */
   public void pods(Duration waitTimeout) {
     for (var node : lab.nodes()) {
       lab.api().apply(pod(node));
@@ -128,7 +124,6 @@ public final class Workload {
                 .findAny());
   }
 
-  /** The name of the pod on a node. */
   public static String podName(Node node) {
     return "web-" + node.name();
   }
@@ -194,7 +189,6 @@ public final class Workload {
     lab.api().apply(service);
   }
 
-  /** Deletes a Service. */
   public void delete(String name) {
     lab.api().delete("v1", "Service", NAMESPACE, name);
   }
@@ -254,7 +248,6 @@ public final class Workload {
                         lab.nodes().stream().filter(n -> n.name().equals(holder)).findFirst()));
   }
 
-  /** The log files of all speakers. */
   public List<Path> speakerLogs() {
     return lab.nodes().stream().map(node -> lab.speaker(node).log()).toList();
   }

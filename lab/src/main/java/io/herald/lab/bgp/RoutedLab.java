@@ -108,7 +108,6 @@ public final class RoutedLab implements AutoCloseable {
     }
   }
 
-  /** The lab. */
   public Lab lab() {
     return lab;
   }
@@ -124,7 +123,6 @@ public final class RoutedLab implements AutoCloseable {
     return frr;
   }
 
-  /** The router that runs BIRD. */
   public BgpRouter bird() {
     return bird;
   }

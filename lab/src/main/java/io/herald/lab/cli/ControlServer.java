@@ -45,7 +45,6 @@ public final class ControlServer implements AutoCloseable {
    * Starts listening.
    *
    * @param folder the lab's folder
-   * @param orders the handler that executes the commands
    */
   public static ControlServer start(Path folder, Orders orders) {
     try {

@@ -118,7 +118,6 @@ public final class LabCommand implements Callable<Integer> {
               + " 10.20.0.0/24; the client and the pools stay on the LAN")
   private boolean clusterNetwork;
 
-  /** Runs the command line. */
   public static void main(String[] arguments) {
     System.exit(commandLine(new LabCommand()).execute(arguments));
   }

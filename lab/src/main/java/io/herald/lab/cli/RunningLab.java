@@ -23,7 +23,6 @@ public final class RunningLab {
       description = "which one, if several run: the four digits that it began with")
   private @Nullable String id;
 
-  /** The lab's folder. */
   Path folder() {
     // The lab of a demo or a test does not accept commands.
     var running =

@@ -43,7 +43,6 @@ final class Deployments {
     removeOrphans();
   }
 
-  /** Assigns a node to each unscheduled Pod. */
   void schedule(List<Node> ready) {
     Map<String, Integer> load = new HashMap<>();
     var pods = api.list("v1", "Pod", "");

@@ -45,7 +45,6 @@ public final class DemoCommand implements Callable<Integer> {
 
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /** Runs the command line. */
   public static void main(String[] arguments) {
     System.exit(new CommandLine(new DemoCommand()).execute(arguments));
   }

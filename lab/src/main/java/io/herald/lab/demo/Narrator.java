@@ -18,7 +18,6 @@ final class Narrator {
     this.out = out;
   }
 
-  /** Begins a step. */
   void step(String title) {
     step++;
     out.printf(
@@ -26,12 +25,10 @@ final class Narrator {
     out.flush();
   }
 
-  /** The number of the current step. */
   int current() {
     return step;
   }
 
-  /** Prints a remark. */
   void say(String format, Object... arguments) {
     out.printf(Locale.ROOT, format + "%n", arguments);
     out.flush();

@@ -48,7 +48,6 @@ public enum Fault {
             () -> new LabException("no fault " + name + "; there are " + List.of(values())));
   }
 
-  /** What happens to the node. */
   public String description() {
     return description;
   }

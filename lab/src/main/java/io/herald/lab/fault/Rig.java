@@ -12,16 +12,13 @@ public interface Rig {
   /** All nodes, in order. */
   List<Node> nodes();
 
-  /** Returns the node with the given name. */
   Node node(String name);
 
   /** The switches. */
   Lan lan();
 
-  /** The software that runs on a node. */
   NodeSoftware software(Node node);
 
-  /** The process of a node's speaker, if one runs. */
   Optional<ProcessHandle> speakerProcess(Node node);
 
   /**
@@ -33,7 +30,6 @@ public interface Rig {
     return node.powerOff();
   }
 
-  /** Powers a node on. */
   default void powerOn(Node node) {
     node.powerOn();
   }

@@ -35,14 +35,12 @@ public record UnpackedImage(Path root, JsonNode configuration) {
     return Json.texts(Json.at(configuration, "config", "Env"));
   }
 
-  /** The command that a container runs. */
   public List<String> command() {
     var command = new ArrayList<>(Json.texts(Json.at(configuration, "config", "Entrypoint")));
     command.addAll(Json.texts(Json.at(configuration, "config", "Cmd")));
     return command;
   }
 
-  /** The working directory of the command. */
   public String workingDirectory() {
     return Json.text(configuration, "config", "WorkingDir");
   }

@@ -31,7 +31,6 @@ final class NftRuleset {
   /**
    * Builds the table of a node.
    *
-   * @param node the node's name
    * @param nodeAddresses the node's own addresses, for node ports
    * @param services all ports of all Services; if two have the same address, protocol and port, the
    *     first one wins

@@ -28,7 +28,6 @@ record NftTable(
 
   private static final String TABLE = "inet kube-proxy";
 
-  /** A table without Services. */
   static NftTable empty() {
     var verdicts = new TreeMap<String, Map<String, String>>();
     MAPS.forEach(map -> verdicts.put(map, new LinkedHashMap<>()));

@@ -4,9 +4,7 @@ import java.util.Locale;
 
 /** The transport protocols that the lab supports for a Service's port. */
 public enum Protocol {
-  /** TCP. */
   TCP,
-  /** UDP. */
   UDP;
 
   /** The nftables keyword for the protocol. */

@@ -7,7 +7,6 @@ import java.util.function.Predicate;
  * One port of a Service.
  *
  * @param service the namespace and name, for display
- * @param protocol the port's protocol
  * @param port the port on the Service's addresses
  * @param clusterAddresses the cluster IPs
  * @param externalAddresses the load balancer's ingress addresses and the external IPs

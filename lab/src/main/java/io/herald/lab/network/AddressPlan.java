@@ -65,12 +65,10 @@ public final class AddressPlan {
     return host(ROUTER);
   }
 
-  /** The host that runs the API server. */
   public HostAddresses apiServer() {
     return host(API_SERVER);
   }
 
-  /** The client. */
   public HostAddresses client() {
     return host(CLIENT);
   }
@@ -120,7 +118,6 @@ public final class AddressPlan {
         "10.244." + node + "." + (pod + 1), "fd00:10:244:" + node + "::" + (pod + 1));
   }
 
-  /** A node's pod network. */
   public static PodAddresses podNetwork(int node) {
     return new PodAddresses("10.244." + node + ".0/24", "fd00:10:244:" + node + "::/64");
   }

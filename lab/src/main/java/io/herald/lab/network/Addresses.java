@@ -26,7 +26,6 @@ public final class Addresses {
     throw new LabException("not an IP address: " + literal);
   }
 
-  /** Whether the literal is IPv6. */
   public static boolean isIpv6(String literal) {
     return literal.indexOf(':') >= 0;
   }
@@ -45,7 +44,6 @@ public final class Addresses {
     return Ipv6Text.of(bytes);
   }
 
-  /** As {@link #text(byte[])}. */
   public static String text(InetAddress address) {
     return text(address.getAddress());
   }

@@ -46,12 +46,10 @@ public final class Daemon {
     this.log = log;
   }
 
-  /** The daemon's name. */
   public String name() {
     return name;
   }
 
-  /** The file that contains the daemon's output. */
   public Path log() {
     return log;
   }
@@ -90,7 +88,6 @@ public final class Daemon {
     return running().pid();
   }
 
-  /** The daemon's process, if it is running. */
   public synchronized Optional<ProcessHandle> process() {
     return Optional.ofNullable(process).filter(Process::isAlive).map(Process::toHandle);
   }

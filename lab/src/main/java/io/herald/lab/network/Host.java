@@ -61,7 +61,6 @@ public final class Host {
     return namespace;
   }
 
-  /** Whether the host is powered on. */
   public boolean powered() {
     return powered;
   }

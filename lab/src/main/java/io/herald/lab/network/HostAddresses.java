@@ -5,9 +5,7 @@ import java.util.HexFormat;
 /**
  * The addresses of one host on the lab's LAN.
  *
- * @param ipv4 its IPv4 address
  * @param prefix4 the prefix length of the LAN's IPv4 network
- * @param ipv6 its IPv6 address
  * @param prefix6 the prefix length of the LAN's IPv6 network
  * @param mac its MAC address, lower case with colons
  */

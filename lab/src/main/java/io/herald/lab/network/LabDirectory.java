@@ -71,7 +71,6 @@ public final class LabDirectory implements AutoCloseable {
     return id;
   }
 
-  /** The folder. */
   public Path path() {
     return BASE.resolve(id);
   }

@@ -59,7 +59,6 @@ public final class Namespace {
     }
   }
 
-  /** As {@link #ip(Collection)}. */
   public void ip(String... commands) {
     ip(List.of(commands));
   }

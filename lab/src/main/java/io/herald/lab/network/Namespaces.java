@@ -41,7 +41,6 @@ public final class Namespaces implements AutoCloseable {
     return names.stream().map(name -> new Namespace(this, name)).toList();
   }
 
-  /** Creates one namespace. */
   public Namespace create(String host) {
     return create(List.of(host)).get(0);
   }

@@ -10,7 +10,6 @@ import java.util.concurrent.locks.LockSupport;
 public final class Sleep {
   private Sleep() {}
 
-  /** Sleeps for a length of time. */
   public static void during(Duration length) {
     until(System.nanoTime() + length.toNanos());
   }

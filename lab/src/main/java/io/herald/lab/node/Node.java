@@ -37,7 +37,6 @@ public final class Node {
   private volatile boolean paused;
 
   /**
-   * @param host the host that becomes a node
    * @param number the node's number, from 1, which determines its pod network
    * @param logs the folder for the output of its daemons; the folder for {@link #memory()} is next
    *     to it
@@ -59,7 +58,6 @@ public final class Node {
     configure();
   }
 
-  /** The node's name. */
   public String name() {
     return host.name();
   }
@@ -69,7 +67,6 @@ public final class Node {
     return number;
   }
 
-  /** The node's host on the LAN. */
   public Host host() {
     return host;
   }

@@ -37,8 +37,6 @@ public final class PodServer {
   /**
    * Starts a pod on a node and waits until it listens.
    *
-   * @param name the pod's name
-   * @param addresses the pod's addresses
    * @param tcpPorts the ports on which it serves HTTP
    * @param udpPorts the ports on which it echoes datagrams
    */
@@ -69,12 +67,10 @@ public final class PodServer {
     return pod;
   }
 
-  /** The pod's addresses. */
   public PodAddresses addresses() {
     return addresses;
   }
 
-  /** Whether the pod's process is running. */
   public boolean alive() {
     return daemon.alive();
   }

@@ -16,10 +16,8 @@ public record AnswerReport(
   /**
    * A period in which one MAC address answered without a pause.
    *
-   * @param mac the MAC address
    * @param from the time of its first answer, as {@link System#nanoTime()}
    * @param to the time of its last answer
-   * @param answers the number of answers
    */
   public record Stretch(String mac, long from, long to, int answers) {}
 

@@ -6,7 +6,6 @@ package io.herald.lab.probe;
  * @param at the arrival time, as {@link System#nanoTime()}
  * @param address the IP address
  * @param mac the claiming MAC address, in lower case with colons
- * @param kind the kind of frame
  */
 public record Claim(long at, String address, String mac, Kind kind) {
   /** The kinds of claim. */

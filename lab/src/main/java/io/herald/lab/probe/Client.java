@@ -121,7 +121,6 @@ public final class Client implements AutoCloseable {
     }
   }
 
-  /** Starts a probe. */
   public RunningProbe start(ProbeSpec spec) {
     var reply = ask(Operation.START, spec, REPLY_LIMIT);
     return new RunningProbe(reply.id());

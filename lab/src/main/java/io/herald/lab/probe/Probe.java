@@ -2,9 +2,7 @@ package io.herald.lab.probe;
 
 import java.io.IOException;
 
-/** A running probe. */
 interface Probe {
-  /** The measurements so far. */
   Stopwatch stopwatch();
 
   /**

@@ -39,8 +39,6 @@ final class ProbeMessages {
    * A request.
    *
    * @param id the request's number, which the reply repeats
-   * @param operation the operation
-   * @param argument the operation's argument
    */
   record Request(long id, Operation operation, JsonNode argument) {
     <T> T argument(Class<T> type) {
@@ -60,7 +58,6 @@ final class ProbeMessages {
   /**
    * A period in which an address was queried.
    *
-   * @param address the address
    * @param since the start of the period, as {@link System#nanoTime()}
    * @param pauseMillis see {@link AnswerTimeline#report}
    */

@@ -6,7 +6,6 @@ import java.util.Map;
 /**
  * The result of a probe.
  *
- * @param sent the number of requests sent
  * @param answered the number of requests answered within the timeout
  * @param lost the number of requests not answered in time
  * @param lastLost the send time of the last lost request, as {@link System#nanoTime()}, or 0 if

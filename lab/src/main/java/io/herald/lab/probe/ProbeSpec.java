@@ -3,7 +3,6 @@ package io.herald.lab.probe;
 /**
  * The parameters of a probe.
  *
- * @param kind the kind of probe
  * @param address the target address
  * @param port the target port; unused by ARP and NDP
  * @param intervalMillis the time between two requests
@@ -43,7 +42,6 @@ public record ProbeSpec(
     return new ProbeSpec(Kind.NEIGHBOR, address, 0, 5, 1000, false);
   }
 
-  /** Returns a copy with a different interval. */
   public ProbeSpec every(double millis) {
     return new ProbeSpec(kind, address, port, millis, timeoutMillis, emptyCache);
   }
@@ -58,12 +56,10 @@ public record ProbeSpec(
     return new ProbeSpec(kind, address, port, intervalMillis, timeoutMillis, true);
   }
 
-  /** The interval in nanoseconds. */
   long intervalNanos() {
     return Math.round(intervalMillis * 1e6);
   }
 
-  /** The timeout in nanoseconds. */
   long timeoutNanos() {
     return Math.round(timeoutMillis * 1e6);
   }

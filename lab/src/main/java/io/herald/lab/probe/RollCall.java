@@ -15,7 +15,6 @@ import org.pcap4j.core.PcapNativeException;
 /**
  * ARP or NDP queries for many addresses in turn, until each has been answered.
  *
- * @param addresses the addresses to query
  * @param notBy a MAC address whose answers are ignored, or empty to accept all answers
  * @param limitMillis the timeout; every address is queried at least once
  */

@@ -61,12 +61,7 @@ public final class BgpRouter {
     daemons.forEach(Daemon::start);
   }
 
-  /**
-   * Creates a router that runs FRR.
-   *
-   * @param host the host to run on
-   * @param folder the folder for the router's files
-   */
+  /** Creates a router that runs FRR. */
   public static BgpRouter frr(Host host, Path folder) {
     return frr(host, folder, "");
   }
@@ -117,12 +112,7 @@ public final class BgpRouter {
     return new BgpRouter(host, daemons(host, folder, Frr.ofRouter(folder, configuration)));
   }
 
-  /**
-   * Creates a router that runs BIRD, to represent another vendor.
-   *
-   * @param host the host to run on
-   * @param folder the folder for the router's files
-   */
+  /** Creates a router that runs BIRD, to represent another vendor. */
   public static BgpRouter bird(Host host, Path folder) {
     var file = folder.resolve("bird.conf");
     var sessions =
@@ -199,7 +189,6 @@ public final class BgpRouter {
         .toList();
   }
 
-  /** The router's host on the LAN. */
   public Host host() {
     return host;
   }

@@ -65,7 +65,6 @@ final class Kubectl {
     return result.output();
   }
 
-  /** Runs kubectl with the given input. */
   Result attempt(String input, String... arguments) throws Exception {
     Process process = start(arguments);
     try (var out = process.getOutputStream()) {

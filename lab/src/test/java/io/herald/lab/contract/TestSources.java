@@ -40,7 +40,6 @@ final class TestSources {
   private final Map<String, List<Path>> files = new HashMap<>();
   private final Map<Path, Set<String>> running = new HashMap<>();
 
-  /** Reads all test sources. */
   TestSources() {
     try (Stream<Path> modules = Files.list(Checkout.file("."));
         var manager = COMPILER.getStandardFileManager(null, null, null)) {

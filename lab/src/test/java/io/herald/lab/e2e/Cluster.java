@@ -222,7 +222,6 @@ final class Cluster implements AutoCloseable {
     return Json.at(object, "status", "loadBalancer", "ingress").findValuesAsText("ip");
   }
 
-  /** What the speaker of a node has logged so far. */
   String log(Node node) {
     return read(lab.speaker(node).log());
   }

@@ -40,7 +40,6 @@ final class Failover {
     cluster.client().whoHas(address, RUN_UP);
   }
 
-  /** The address that is watched. */
   String address() {
     return address;
   }

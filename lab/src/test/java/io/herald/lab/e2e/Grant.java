@@ -19,7 +19,6 @@ import java.util.stream.Stream;
  * @param namespace the namespace, or empty for all namespaces
  * @param group the API group, or empty for the core group
  * @param resource the plural name, with its subresource as in {@code services/status}
- * @param verb the allowed verb
  * @param name the only object that the permission applies to, or empty for all objects
  */
 record Grant(String namespace, String group, String resource, String verb, String name) {
@@ -78,7 +77,6 @@ record Grant(String namespace, String group, String resource, String verb, Strin
         .collect(Collectors.toSet());
   }
 
-  /** Whether this permission allows the request. */
   boolean allows(Call call) {
     var called =
         call.subresource().isEmpty() ? call.resource() : call.resource() + "/" + call.subresource();

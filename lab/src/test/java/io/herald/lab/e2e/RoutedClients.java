@@ -46,7 +46,7 @@ final class RoutedClients {
     return servers(address, protocol, COUNT);
   }
 
-  /** The same for as many requests from fewer clients. */
+  /** Works like {@link #servers(String, Protocol)}, but fewer clients share the requests. */
   Set<String> servers(String address, Protocol protocol, int clients) {
     return client.call(
         () -> {

@@ -50,7 +50,6 @@ public final class ComparisonCommand implements Callable<Integer> {
 
   private final Machine machine = Machine.now();
 
-  /** Runs the command line. */
   public static void main(String[] arguments) {
     System.exit(LabCommand.commandLine(new ComparisonCommand()).execute(arguments));
   }

@@ -34,7 +34,6 @@ final class EchoConnections implements AutoCloseable {
   /** The pool starts one thread for each connection, up to this number. */
   private static final int MAX_THREADS = 200;
 
-  /** How a connection ended. */
   enum Ending {
     FINISHED,
     RESET,

@@ -68,7 +68,6 @@ public final class ControlPlaneCommand implements Callable<Integer> {
   /** Each failure, with the leaders that died with the node. */
   private final Map<Results.Failure, List<String>> failures = new LinkedHashMap<>();
 
-  /** Runs the command line. */
   public static void main(String[] arguments) {
     System.exit(LabCommand.commandLine(new ControlPlaneCommand()).execute(arguments));
   }

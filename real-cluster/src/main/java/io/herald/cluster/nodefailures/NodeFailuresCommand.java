@@ -65,7 +65,6 @@ public final class NodeFailuresCommand implements Callable<Integer> {
   private final Machine machine = Machine.now();
   private final Results results = Results.empty();
 
-  /** Runs the command line. */
   public static void main(String[] arguments) {
     System.exit(LabCommand.commandLine(new NodeFailuresCommand()).execute(arguments));
   }

@@ -91,7 +91,6 @@ public final class SpreadCommand implements Callable<Integer> {
   private final Machine machine = Machine.now();
   private final Results results = Results.empty();
 
-  /** Runs the command line. */
   public static void main(String[] arguments) {
     System.exit(LabCommand.commandLine(new SpreadCommand()).execute(arguments));
   }

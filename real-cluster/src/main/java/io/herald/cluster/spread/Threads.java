@@ -9,7 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Helpers for sleeping and for running tasks concurrently. */
 final class Threads {
   private Threads() {}
 

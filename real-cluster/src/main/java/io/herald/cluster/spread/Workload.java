@@ -240,7 +240,6 @@ public record Workload(RealCluster cluster, ClusterApi api) {
     return nodeNames().stream().allMatch(node -> Collections.frequency(nodes, node) == pods);
   }
 
-  /** The node of each pod. */
   List<String> podNodes() {
     return api.list("/api/v1/namespaces/default/pods").stream()
         .filter(pod -> Json.text(pod, "metadata", "labels", "app").equals("server"))

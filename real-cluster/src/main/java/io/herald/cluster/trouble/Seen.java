@@ -6,7 +6,6 @@ import java.util.Set;
 /**
  * A Service as its users see it at one moment.
  *
- * @param name its name
  * @param addresses the addresses in its status
  * @param unanswered the addresses for which no node answers, or more than one
  * @param silent the addresses that returned no HTTP response

@@ -138,7 +138,6 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
     return hits.size() == 1 && hits.get(0).trouble() == Trouble.OUTPUT_FILTER;
   }
 
-  /** Returns a description of the step. */
   String text(List<String> nodes) {
     var what = hits.stream().map(hit -> hit.text(nodes)).collect(Collectors.joining(", and "));
     boolean lasts = hits.stream().anyMatch(hit -> hit.trouble().lasts());

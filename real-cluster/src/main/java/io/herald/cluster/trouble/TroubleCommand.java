@@ -144,7 +144,6 @@ public final class TroubleCommand implements Callable<Integer> {
 
   private final Machine machine = Machine.now();
 
-  /** Runs the command line. */
   public static void main(String[] arguments) {
     System.exit(LabCommand.commandLine(new TroubleCommand()).execute(arguments));
   }

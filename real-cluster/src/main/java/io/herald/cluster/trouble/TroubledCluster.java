@@ -57,7 +57,6 @@ interface TroubledCluster extends AutoCloseable {
 
   WriteFaults writes();
 
-  /** The name of the image under test. */
   String image();
 
   /** How long Kubernetes components may lag after the API server has recovered. */
@@ -69,7 +68,6 @@ interface TroubledCluster extends AutoCloseable {
   /** Runs a shell command on the node. */
   ProgramResult shell(Node node, String command);
 
-  /** Saves the logs of all components. */
   void keepLogs(Path folder) throws IOException;
 
   @Override

@@ -33,7 +33,7 @@ public final class Conversations {
 
   private Conversations() {}
 
-  /** Opens {@code future} connections from the client to every server. */
+  /** Opens {@code each} connections from the client to every server. */
   public static Conversations open(Host client, List<InetSocketAddress> servers, int each) {
     var sockets = new ArrayList<Socket>();
     for (var server : servers) {

@@ -66,7 +66,6 @@ public final class UpdatesCommand implements Callable<Integer> {
       long unansweredMillis,
       int moves) {}
 
-  /** Runs the command line. */
   public static void main(String[] arguments) {
     System.exit(LabCommand.commandLine(new UpdatesCommand()).execute(arguments));
   }

@@ -52,7 +52,6 @@ record UpstreamProgram(Path folder) {
     return folder.resolve("agnhost.tar");
   }
 
-  /** All tests that the program has. */
   List<Spec> list() throws IOException, InterruptedException {
     var process = new ProcessBuilder(program(), "--list-tests").redirectErrorStream(true).start();
     var watchdog = Patience.killAfter(process, MARGIN);

@@ -56,7 +56,6 @@ public final class Faults {
     gate.freeze();
   }
 
-  /** Unblocks the traffic. */
   public void thaw() {
     gate.thaw();
   }
@@ -76,7 +75,6 @@ public final class Faults {
     gate.dropConnections();
   }
 
-  /** Clears all injected faults. */
   public void clear() {
     delay = Duration.ZERO;
     writes = () -> WriteFault.NONE;
@@ -86,7 +84,6 @@ public final class Faults {
     gate.up();
   }
 
-  /** How long replies are delayed. */
   public Duration delay() {
     return delay;
   }

@@ -19,7 +19,6 @@ public final class Gate {
     frozen = true;
   }
 
-  /** Unblocks the traffic. */
   public synchronized void thaw() {
     frozen = false;
     notifyAll();
@@ -38,7 +37,6 @@ public final class Gate {
     down = false;
   }
 
-  /** Closes every connection. */
   public void dropConnections() {
     connections.forEach(Gate::close);
     connections.clear();

@@ -18,7 +18,6 @@ import java.util.Map;
 
 /** Jackson tree helpers that all parts of the API server use. Thread-safe. */
 public final class Json {
-  /** The mapper for JSON. */
   public static final ObjectMapper MAPPER = new ObjectMapper();
 
   /** The mapper for YAML, which also reads JSON. */
@@ -26,12 +25,10 @@ public final class Json {
 
   private Json() {}
 
-  /** A new empty object. */
   public static ObjectNode object() {
     return JsonNodeFactory.instance.objectNode();
   }
 
-  /** A new empty array. */
   public static ArrayNode array() {
     return JsonNodeFactory.instance.arrayNode();
   }

@@ -32,7 +32,6 @@ public record Column(String name, String type, boolean wide, Function<ObjectNode
   /** The object's name: every kind's first column. */
   public static final Column NAME = at("Name", "string", ".metadata.name");
 
-  /** The age of the object. */
   public static final Column AGE = at("Age", "date", ".metadata.creationTimestamp");
 
   /** Returns a column with computed text. */

@@ -20,7 +20,6 @@ public final class ResourceRegistry {
     types.values().removeIf(t -> t.group().equals(group) && t.plural().equals(plural));
   }
 
-  /** The resource of that path name. */
   public Optional<ResourceType> find(String group, String version, String plural) {
     return Optional.ofNullable(types.get(key(group, version, plural)));
   }
@@ -37,7 +36,6 @@ public final class ResourceRegistry {
     return new ArrayList<>(types.values());
   }
 
-  /** The resources in one version of a group. */
   public List<ResourceType> of(String group, String version) {
     return types.values().stream()
         .filter(t -> t.group().equals(group) && t.version().equals(version))

@@ -9,7 +9,6 @@ import java.util.List;
  * @param version for example {@code v1}
  * @param plural the name in paths, such as {@code services}
  * @param kind for example {@code Service}
- * @param namespaced whether its objects are namespaced
  * @param shortNames the aliases that {@code kubectl get} accepts
  * @param hasStatus whether {@code /status} is a subresource that is written separately
  * @param builtIn whether it is built into Kubernetes

@@ -39,14 +39,8 @@ public final class Authority {
   private final KeyPair keys;
   private final X509Certificate certificate;
 
-  /**
-   * A certificate and its key.
-   *
-   * @param certificate the certificate
-   * @param keys the certified key pair
-   */
+  /** A certificate and its key. */
   public record Identity(X509Certificate certificate, KeyPair keys) {
-    /** The certificate as PEM. */
     public String certificatePem() {
       return pem(certificate);
     }
@@ -56,7 +50,6 @@ public final class Authority {
       return pem(new PemObject("PRIVATE KEY", keys.getPrivate().getEncoded()));
     }
 
-    /** The public key as PEM. */
     public String publicKeyPem() {
       return pem(keys.getPublic());
     }
@@ -110,12 +103,10 @@ public final class Authority {
     }
   }
 
-  /** The authority's certificate. */
   X509Certificate certificate() {
     return certificate;
   }
 
-  /** The authority's certificate as PEM. */
   public String pem() {
     return pem(certificate);
   }

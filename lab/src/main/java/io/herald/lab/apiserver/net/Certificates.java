@@ -29,12 +29,10 @@ public final class Certificates {
     return new Certificates(authority, authority.issue("CN=kube-apiserver", names));
   }
 
-  /** The authority's certificate as PEM. */
   public String authorityPem() {
     return authority.pem();
   }
 
-  /** The server's TLS context. */
   public SSLContext serverContext() {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");

@@ -101,7 +101,6 @@ public final class HttpFrontend implements AutoCloseable {
     }
   }
 
-  /** The listening address. */
   public InetSocketAddress address() {
     return binding.localAddress();
   }

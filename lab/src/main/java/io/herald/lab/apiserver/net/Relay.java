@@ -44,7 +44,6 @@ public final class Relay implements AutoCloseable {
    *
    * @param address the address to listen on; an existing socket file of that name is replaced
    * @param target where each connection is forwarded to
-   * @param gate the gate that each connection passes through
    * @throws IOException if it cannot listen on the address
    */
   public static Relay start(SocketAddress address, SocketAddress target, Gate gate)

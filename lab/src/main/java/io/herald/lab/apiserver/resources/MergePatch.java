@@ -15,8 +15,6 @@ import java.util.Map;
  * elements of some lists are identified by a key, and {@code $patch}, {@code $setElementOrder},
  * {@code $retainKeys} and {@code $deleteFromPrimitiveList} are directives. These lists are
  * recognized by their field names.
- *
- * @param strategic whether it is a strategic merge patch
  */
 record MergePatch(boolean strategic) {
   private static final Map<String, String> KEYS =

@@ -9,7 +9,6 @@ import io.herald.lab.apiserver.kinds.ApiException;
 /**
  * A change to an object.
  *
- * @param format how it is written
  * @param content for {@link Format#JSON} an array, else an object
  */
 public record Patch(Format format, JsonNode content) {

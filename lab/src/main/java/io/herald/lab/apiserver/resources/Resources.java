@@ -30,18 +30,15 @@ public final class Resources {
    */
   public record Mode(boolean dryRun, boolean onlyStatus, boolean withStatus) {}
 
-  /** Creates the operations for a store and the types that it holds. */
   public Resources(ObjectStore store, ResourceRegistry registry) {
     this.store = store;
     this.registry = registry;
   }
 
-  /** The types. */
   public ResourceRegistry registry() {
     return registry;
   }
 
-  /** The store. */
   public ObjectStore store() {
     return store;
   }

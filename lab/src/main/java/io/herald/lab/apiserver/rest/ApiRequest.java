@@ -12,7 +12,6 @@ import java.util.Map;
  * @param query the first value of each parameter
  * @param headers the first value of each header, by its name in lower case
  * @param contentType the body's media type in lower case without parameters
- * @param body the body
  */
 public record ApiRequest(
     String method,

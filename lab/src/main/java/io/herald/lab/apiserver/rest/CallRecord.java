@@ -38,7 +38,6 @@ public final class CallRecord {
       String namespace,
       String name) {}
 
-  /** Counts one request. */
   void add(Call call) {
     counts.computeIfAbsent(call, c -> new LongAdder()).increment();
   }
@@ -50,7 +49,6 @@ public final class CallRecord {
     return result;
   }
 
-  /** Resets the counts. */
   public void clear() {
     counts.clear();
   }

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 
 /** A response: a complete body or a stream of JSON lines. */
 public sealed interface Reply {
-  /** The HTTP status. */
   int status();
 
   /**
@@ -22,12 +21,10 @@ public sealed interface Reply {
   /** A body that is streamed until either side ends it. */
   record Stream(int status, Source<ByteString, NotUsed> lines) implements Reply {}
 
-  /** A JSON body. */
   static Reply json(int status, JsonNode body) {
     return new Whole(status, "json", Json.bytes(body));
   }
 
-  /** A plain text body. */
   static Reply text(String text) {
     return new Whole(200, "text", text.getBytes(StandardCharsets.UTF_8));
   }

@@ -9,7 +9,6 @@ import java.util.Optional;
 /**
  * What a path under {@code /api} or {@code /apis} names.
  *
- * @param type the resource
  * @param namespace empty for all namespaces, or cluster-wide objects
  * @param name empty for a whole collection
  * @param subresource empty for the object itself

@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
  * One write to the store.
  *
  * @param revision the store's revision after it, rising by one with each write
- * @param type what happened
- * @param collection the collection that the object is in
  * @param object the object after the write; for a deletion its last state with this revision. Never
  *     modified
  * @param previous the object before the write, or null if it is new

@@ -5,7 +5,6 @@ import io.herald.lab.bench.Distribution;
 /**
  * The result of one phase.
  *
- * @param name the phase
  * @param services the number of existing Services
  * @param allocated the Services that got an address in this phase
  * @param inVain the Services that were deleted before they had an address

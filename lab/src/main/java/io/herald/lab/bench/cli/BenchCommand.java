@@ -55,7 +55,6 @@ import picocli.CommandLine.Command;
       "  trouble        chance makes trouble for a night; users must still be served"
     })
 public final class BenchCommand {
-  /** Runs the command line. */
   public static void main(String[] arguments) {
     var line = new CommandLine(new BenchCommand());
     line.setExecutionExceptionHandler(

@@ -25,7 +25,6 @@ final class ManyAddresses {
   /**
    * The timings of the creation.
    *
-   * @param addresses the number of addresses
    * @param createdSeconds from the first to the last creation
    * @param assignedSeconds from the last creation to the last address
    * @param answeredSeconds from the last creation until each address was answered

@@ -113,7 +113,6 @@ final class NodesOnLan implements AutoCloseable {
     return Optional.ofNullable(addresses.get(node)).orElse("");
   }
 
-  /** The MAC address with which a node answers. */
   String macOf(String node) {
     return byMac.entrySet().stream()
         .filter(entry -> entry.getValue().equals(node))

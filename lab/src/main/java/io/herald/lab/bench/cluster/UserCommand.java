@@ -8,7 +8,6 @@ import java.lang.ProcessBuilder.Redirect;
  * A user-supplied shell command that acts on a node. Its output goes to standard error.
  *
  * @param option the command-line option that supplied it
- * @param text the command
  */
 record UserCommand(String option, String text) {
 

@@ -145,7 +145,6 @@ final class Workbench implements AutoCloseable {
     api.delete(SERVICES + "/" + service);
   }
 
-  /** Waits until a Service has an address. */
   String awaitAddress(String name) {
     return Lab.poll(
         "an address for Service " + NAMESPACE + "/" + name,
@@ -172,7 +171,6 @@ final class Workbench implements AutoCloseable {
   /**
    * An address that was assigned to a Service.
    *
-   * @param address the address
    * @param at when the client observed it, as {@link System#nanoTime()}
    */
   record Grant(String address, long at) {}

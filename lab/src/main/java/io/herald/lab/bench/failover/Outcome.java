@@ -55,18 +55,15 @@ record Outcome(
     return new Outcome(millis, 0, 0, 0, 0, 0, Map.of(), List.of());
   }
 
-  /** Returns a copy with another number of requests. */
   Outcome withSent(int requests) {
     return new Outcome(
         millis, requests, lost, cut, movesPerAddress, twoAnswerersMillis, figures, violations);
   }
 
-  /** Returns a copy with another number of moves per address. */
   Outcome withMoves(double moves) {
     return new Outcome(millis, sent, lost, cut, moves, twoAnswerersMillis, figures, violations);
   }
 
-  /** Returns a copy with an additional figure. */
   Outcome with(String figure, double value) {
     var more = new LinkedHashMap<>(figures);
     more.put(figure, value);
@@ -93,7 +90,6 @@ record Outcome(
     return holds ? this : withViolations(List.of(what));
   }
 
-  /** Returns a copy with additional violations. */
   Outcome withViolations(List<String> further) {
     var more = new ArrayList<>(violations);
     more.addAll(further);

@@ -33,12 +33,10 @@ final class Results {
     this.scenarios = List.copyOf(scenarios);
   }
 
-  /** How many runs there are. */
   int runs(Scenario scenario, int nodes) {
     return of(scenario, nodes).outcomes().size();
   }
 
-  /** Adds a run. */
   void add(Scenario scenario, int nodes, Outcome outcome) {
     series.put(key(scenario, nodes), of(scenario, nodes).with(outcome));
   }

@@ -9,16 +9,13 @@ import java.util.List;
  *
  * @param id the scenario
  * @param title what happens
- * @param nodes the number of nodes
  * @param target the limits to meet
- * @param outcomes the result of each run
  */
 record Series(String id, String title, int nodes, Target target, List<Outcome> outcomes) {
   Series {
     outcomes = List.copyOf(outcomes);
   }
 
-  /** Returns a copy with one more run. */
   Series with(Outcome outcome) {
     var more = new ArrayList<>(outcomes);
     more.add(outcome);
@@ -35,7 +32,6 @@ record Series(String id, String title, int nodes, Target target, List<Outcome> o
     return outcomes.stream().mapToDouble(Outcome::twoAnswerersMillis).max().orElse(0);
   }
 
-  /** Moves per address and run, on average. */
   double movesPerAddress() {
     return outcomes.stream().mapToDouble(Outcome::movesPerAddress).average().orElse(0);
   }

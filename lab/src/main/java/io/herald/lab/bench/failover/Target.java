@@ -14,7 +14,6 @@ record Target(String words, double medianMillis, double worstMillis) {
   /** The target after a node fails or loses its link. */
   static final Target OUTAGE = new Target("outage ≤ 250 ms median, ≤ 500 ms worst", 250, 500);
 
-  /** A target for the worst value alone. */
   static Target worst(String words, double millis) {
     return new Target(words, Double.MAX_VALUE, millis);
   }
@@ -24,7 +23,6 @@ record Target(String words, double medianMillis, double worstMillis) {
     return new Target(words + "; " + condition, medianMillis, worstMillis);
   }
 
-  /** Whether the values meet this target. */
   boolean met(Distribution values) {
     return values.median() <= medianMillis && values.worst() <= worstMillis;
   }

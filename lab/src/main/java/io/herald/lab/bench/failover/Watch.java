@@ -49,7 +49,6 @@ final class Watch implements AutoCloseable {
     return lab.client().answers(addresses.get(0), moment).answerers();
   }
 
-  /** Ends the probes. */
   Observed stop() {
     return new Observed(
         warm.stop(),

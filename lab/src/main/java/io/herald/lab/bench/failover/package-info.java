@@ -1,5 +1,5 @@
 /**
- * {@code bin/bench failover}: runs each row of the table of failures, F1 to F12, any number of
+ * {@code bin/bench failover}: runs each row of the table of failures, F1 to F14, any number of
  * times.
  *
  * <p>A row is a short {@link io.herald.lab.bench.failover.Scenario} that defines the failure and

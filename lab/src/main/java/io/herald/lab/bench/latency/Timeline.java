@@ -6,8 +6,6 @@ import java.util.Map;
 /**
  * The time of each step in the processing of one Service.
  *
- * @param service its name
- * @param address the address it got
  * @param at the time of every step, as {@link System#nanoTime()}
  */
 record Timeline(String service, String address, Map<Moment, Long> at) {
@@ -71,7 +69,6 @@ record Timeline(String service, String address, Map<Moment, Long> at) {
     return (at.get(to) - at.get(from)) / 1e6;
   }
 
-  /** Milliseconds of a stage. */
   double millis(Stage stage) {
     return millis(stage.from, stage.to);
   }

@@ -12,7 +12,6 @@ final class Addresses {
     node.namespace().run("ip", "addr", "del", address + "/32", "dev", Lan.INTERFACE);
   }
 
-  /** Adds an address to a node. */
   static void add(Node node, String address) {
     node.namespace().ip("addr replace " + address + "/32 dev " + Lan.INTERFACE);
   }

@@ -7,7 +7,6 @@ interface Contender {
   /** The contender's name in the table. */
   String name();
 
-  /** Returns the address that the contender currently keeps. */
   String address();
 
   /**

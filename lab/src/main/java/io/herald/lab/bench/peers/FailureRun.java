@@ -34,7 +34,6 @@ final class FailureRun {
 
   private record Probes(RunningProbe udp, RunningProbe tcp, RunningProbe question) {}
 
-  /** How a node fails. */
   enum Failure {
     /** F1: the node loses power. */
     F1("owner's node powers off"),

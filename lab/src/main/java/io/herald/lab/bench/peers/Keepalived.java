@@ -30,8 +30,6 @@ final class Keepalived implements Contender {
   private final Map<Node, Daemon> daemons = new LinkedHashMap<>();
 
   /**
-   * @param nodes the nodes to run on
-   * @param folder the folder for its files
    * @param advertSeconds the master's advertisement interval
    * @param address the virtual address
    * @param routerId distinguishes instances on one LAN, 1 to 255
@@ -102,7 +100,6 @@ final class Keepalived implements Contender {
     }
   }
 
-  /** The configuration of one node. */
   String configuration(String node, int priority) {
     return String.format(
         Locale.ROOT,

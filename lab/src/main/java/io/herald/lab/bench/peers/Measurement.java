@@ -3,7 +3,6 @@ package io.herald.lab.bench.peers;
 /**
  * What the client saw of one contender in one run.
  *
- * @param contender its name
  * @param takeoverMillis the time from the failure to the first frame with which another node claims
  *     the address
  * @param outageMillis the longest time without an answer to datagrams or to new connections,

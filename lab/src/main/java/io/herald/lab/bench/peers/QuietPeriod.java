@@ -9,9 +9,7 @@ import java.util.List;
 /**
  * A period in which nothing fails, so that every takeover is false.
  *
- * @param contender its name
  * @param busy whether the busy loops ran
- * @param seconds the duration
  * @param flaps how often the answering MAC changed
  * @param unansweredMillis the longest time without an answer to address resolution requests
  * @param sent the datagrams sent
@@ -26,7 +24,6 @@ record QuietPeriod(
     int sent,
     int lost) {
 
-  /** Watches all contenders for a time. */
   static List<QuietPeriod> watch(ComparisonLab comparison, boolean busy, Duration length) {
     comparison.begin();
     var client = comparison.lab().client();

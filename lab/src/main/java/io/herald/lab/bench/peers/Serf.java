@@ -33,8 +33,6 @@ final class Serf implements Contender {
   private final Map<Node, Daemon> daemons = new LinkedHashMap<>();
 
   /**
-   * @param nodes the nodes to run on
-   * @param folder the folder for its files
    * @param address the address to keep available
    */
   Serf(List<Node> nodes, Path folder, String address) {

@@ -21,7 +21,6 @@ record Series(String failure, String title, boolean busy, List<Measurement> sigh
     sights = List.copyOf(sights);
   }
 
-  /** What is compared. */
   enum Measure {
     TAKEOVER("another node announces", Measurement::takeoverMillis),
     OUTAGE("client with a warm cache waits", Measurement::outageMillis),
@@ -45,14 +44,12 @@ record Series(String failure, String title, boolean busy, List<Measurement> sigh
     return sights.stream().map(Measurement::contender).distinct().toList();
   }
 
-  /** All measurements of one contender. */
   List<Measurement> of(String contender) {
     return sights.stream()
         .filter(measurement -> measurement.contender().equals(contender))
         .toList();
   }
 
-  /** The distribution of a measure. */
   Distribution values(String contender, Measure measure) {
     return Distribution.of(of(contender).stream().mapToDouble(measure.value).toArray());
   }

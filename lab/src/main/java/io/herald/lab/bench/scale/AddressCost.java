@@ -5,7 +5,6 @@ import java.util.List;
 /**
  * The cost of a given number of addresses.
  *
- * @param addresses the number of addresses
  * @param coldStartMillis the time from the simultaneous start of all speakers to the last address
  *     on the wire
  * @param lost the number of addresses on the node that was powered off

@@ -3,7 +3,6 @@ package io.herald.lab.bench.scale;
 /**
  * The cost of heartbeats for the node with the most links in a cluster.
  *
- * @param nodes the number of nodes
  * @param everyone whether the node and all others watch each other; otherwise the plan's standby
  *     lists determine the peers
  * @param medianLinks the median, over all nodes, of the number of peers that a node watches or is

@@ -46,7 +46,6 @@ final class HeartbeatScale {
     this.window = window;
   }
 
-  /** Measures a cluster with the given number of nodes. */
   HeartbeatCost measure(int nodes, boolean everyone) {
     // Threads and sockets that a thread in the namespace creates also belong to the namespace.
     return where.call(() -> measureHere(nodes, everyone));

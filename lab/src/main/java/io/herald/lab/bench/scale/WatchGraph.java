@@ -21,7 +21,6 @@ import java.util.function.Function;
  */
 record WatchGraph(Map<InetSocketAddress, PeerSet> peers) {
 
-  /** Returns the graph in which every node watches every other node. */
   static WatchGraph ofEveryone(Set<InetSocketAddress> nodes) {
     var peers = new LinkedHashMap<InetSocketAddress, PeerSet>();
     for (var node : nodes) {
@@ -57,7 +56,6 @@ record WatchGraph(Map<InetSocketAddress, PeerSet> peers) {
     return watches(one, other) || watches(other, one);
   }
 
-  /** Whether the first node monitors the liveness of the second. */
   boolean watches(InetSocketAddress node, InetSocketAddress other) {
     return peers.get(node).watched().contains(other);
   }
@@ -67,7 +65,6 @@ record WatchGraph(Map<InetSocketAddress, PeerSet> peers) {
     return peers.keySet().stream().filter(other -> areLinked(node, other)).count();
   }
 
-  /** The median of all nodes' links. */
   long medianLinks() {
     return peers.keySet().stream().map(this::links).sorted().toList().get(peers.size() / 2);
   }

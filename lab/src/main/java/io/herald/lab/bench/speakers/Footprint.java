@@ -50,7 +50,6 @@ record Footprint(
     int windowSeconds;
   }
 
-  /** Measures every speaker of a lab. */
   static List<Footprint> measure(SpeakerLab speakers, Timing timing) {
     speakers.clock().sleep(Duration.ofSeconds(timing.settleSeconds));
     var before = speakers.usage();
