@@ -2,7 +2,9 @@ package io.herald.model.net;
 
 /** The two families of the Internet Protocol, named as in a Service's {@code spec.ipFamilies}. */
 public enum IpFamily {
+  /** 32-bit addresses, resolved to a hardware address by ARP (RFC 826). */
   IPV4("IPv4", 32),
+  /** 128-bit addresses, resolved by Neighbor Discovery (RFC 4861). */
   IPV6("IPv6", 128);
 
   private final String kubernetesName;
