@@ -86,9 +86,15 @@ final class Cluster implements AutoCloseable {
   /** Starts a lab with the given options and waits until its speakers are one cluster. */
   static Cluster start(LabOptions options) {
     var cluster = new Cluster(Lab.start(options));
-    cluster.apply(Checkout.file("manifests/samples/article/nginx-deployment.yaml"));
-    cluster.fresh();
-    return cluster;
+    try {
+      cluster.apply(Checkout.file("manifests/samples/article/nginx-deployment.yaml"));
+      cluster.fresh();
+      return cluster;
+    } catch (RuntimeException e) {
+      // The lab is closed here, because its speakers would otherwise slow down all later tests.
+      cluster.close();
+      throw e;
+    }
   }
 
   /**
