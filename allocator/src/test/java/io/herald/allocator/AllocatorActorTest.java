@@ -483,7 +483,8 @@ class AllocatorActorTest {
     steadily().untilAsserted(() -> assertThat(speaker.plan()).isEqualTo(before));
     speaker.report("n1", "n2");
     awaitOwner(SECOND, "n1", "n2");
-    assertThat(speaker.plan().assignment(FIRST)).isEqualTo(before.assignment(FIRST));
+    // The two reports can arrive separately, so the standby may be missing from the first plan.
+    soon().until(() -> speaker.plan().assignment(FIRST), before.assignment(FIRST)::equals);
   }
 
   @Test
