@@ -4,6 +4,7 @@ import io.herald.allocator.allocation.Allocation;
 import io.herald.allocator.allocation.AllocationResult;
 import io.herald.allocator.allocation.AllocationSettings;
 import io.herald.allocator.allocation.AllocationState;
+import io.herald.allocator.allocation.AllocationState.WriteResult;
 import io.herald.allocator.allocation.PoolUsage;
 import io.herald.allocator.explain.DecisionPass;
 import io.herald.allocator.placement.PlacementInput;
@@ -27,6 +28,7 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.RoutedAddress;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.ServiceKey;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -137,6 +139,9 @@ final class ServiceReconciler {
 
   private AllocationState ledger = AllocationState.EMPTY;
 
+  /** The results of status writes that the next allocation pass adds to {@link #ledger}. */
+  private final List<WriteResult> writeResults = new ArrayList<>();
+
   /**
    * The addresses that count as used in the pools' statistics. Without the Lease, these are only
    * the addresses that the Services' statuses show.
@@ -178,6 +183,8 @@ final class ServiceReconciler {
    */
   Allocated allocateAddresses(Pass pass) {
     ClusterSnapshot snapshot = pass.snapshot();
+    ledger = ledger.withWriteResults(writeResults);
+    writeResults.clear();
     AllocationState known =
         ledger.equals(AllocationState.EMPTY)
             ? AllocationState.fromPlan(pass.planner().plan())
@@ -328,7 +335,7 @@ final class ServiceReconciler {
   boolean onWriteResult(StatusUpdate update, StatusResult result, long nanos) {
     ServiceKey service = update.service().key();
     conditions.onWriteResult(update, result);
-    ledger = ledger.withWriteResult(update, result);
+    writeResults.add(new WriteResult(update, result));
     if (result instanceof StatusResult.Failed failed) {
       failures
           .add(service, failed.reason(), nanos)

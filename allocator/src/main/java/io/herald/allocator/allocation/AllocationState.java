@@ -55,21 +55,21 @@ public record AllocationState(
   }
 
   /**
-   * Returns this state with a pending status write marked as done or failed. The state stays the
-   * same if the write is outdated, met a conflict, or found the Service deleted, since the watch
-   * will show what has happened.
+   * Returns this state with pending status writes marked as done or failed. A result is ignored if
+   * the write is outdated, met a conflict, or found the Service deleted, since the watch will show
+   * what has happened. The call copies all pending writes, so callers collect the results first.
    */
-  public AllocationState withWriteResult(StatusUpdate update, StatusResult result) {
-    ServiceKey key = update.service().key();
-    PendingWrite pending = PendingWrite.of(update);
-    boolean written = result instanceof StatusResult.Written;
-    if (!pending.equals(pendingWrites.get(key))
-        || !(written || result instanceof StatusResult.Failed)) {
-      return this;
-    }
+  public AllocationState withWriteResults(List<WriteResult> results) {
     Map<ServiceKey, PendingWrite> changed = new HashMap<>(pendingWrites);
-    changed.put(
-        key, pending.withState(written ? PendingWrite.State.DONE : PendingWrite.State.FAILED));
+    for (WriteResult each : results) {
+      ServiceKey key = each.update().service().key();
+      PendingWrite pending = PendingWrite.of(each.update());
+      if (each.result() instanceof StatusResult.Written) {
+        changed.replace(key, pending, pending.withState(PendingWrite.State.DONE));
+      } else if (each.result() instanceof StatusResult.Failed) {
+        changed.replace(key, pending, pending.withState(PendingWrite.State.FAILED));
+      }
+    }
     return new AllocationState(allocations, changed, publishedEvents, foreignAddresses);
   }
 
@@ -109,6 +109,9 @@ public record AllocationState(
                 kept.put(service, allocations.get(service).withAddresses(addresses)));
     return new AllocationState(kept, Map.of(), Map.of(), foreignAddresses);
   }
+
+  /** A write of a Service's status, and the API server's response. */
+  public record WriteResult(StatusUpdate update, StatusResult result) {}
 
   /** The reason and message of an event about a persistent problem. */
   public record PublishedEvent(String reason, String message) {}

@@ -136,8 +136,8 @@ final class NodeShares {
   /**
    * Returns the address's entry for the table of spread addresses.
    *
-   * @param active whether new connections are spread. If not, the entry assigns all hash buckets
-   *     to the announcing nodes. Once spreading starts, the buckets' new owners then know where the
+   * @param active whether new connections are spread. If not, the entry assigns all hash buckets to
+   *     the announcing nodes. Once spreading starts, the buckets' new owners then know where the
    *     older connections are
    */
   SpreadAddress entry(boolean active) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.allocator.Pools;
 import io.herald.allocator.ServiceBuilder;
+import io.herald.allocator.allocation.AllocationState.WriteResult;
 import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.config.AddressPool;
@@ -58,7 +59,9 @@ class AllocationPropertiesTest {
       stale = api.snapshot();
       for (StatusUpdate update : writes) {
         if (random.nextInt(6) == 0) {
-          api.state = api.state.withWriteResult(update, new StatusResult.Failed("no answer"));
+          api.state =
+              api.state.withWriteResults(
+                  List.of(new WriteResult(update, new StatusResult.Failed("no answer"))));
         } else {
           api.write(update);
         }

@@ -4,6 +4,7 @@ import static io.herald.allocator.Pools.pool;
 import static io.herald.allocator.ServiceBuilder.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.allocator.allocation.AllocationState.WriteResult;
 import io.herald.model.api.StatusResult;
 import io.herald.model.api.StatusUpdate;
 import io.herald.model.snapshot.ClusterSnapshot;
@@ -51,7 +52,9 @@ class AllocationStateTest {
   void failedWrite_isRepeatedWithTheSameAddress() {
     StatusUpdate update = api.decide().get(0);
     api.published();
-    api.state = api.state.withWriteResult(update, new StatusResult.Failed("no answer"));
+    api.state =
+        api.state.withWriteResults(
+            List.of(new WriteResult(update, new StatusResult.Failed("no answer"))));
     api.apply(service("older").created(1));
     List<StatusUpdate> writes = api.decide();
     assertThat(writes).contains(update).hasSize(2);
@@ -67,20 +70,41 @@ class AllocationStateTest {
     assertThat(api.state.addressesInStatus(api.snapshot())).containsEntry(key, List.of());
     assertThat(
             api.state
-                .withWriteResult(update, new StatusResult.Conflict())
+                .withWriteResults(List.of(new WriteResult(update, new StatusResult.Conflict())))
                 .addressesInStatus(api.snapshot()))
         .containsEntry(key, List.of());
     assertThat(
             api.state
-                .withWriteResult(update, new StatusResult.Failed("no"))
+                .withWriteResults(List.of(new WriteResult(update, new StatusResult.Failed("no"))))
                 .addressesInStatus(api.snapshot()))
         .containsEntry(key, List.of());
     // The watch does not show it yet.
     assertThat(
             api.state
-                .withWriteResult(update, new StatusResult.Written("2"))
+                .withWriteResults(List.of(new WriteResult(update, new StatusResult.Written("2"))))
                 .addressesInStatus(api.snapshot()))
         .containsEntry(key, update.ingress());
+  }
+
+  @Test
+  void severalWriteResults_eachAppliesToItsOwnService() {
+    api.apply(service("b"));
+    List<StatusUpdate> writes = api.decide();
+    StatusUpdate written = writes.get(0);
+    StatusUpdate failed = writes.get(1);
+
+    AllocationState after =
+        api.state.withWriteResults(
+            List.of(
+                new WriteResult(written, new StatusResult.Written("2")),
+                new WriteResult(failed, new StatusResult.Failed("no answer"))));
+
+    assertThat(after.addressesInStatus(api.snapshot()))
+        .containsEntry(written.service().key(), written.ingress())
+        .containsEntry(failed.service().key(), List.of());
+    assertThat(api.decide()).isEmpty();
+    api.state = after;
+    assertThat(api.decide()).containsExactly(failed);
   }
 
   @Test
@@ -89,8 +113,10 @@ class AllocationStateTest {
     api.write(first);
     api.decide();
     AllocationState before = api.state;
-    assertThat(before.withWriteResult(first, new StatusResult.Failed("no answer")))
-        .isSameAs(before);
+    assertThat(
+            before.withWriteResults(
+                List.of(new WriteResult(first, new StatusResult.Failed("no answer")))))
+        .isEqualTo(before);
   }
 
   @Test
