@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -44,6 +45,11 @@ public final class Namespace {
   /** As {@link #run}, with text on the program's standard input. */
   public ProgramResult runWithInput(String input, String... command) {
     return Programs.run(inside(List.of(command)), input);
+  }
+
+  /** As {@link #runWithInput(String, String...)}, for a program that needs a longer timeout. */
+  public ProgramResult runWithInput(Duration timeout, String input, String... command) {
+    return Programs.run(inside(List.of(command)), input, timeout);
   }
 
   /**

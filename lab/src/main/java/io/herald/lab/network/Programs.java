@@ -24,9 +24,13 @@ final class Programs {
    * @throws LabException when the program cannot be started or is not done after 30 s
    */
   static ProgramResult run(List<String> command, String input) {
+    return run(command, input, TIME_LIMIT);
+  }
+
+  static ProgramResult run(List<String> command, String input, Duration limit) {
     try {
       var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      var watchdog = Patience.killAfter(process, TIME_LIMIT);
+      var watchdog = Patience.killAfter(process, limit);
       try (var stdin = process.outputWriter(StandardCharsets.UTF_8)) {
         stdin.write(input);
       } catch (IOException e) {

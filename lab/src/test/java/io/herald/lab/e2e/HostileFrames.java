@@ -4,6 +4,7 @@ import io.herald.lab.Lab;
 import io.herald.lab.node.Node;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.HexFormat;
 
 /**
@@ -45,6 +46,8 @@ final class HostileFrames {
         select(undef, undef, undef, 0.005) unless $i % 100;
       }
       """;
+
+  private static final Duration FLOOD_TIMEOUT = Duration.ofMinutes(3);
 
   private static final String BROADCAST = "ffffffffffff";
 
@@ -113,7 +116,7 @@ final class HostileFrames {
   private void perl(String program, String arguments) {
     lab.clientHost()
         .namespace()
-        .runWithInput(program, ("perl - " + arguments).split(" ", -1))
+        .runWithInput(FLOOD_TIMEOUT, program, ("perl - " + arguments).split(" ", -1))
         .orThrow("the flood");
   }
 
