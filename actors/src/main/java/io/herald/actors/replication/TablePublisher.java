@@ -70,10 +70,11 @@ public final class TablePublisher<S, E extends AddressEntry> {
   private int pendingWrites;
 
   /**
-   * The entries of each part of the table as they were sent, by the part's index. They differ from
-   * {@link #parts} if details had to be dropped to make a part fit into a message.
+   * The entries that were sent for each part that had to be shortened to fit into a message, by the
+   * part's index. The other parts are not stored here, because an unchanged part would keep the
+   * entries of an older table in memory.
    */
-  private final Map<Integer, List<E>> sentParts = new HashMap<>();
+  private final Map<Integer, List<E>> shortenedParts = new HashMap<>();
 
   @SuppressWarnings("unchecked")
   private TablePublisher(
@@ -138,7 +139,7 @@ public final class TablePublisher<S, E extends AddressEntry> {
     } else if (command instanceof SeenPart<S, E> seen) {
       supersede(
           seen.part().version(),
-          published != null && seen.part().entries().equals(sentParts.get(seen.number())));
+          published != null && seen.part().entries().equals(sentPart(seen.number())));
     } else if (command instanceof Written<S, E> written
         && (!written.acknowledged() || --pendingWrites == 0)) {
       // Tell all speakers to process the new table. This happens twice: when the writes have been
@@ -147,6 +148,10 @@ public final class TablePublisher<S, E extends AddressEntry> {
       flushBroadcast.tell(FlushBroadcast.Trigger.WRITTEN);
     }
     return Behaviors.same();
+  }
+
+  private List<E> sentPart(int number) {
+    return shortenedParts.getOrDefault(number, parts.get(number));
   }
 
   /**
@@ -177,7 +182,11 @@ public final class TablePublisher<S, E extends AddressEntry> {
       if (published == null || !next.get(i).equals(parts.get(i))) {
         TableReplica.Encoded<E> part =
             replica.encode(i, new Table.Part<>(version, next.get(i)), sizes.limit());
-        sentParts.put(i, part.entries());
+        if (part.entries().equals(next.get(i))) {
+          shortenedParts.remove(i);
+        } else {
+          shortenedParts.put(i, part.entries());
+        }
         write(version, part.piece());
       }
     }
