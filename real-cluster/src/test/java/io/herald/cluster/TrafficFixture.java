@@ -123,9 +123,9 @@ abstract class TrafficFixture {
       event.run();
       pause(1000);
       var outcomes = connections.end(RECOVERY);
-      var broken = outcomes.stream().filter(Outcome::broken).map(Outcome::target).toList();
+      var broken = outcomes.stream().filter(Outcome::broken).toList();
       Figures.print(what, "%d of %d connections broke".formatted(broken.size(), outcomes.size()));
-      assertThat(Set.copyOf(broken)).as(what).isEmpty();
+      assertThat(broken).as(what).isEmpty();
     }
   }
 

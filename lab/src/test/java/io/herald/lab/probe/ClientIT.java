@@ -135,13 +135,15 @@ class ClientIT {
     var tcp = client.start(ProbeSpec.tcp(ADDRESS, 80).withEmptyCache());
     var arp = client.start(ProbeSpec.neighbor(ADDRESS));
     client.whoHas(ADDRESS, Duration.ofMillis(200));
+    long failed = System.nanoTime();
     first.powerOff();
     client.whoHas(ADDRESS, Duration.ofMillis(300));
     add(second);
+    double outage = millisSince(failed);
     client.whoHas(ADDRESS, Duration.ofMillis(300));
     for (var probe : List.of(udp, tcp, arp)) {
       var result = probe.stop();
-      assertThat(result.longestGapMillis()).as("%s", result).isBetween(300.0, 600.0);
+      assertThat(result.longestGapMillis()).as("%s", result).isBetween(300.0, outage + 300);
     }
     assertThat(udp.stop().answeredBy()).containsOnlyKeys("pod-a", "pod-b");
     assertThat(arp.stop().answeredBy()).containsOnlyKeys(plan.node(1).mac(), plan.node(2).mac());
@@ -187,14 +189,22 @@ class ClientIT {
   @Test
   void twoNodesAnswer_theDoubleAnswerIsTimed() {
     long since = System.nanoTime();
+    double overlap;
     try (var arp = client.start(ProbeSpec.neighbor(ADDRESS))) {
       client.whoHas(ADDRESS, Duration.ofMillis(100));
+      long added = System.nanoTime();
       add(second);
       assertThat(client.whoHas(ADDRESS, Duration.ofMillis(300)).answerers()).isEqualTo(2);
       remove(second);
+      overlap = millisSince(added);
       client.whoHas(ADDRESS, Duration.ofMillis(100));
     }
-    assertThat(client.answers(ADDRESS, since).doubleAnsweredMillis()).isBetween(250.0, 600.0);
+    assertThat(client.answers(ADDRESS, since).doubleAnsweredMillis())
+        .isBetween(250.0, overlap + 50);
+  }
+
+  private static double millisSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1e6;
   }
 
   private static void add(Node node) {
