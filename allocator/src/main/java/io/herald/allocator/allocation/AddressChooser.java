@@ -12,6 +12,7 @@ import io.herald.model.snapshot.ServiceAnnotation;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,17 +50,23 @@ final class AddressChooser {
   private final AddressTable table;
   private final DynamicPoolRules dynamicPools;
   private final Set<String> namespacesOverBudget;
+  private final Map<ServiceKey, AllocatedAddresses> previousAllocations;
 
   /** The namespace in which an operator must create pools, as messages name it. */
   private final String poolNamespace;
 
   AddressChooser(
-      PoolIndex pools, ClusterSnapshot snapshot, AddressTable table, Optional<String> namespace) {
+      PoolIndex pools,
+      ClusterSnapshot snapshot,
+      AddressTable table,
+      Map<ServiceKey, AllocatedAddresses> previousAllocations,
+      Optional<String> namespace) {
     poolNamespace = namespace.map(name -> "the namespace " + name).orElse("Herald's namespace");
     this.pools = pools;
     services = snapshot.services().values();
     pendingPools = new PendingPools(snapshot);
     this.table = table;
+    this.previousAllocations = previousAllocations;
     dynamicPools = new DynamicPoolRules(table, snapshot);
     namespacesOverBudget = snapshot.overBudget().keySet();
   }
@@ -122,12 +129,7 @@ final class AddressChooser {
     if (request.pool().isPresent()) {
       return chooseFrom(request.pool().get(), service, request, stack);
     }
-    Optional<Choice> found =
-        search(
-            service,
-            request,
-            () -> Stream.concat(poolsWithFormerAddress(service), pools.automaticFor(service)),
-            stack);
+    Optional<Choice> found = search(service, request, () -> candidatePools(service), stack);
     if (found.isPresent()) {
       return found.get();
     }
@@ -151,6 +153,48 @@ final class AddressChooser {
         };
     return new Choice.None(
         cause, "no available IPs", fix + recordShortage(pools.automaticFor(service)));
+  }
+
+  /**
+   * Returns the pools to try for a Service that names none. Those of its previous addresses come
+   * first, even if the addresses are taken, so that it stays on the same network.
+   */
+  private Stream<AddressPool> candidatePools(Service service) {
+    Stream<AddressPool> displacedFrom =
+        takenAddresses(service).stream()
+            .flatMap(address -> pools.covering(address).stream())
+            .distinct()
+            .filter(pool -> pools.mayAllocate(pool, service, Optional.empty()));
+    return Stream.concat(
+        Stream.concat(poolsWithFormerAddress(service), displacedFrom), pools.automaticFor(service));
+  }
+
+  /** Returns whether the Service is {@linkplain AllocatedAddresses#returning returning}. */
+  boolean isReturning(Service service) {
+    if (service.ingress().isEmpty()) {
+      return !LastAddresses.of(service).isEmpty();
+    }
+    AllocatedAddresses before = previousAllocations.get(service.key());
+    return before != null && before.returning() && before.uid().equals(service.uid());
+  }
+
+  /**
+   * Returns the previous addresses of a returning Service that are in a pool, but that it cannot
+   * get back, usually because another Service or host has them.
+   */
+  Set<IpAddress> takenAddresses(Service service) {
+    if (!isReturning(service)) {
+      return Set.of();
+    }
+    return LastAddresses.of(service).stream()
+        .filter(address -> !table.users(address).contains(service.key()))
+        .filter(
+            address ->
+                pools
+                    .covering(address)
+                    .filter(pool -> !isAvailable(address, pool, service))
+                    .isPresent())
+        .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   /** Returns whether one of the Service's previous addresses is still available. */
@@ -431,17 +475,29 @@ final class AddressChooser {
     return new Choice.Found(List.of(address), pool.name());
   }
 
-  /** Finds an address of the pool, and prefers one that the Service had before. */
+  /**
+   * Finds an address of the pool, and prefers one that the Service had before. If that is taken,
+   * the search starts at the pool's end. In a restore, the first free addresses probably belong to
+   * Services that are still to come, and each of those would displace the next. A Service's DHCP
+   * leases are its own, so their order stays.
+   */
   private Optional<IpAddress> find(Service service, AddressPool pool, IpFamily family) {
     boolean leased = family == IpFamily.IPV4 && pool.network().provides(family);
     AddressPool usable = leased ? dynamicPools.usablePart(pool, service) : pool;
+    boolean displaced =
+        !leased && takenAddresses(service).stream().anyMatch(address -> address.family() == family);
+    Direction direction = displaced ? Direction.DOWN : Direction.UP;
     return LastAddresses.of(service).stream()
         .filter(address -> address.family() == family && isAvailable(address, usable, service))
         .findFirst()
         .or(
             () ->
                 table.firstFor(
-                    usable, family, SharingKey.of(service), Set.copyOf(service.ports())));
+                    usable,
+                    family,
+                    direction,
+                    SharingKey.of(service),
+                    Set.copyOf(service.ports())));
   }
 
   private static Choice.None incompatible(AddressPool pool) {

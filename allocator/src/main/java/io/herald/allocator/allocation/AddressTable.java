@@ -47,29 +47,34 @@ final class AddressTable {
     }
   }
 
+  /** The key of a search's state, which is kept apart for each direction. */
+  private record Directed<T>(T value, Direction direction) {}
+
   /** The position in an address range at which the search for a free address resumes. */
   private static final class Cursor {
-    final IpRange range;
+    final Direction direction;
+    final IpAddress end;
     boolean exhausted;
     IpAddress next;
 
-    Cursor(IpRange range) {
-      this.range = range;
-      next = range.first();
+    Cursor(Directed<IpRange> range) {
+      direction = range.direction();
+      end = direction.end(range.value());
+      next = direction.start(range.value());
     }
 
     void advance() {
-      if (next.equals(range.last())) {
+      if (next.equals(end)) {
         exhausted = true;
       } else {
-        next = next.next();
+        next = direction.after(next);
       }
     }
   }
 
   private final Map<IpAddress, Use> uses = new HashMap<>();
-  private final Map<SharingKey, SharedAddresses> sharedAddresses = new HashMap<>();
-  private final Map<IpRange, Cursor> cursors = new HashMap<>();
+  private final Map<Directed<SharingKey>, SharedAddresses> sharedAddresses = new HashMap<>();
+  private final Map<Directed<IpRange>, Cursor> cursors = new HashMap<>();
   private final Map<IpAddress, Occupant> quarantined;
 
   /**
@@ -245,25 +250,38 @@ final class AddressTable {
     ofNodes.remove(address);
     ports.forEach(port -> use.ports.putIfAbsent(port, service));
     if (key.isShareable()) {
-      sharedAddresses.computeIfAbsent(key, unused -> new SharedAddresses()).add(address);
+      for (Direction direction : Direction.values()) {
+        sharedAddresses
+            .computeIfAbsent(
+                new Directed<>(key, direction), unused -> new SharedAddresses(direction))
+            .add(address);
+      }
     }
   }
 
   /**
-   * Returns the pool's first address that is free, or that a Service with this sharing key and
-   * these ports can share with others.
+   * Returns the pool's first address in this direction that is free, or that a Service with this
+   * sharing key and these ports can share with others.
    */
   Optional<IpAddress> firstFor(
-      AddressPool pool, IpFamily family, SharingKey key, Set<ServicePort> ports) {
-    return pool.ranges().stream()
+      AddressPool pool,
+      IpFamily family,
+      Direction direction,
+      SharingKey key,
+      Set<ServicePort> ports) {
+    return direction.arrange(pool.ranges()).stream()
         .filter(range -> range.family() == family)
         .flatMap(
             range -> {
-              Optional<IpAddress> free = firstFree(pool, range);
-              return firstShared(pool, range, free, key, ports).or(() -> free).stream();
+              Optional<IpAddress> free = firstFree(pool, range, direction);
+              return firstShared(pool, range, direction, free, key, ports).or(() -> free).stream();
             })
         .findFirst()
-        .or(() -> lastResort(pool, family));
+        .or(
+            () ->
+                direction == Direction.UP
+                    ? lastResort(pool, family)
+                    : firstFor(pool, family, Direction.UP, key, ports));
   }
 
   private Optional<IpAddress> lastResort(AddressPool pool, IpFamily family) {
@@ -296,11 +314,12 @@ final class AddressTable {
         && fits(address, key, ports);
   }
 
-  private Optional<IpAddress> firstFree(AddressPool pool, IpRange range) {
-    Cursor cursor = cursors.computeIfAbsent(range, Cursor::new);
+  private Optional<IpAddress> firstFree(AddressPool pool, IpRange range, Direction direction) {
+    Cursor cursor = cursors.computeIfAbsent(new Directed<>(range, direction), Cursor::new);
     while (!cursor.exhausted
         && (isUsed(cursor.next)
             || isBarred(pool, cursor.next)
+            || (direction == Direction.DOWN && mayBeBroadcast(cursor.next, range))
             || formerlyUsed.contains(cursor.next)
             || ofNodes.contains(cursor.next))) {
       cursor.advance();
@@ -309,21 +328,31 @@ final class AddressTable {
   }
 
   /**
-   * Returns the lowest address of {@code range} that is in use and that a Service with this sharing
-   * key and these ports can share. Addresses above the lowest {@code free} one are not considered.
+   * Returns whether clients may take the address for a broadcast address. A pool such as {@code
+   * 192.168.1.240/28} ends with that of its LAN, which goes unnoticed until the pool is full.
+   */
+  private static boolean mayBeBroadcast(IpAddress address, IpRange range) {
+    boolean endsSubnet = address.isIpv4() && (address.low() & 7) == 7;
+    return AddressPool.isBuggy(address) || (endsSubnet && address.equals(range.last()));
+  }
+
+  /**
+   * Returns the first address of {@code range} that is in use and that a Service with this sharing
+   * key and these ports can share. Addresses beyond the first {@code free} one are not considered.
    */
   private Optional<IpAddress> firstShared(
       AddressPool pool,
       IpRange range,
+      Direction direction,
       Optional<IpAddress> free,
       SharingKey key,
       Set<ServicePort> ports) {
-    SharedAddresses candidates = sharedAddresses.get(key);
+    SharedAddresses candidates = sharedAddresses.get(new Directed<>(key, direction));
     return candidates == null
         ? Optional.empty()
         : candidates.first(
             range,
-            free.orElse(range.last()),
+            free.orElse(direction.end(range)),
             ports,
             address -> !isBarred(pool, address) && fits(address, key, ports));
   }

@@ -13,6 +13,9 @@ import java.util.Set;
  *
  * @param uid the Service's UID, since a new Service of the same name inherits nothing
  * @param addresses the addresses, in the order of the Service's status
+ * @param returning whether the Service came with a record of previous addresses and an empty
+ *     status, as after a restore. It is remembered because a probe can show that such an address is
+ *     taken after the status has been written
  * @param deferredAt present while an edit has made the Service conflict with others that share its
  *     addresses, and {@link SharingGrace} tolerates that. It is the time of the latest edit of any
  *     of those Services. The other components then describe the Service before its edit
@@ -23,6 +26,7 @@ public record AllocatedAddresses(
     String pool,
     SharingKey sharing,
     Set<ServicePort> ports,
+    boolean returning,
     OptionalLong deferredAt) {
 
   public AllocatedAddresses {
@@ -30,22 +34,25 @@ public record AllocatedAddresses(
     ports = Set.copyOf(ports);
   }
 
-  static AllocatedAddresses of(Service service, List<IpAddress> addresses, String pool) {
+  static AllocatedAddresses of(
+      Service service, List<IpAddress> addresses, String pool, boolean returning) {
     return new AllocatedAddresses(
         service.uid(),
         addresses,
         pool,
         SharingKey.of(service),
         Set.copyOf(service.ports()),
+        returning,
         OptionalLong.empty());
   }
 
   AllocatedAddresses withAddresses(List<IpAddress> newAddresses) {
-    return new AllocatedAddresses(uid, newAddresses, pool, sharing, ports, deferredAt);
+    return new AllocatedAddresses(uid, newAddresses, pool, sharing, ports, returning, deferredAt);
   }
 
   AllocatedAddresses deferred(long nanos) {
-    return new AllocatedAddresses(uid, addresses, pool, sharing, ports, OptionalLong.of(nanos));
+    return new AllocatedAddresses(
+        uid, addresses, pool, sharing, ports, returning, OptionalLong.of(nanos));
   }
 
   /**

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -63,7 +64,8 @@ final class AllocationPass {
     this.settings = settings;
     pools = new PoolIndex(configuration.pools(), snapshot.namespaceLabels());
     table = new AddressTable(settings.quarantined());
-    chooser = new AddressChooser(pools, snapshot, table, settings.namespace());
+    chooser =
+        new AddressChooser(pools, snapshot, table, previous.allocations(), settings.namespace());
     events = new EventRecorder(previous.publishedEvents(), settings.node());
     foreignAddresses = new ForeignAddresses(settings, chooser, table, events);
     additionalAddresses = new AdditionalAddresses(settings.gate(), chooser, events);
@@ -617,7 +619,9 @@ final class AllocationPass {
 
   private void hold(ManagedService managed, Choice.Found found) {
     Service service = managed.service();
-    AllocatedAddresses allocated = AllocatedAddresses.of(service, found.addresses(), found.pool());
+    AllocatedAddresses allocated =
+        AllocatedAddresses.of(
+            service, found.addresses(), found.pool(), chooser.isReturning(service));
     allocations.put(managed.key(), allocated);
     for (IpAddress address : found.addresses()) {
       table.reserve(address, managed.key(), allocated.sharing(), service.ports());
@@ -645,6 +649,41 @@ final class AllocationPass {
     warnOfDeprecated(service, written);
     if (allocated != null) {
       dynamicPoolChanges.report(service, allocated);
+      warnOfLostAddresses(managed, allocated);
+    }
+  }
+
+  /**
+   * Publishes a warning if a returning Service gets other addresses than its previous ones, without
+   * having asked for them. The write of the new addresses replaces the record of the old ones. So
+   * the problem persists until a write succeeds, and is published once.
+   */
+  private void warnOfLostAddresses(ManagedService managed, AllocatedAddresses allocated) {
+    Service service = managed.service();
+    List<IpAddress> addresses = allocated.addresses();
+    if (!allocated.returning()
+        || managed.isSpecific()
+        || service.ingress().containsAll(addresses)) {
+      return;
+    }
+    Set<IpAddress> taken = chooser.takenAddresses(service);
+    // An address that is in no pool, such as a DHCP lease of another cluster, counts only once it
+    // is replaced. If the status still has it, other events report its loss.
+    Predicate<IpAddress> replaced =
+        old ->
+            service.ingress().isEmpty() && AdditionalAddresses.count(addresses, old.family()) > 0;
+    List<IpAddress> lost =
+        LastAddresses.of(service).stream()
+            .filter(old -> !addresses.contains(old) && (taken.contains(old) || replaced.test(old)))
+            .limit(AdditionalAddresses.MAX_ADDRESSES * 2L)
+            .toList();
+    if (!lost.isEmpty()) {
+      warn(
+          managed,
+          EventReason.ADDRESS_RENUMBERED,
+          ("the Service gets %s, because its previous IP %s is in use or in none of its pools;"
+                  + " update the DNS records and firewall rules that name it")
+              .formatted(MetalLbFormat.quoted(addresses), MetalLbFormat.quoted(lost)));
     }
   }
 

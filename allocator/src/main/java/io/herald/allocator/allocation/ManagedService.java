@@ -93,7 +93,8 @@ record ManagedService(
     if (allocated == null || !allocated.addresses().equals(current)) {
       return Priority.STATUS;
     }
-    return allocated.covers(AllocatedAddresses.of(service, current, allocated.pool()))
+    return allocated.covers(
+            AllocatedAddresses.of(service, current, allocated.pool(), allocated.returning()))
         ? Priority.UNCHANGED
         : Priority.CHANGED;
   }

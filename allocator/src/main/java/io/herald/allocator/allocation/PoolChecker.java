@@ -37,7 +37,7 @@ final class PoolChecker {
             addresses.forEach(address -> table.reserve(address, key, sharing, holder.ports()));
           }
         });
-    chooser = new AddressChooser(this.pools, snapshot, table, Optional.empty());
+    chooser = new AddressChooser(this.pools, snapshot, table, Map.of(), Optional.empty());
   }
 
   List<PoolVerdict> verdicts() {

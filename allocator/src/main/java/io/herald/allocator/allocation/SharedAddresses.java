@@ -4,6 +4,7 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.IpRange;
 import io.herald.model.snapshot.ServicePort;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
 /**
@@ -27,34 +29,44 @@ final class SharedAddresses {
   private final Map<IpFamily, NavigableSet<IpAddress>> addresses = new EnumMap<>(IpFamily.class);
   private final Map<Search, Progress> progress = new HashMap<>();
 
+  private final Direction direction;
+  private final Comparator<IpAddress> order;
+
+  /** For each IP family, the furthest address that any search has rejected. */
+  private final Map<IpFamily, IpAddress> furthest = new EnumMap<>(IpFamily.class);
+
   /**
-   * For each IP family, how often a shared address was added below the highest one so far. The
+   * For each IP family, how often a shared address was added before the {@link #furthest} one. The
    * search for an address to share normally resumes where it last ended. It starts over when this
    * count changes, since it may have gone past the new address.
    */
-  private final Map<IpFamily, Integer> additionsBelow = new EnumMap<>(IpFamily.class);
+  private final Map<IpFamily, Integer> additionsBehind = new EnumMap<>(IpFamily.class);
+
+  SharedAddresses(Direction direction) {
+    this.direction = direction;
+    order = direction.order();
+  }
 
   void add(IpAddress address) {
-    NavigableSet<IpAddress> present = of(address.family());
-    boolean below = !present.isEmpty() && address.compareTo(present.last()) < 0;
-    if (present.add(address) && below) {
-      additionsBelow.merge(address.family(), 1, Integer::sum);
+    IpAddress reached = furthest.getOrDefault(address.family(), address);
+    if (of(address.family()).add(address) && order.compare(address, reached) < 0) {
+      additionsBehind.merge(address.family(), 1, Integer::sum);
     }
   }
 
   /**
-   * Returns the lowest shared address in {@code range}, up to and including {@code end}, that
-   * {@code fits} accepts. Addresses that an earlier call rejected for the same range and ports may
-   * be skipped.
+   * Returns the first shared address in {@code range}, up to and including {@code end}, that {@code
+   * fits} accepts. Addresses that an earlier call rejected for the same range and ports may be
+   * skipped.
    */
   Optional<IpAddress> first(
       IpRange range, IpAddress end, Set<ServicePort> ports, Predicate<IpAddress> fits) {
     Search search = new Search(range, ports);
-    int additions = additionsBelow.getOrDefault(range.family(), 0);
+    int additions = additionsBehind.getOrDefault(range.family(), 0);
     Progress before = progress.get(search);
     boolean resumes = before != null && before.additions() == additions;
-    IpAddress start = resumes ? before.last() : range.first();
-    if (start.compareTo(end) > 0) {
+    IpAddress start = resumes ? before.last() : direction.start(range);
+    if (order.compare(start, end) > 0) {
       return Optional.empty();
     }
     for (IpAddress address : of(range.family()).subSet(start, !resumes, end, true)) {
@@ -62,11 +74,12 @@ final class SharedAddresses {
         return Optional.of(address);
       }
       progress.put(search, new Progress(address, additions));
+      furthest.merge(range.family(), address, BinaryOperator.maxBy(order));
     }
     return Optional.empty();
   }
 
   private NavigableSet<IpAddress> of(IpFamily family) {
-    return addresses.computeIfAbsent(family, unused -> new TreeSet<>());
+    return addresses.computeIfAbsent(family, unused -> new TreeSet<>(order));
   }
 }

@@ -126,6 +126,21 @@ class NetworkPoolsTest {
     assertThat(api.status("a")).containsExactly("10.0.0.100");
   }
 
+  @ParameterizedTest
+  @CsvSource({"10.0.0.100, 1", "10.0.0.77, 1", "10.0.0.101, 0"})
+  void restoredService_getsItsOwnLease_andAWarningIfThatDiffers(String old, int warnings) {
+    apply(service("a"));
+    grant(0, "10.0.0.100");
+    apply(service("b").annotation(ServiceAnnotation.LAST_ADDRESSES.key(), "default/b=" + old));
+    grant(1, "10.0.0.101");
+
+    assertThat(api.status("b")).containsExactly("10.0.0.101");
+    assertThat(api.events)
+        .filteredOn(event -> event.type() == Event.Type.WARNING)
+        .hasSize(warnings)
+        .allMatch(event -> event.message().contains(old));
+  }
+
   @Test
   void severalAddresses_haveALeaseEach() {
     apply(service("a").annotation(ServiceAnnotation.ADDRESSES.key(), "2"));

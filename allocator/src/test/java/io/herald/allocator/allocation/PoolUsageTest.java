@@ -122,9 +122,9 @@ class PoolUsageTest {
         new AllocationState(
             Map.of(
                 one.key(),
-                AllocatedAddresses.of(one, shared, "a"),
+                AllocatedAddresses.of(one, shared, "a", false),
                 two.key(),
-                AllocatedAddresses.of(two, shared, "a")),
+                AllocatedAddresses.of(two, shared, "a", false)),
             Map.of(),
             Map.of(),
             Map.of());

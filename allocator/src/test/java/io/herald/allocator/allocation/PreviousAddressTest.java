@@ -103,7 +103,7 @@ class PreviousAddressTest {
       textBlock =
           """
           default/dns=10.0.0.4   | 10.0.0.1
-          default/copy=10.0.0.2  | 10.0.0.1
+          default/copy=10.0.0.2  | 10.0.0.4
           default/copy=10.9.0.1  | 10.0.0.1
           default/copy=192.0.2.1 | 10.0.0.1
           default/copy=,x,=      | 10.0.0.1
@@ -137,7 +137,7 @@ class PreviousAddressTest {
         .reconcile();
 
     assertThat(api.status("dns")).containsExactly("10.0.0.2");
-    assertThat(api.status("thief")).containsExactly("10.0.0.1");
+    assertThat(api.status("thief")).containsExactly("10.0.0.4");
   }
 
   @Test

@@ -15,7 +15,7 @@ class SharedAddressesTest {
 
   @Test
   void search_afterALowerAddressIsAdded_findsIt() {
-    SharedAddresses shared = new SharedAddresses();
+    SharedAddresses shared = new SharedAddresses(Direction.UP);
     IpAddress high = IpAddress.parse("10.0.0.5");
     IpAddress low = IpAddress.parse("10.0.0.2");
     shared.add(high);
@@ -26,7 +26,7 @@ class SharedAddressesTest {
 
   @Test
   void search_repeated_resumesAfterTheAddressesThatDidNotFit() {
-    SharedAddresses shared = new SharedAddresses();
+    SharedAddresses shared = new SharedAddresses(Direction.UP);
     shared.add(RANGE.first());
     assertThat(shared.first(RANGE, RANGE.last(), PORTS, address -> false)).isEmpty();
     shared.add(RANGE.last());
