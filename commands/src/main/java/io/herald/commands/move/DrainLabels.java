@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Builds the patches with which {@code drain} changes a Node's labels. kubeadm and Talos also put
  * {@code node.kubernetes.io/exclude-from-external-load-balancers} on control plane nodes. The
  * annotation {@code herald.io/drained} therefore records whether {@code drain} added that label,
- * and so whether {@code --undo} should remove it.
+ * and so whether {@code --undo} should remove it. If the label had the value {@code false}, which
+ * does not exclude a node, {@code --undo} restores that value.
  */
 final class DrainLabels {
 
@@ -18,6 +19,7 @@ final class DrainLabels {
 
   private static final String ADDED = "label-added";
   private static final String KEPT = "label-kept";
+  private static final String WAS_FALSE = "label-was-false";
   private static final String CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
   private final Tree labels;
@@ -34,7 +36,7 @@ final class DrainLabels {
    * up.
    */
   boolean isExcludedByPlatform() {
-    return drainAnnotation.isEmpty() && labels.has(Node.EXCLUDE_LABEL) && labels.has(CONTROL_PLANE);
+    return drainAnnotation.isEmpty() && isExcluded() && labels.has(CONTROL_PLANE);
   }
 
   /**
@@ -44,7 +46,7 @@ final class DrainLabels {
    * installers such as kubeadm set it.
    */
   boolean keepsLabel() {
-    return labels.has(Node.EXCLUDE_LABEL)
+    return isExcluded()
         && (drainAnnotation.equals(KEPT) || isExcludedByPlatform());
   }
 
@@ -63,7 +65,7 @@ final class DrainLabels {
   Map<String, ?> drain() {
     Map<String, Object> change = new HashMap<>();
     change.put(Node.RETIRING_LABEL, null);
-    change.put(Node.EXCLUDE_LABEL, labels.text(Node.EXCLUDE_LABEL));
+    change.put(Node.EXCLUDE_LABEL, isExcluded() ? labels.text(Node.EXCLUDE_LABEL) : "");
     return patch(change, ownership());
   }
 
@@ -72,13 +74,22 @@ final class DrainLabels {
     Map<String, Object> change = new HashMap<>();
     change.put(Node.RETIRING_LABEL, null);
     if (!keepsLabel()) {
-      change.put(Node.EXCLUDE_LABEL, null);
+      change.put(Node.EXCLUDE_LABEL, ownership().equals(WAS_FALSE) ? "false" : null);
     }
     return patch(change, null);
   }
 
   private String ownership() {
-    return labels.has(Node.EXCLUDE_LABEL) && !drainAnnotation.equals(ADDED) ? KEPT : ADDED;
+    if (!isExcluded()) {
+      return labels.has(Node.EXCLUDE_LABEL) ? WAS_FALSE : ADDED;
+    }
+    return drainAnnotation.equals(ADDED) || drainAnnotation.equals(WAS_FALSE)
+        ? drainAnnotation
+        : KEPT;
+  }
+
+  private boolean isExcluded() {
+    return labels.has(Node.EXCLUDE_LABEL) && Node.excludes(labels.text(Node.EXCLUDE_LABEL));
   }
 
   private static Map<String, ?> patch(

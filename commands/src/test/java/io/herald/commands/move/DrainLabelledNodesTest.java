@@ -142,6 +142,7 @@ class DrainLabelledNodesTest {
       value = {
         CONTROL_PLANE,
         Node.EXCLUDE_LABEL + ": mine",
+        Node.EXCLUDE_LABEL + ": 'false'",
         "node-role.kubernetes.io/control-plane: ''",
         "rack: a"
       })
@@ -150,7 +151,8 @@ class DrainLabelledNodesTest {
     Map<String, String> before = metadata("nodes/n2", "labels");
 
     assertThat(List.of(drain("n2", "--wait=0"), drain("n2"))).containsOnly(0);
-    assertThat(metadata("nodes/n2", "labels")).containsKey(Node.EXCLUDE_LABEL);
+    assertThat(metadata("nodes/n2", "labels").get(Node.EXCLUDE_LABEL)).isIn("", "mine");
+
     assertThat(drain("n2", "--undo")).isZero();
 
     assertThat(metadata("nodes/n2", "labels")).isEqualTo(before);

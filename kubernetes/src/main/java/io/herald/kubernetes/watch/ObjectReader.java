@@ -148,7 +148,7 @@ public final class ObjectReader {
     Map<String, String> withOurs = new HashMap<>(kept);
     for (String ours : List.of(Node.EXCLUDE_LABEL, Node.RETIRING_LABEL)) {
       if (all.containsKey(ours)) {
-        withOurs.put(ours, "");
+        withOurs.put(ours, Node.excludes(all.get(ours)) ? "" : "false");
       }
     }
     return withOurs;

@@ -40,6 +40,8 @@ public record Node(
   public static final String EXCLUDE_LABEL =
       "node.kubernetes.io/exclude-from-external-load-balancers";
 
+  private static final Set<String> FALSE_VALUES = Set.of("false", "False", "FALSE", "f", "F", "0");
+
   /**
    * The label that marks a node as being drained, whatever the label's value is. Such a node keeps
    * the clients that have cached its MAC address, while a standby answers the ARP and NDP requests
@@ -174,7 +176,15 @@ public record Node(
   }
 
   public boolean isExcluded() {
-    return labels.containsKey(EXCLUDE_LABEL);
+    return labels.containsKey(EXCLUDE_LABEL) && excludes(labels.get(EXCLUDE_LABEL));
+  }
+
+  /**
+   * Returns whether this value of {@link #EXCLUDE_LABEL} excludes a node. Every value does, except
+   * those that Kubernetes reads as the boolean false.
+   */
+  public static boolean excludes(String value) {
+    return !FALSE_VALUES.contains(value);
   }
 
   public boolean isRetiring() {
