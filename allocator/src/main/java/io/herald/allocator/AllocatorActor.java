@@ -564,6 +564,7 @@ final class AllocatorActor {
         snapshot,
         planner.orElseThrow(),
         inputs.speakers().values(),
+        inputs.view().silentNodes(),
         state,
         tryStartPlacing(snapshot),
         inputs.routing().routers(),

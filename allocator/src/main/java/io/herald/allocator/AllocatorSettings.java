@@ -17,6 +17,7 @@ import java.util.Optional;
  *     node.kubernetes.io/exclude-from-external-load-balancers}
  * @param honourExcludeLabelStrictly whether nodes with that label announce nothing, even when no
  *     other node can
+ * @param followPods whether an address prefers the node that has all pods of its Services
  * @param moveOnCordon whether a cordoned node hands its addresses over, provided that their
  *     connections survive the move
  * @param quarantine how long an address is not allocated after another host was seen using it
@@ -27,6 +28,7 @@ public record AllocatorSettings(
     Optional<String> loadBalancerClass,
     boolean ignoreExcludeLabel,
     boolean honourExcludeLabelStrictly,
+    boolean followPods,
     boolean moveOnCordon,
     Duration quarantine,
     SpreadSettings spread) {
@@ -39,6 +41,7 @@ public record AllocatorSettings(
     return new PlacementSettings(
         ignoreExcludeLabel,
         honourExcludeLabelStrictly,
+        followPods,
         PlacementSettings.DEFAULT_MAX_CANDIDATES,
         node);
   }

@@ -56,6 +56,7 @@ final class ServiceReconciler {
    *
    * @param snapshot the state of the cluster, which must include a valid configuration
    * @param speakers the reports of the live speakers
+   * @param deadNodes the nodes that the allocator's speaker finds to be down
    * @param state {@link AllocatorState#PLANNING} or {@link AllocatorState#ALLOCATING}
    * @param mayPlace whether enough speakers have reported to choose owners
    * @param routers the nodes' BGP routers and the state of their sessions
@@ -64,6 +65,7 @@ final class ServiceReconciler {
       ClusterSnapshot snapshot,
       Planner planner,
       Collection<SpeakerReport> speakers,
+      Set<String> deadNodes,
       AllocatorState state,
       boolean mayPlace,
       Routers routers,
@@ -264,7 +266,7 @@ final class ServiceReconciler {
         planner.plan(),
         reportedClaims.newerThan(planner.plan()),
         adopted,
-        planner.stablePodNodes(pass.nanos()),
+        planner.podHistory(pass.snapshot(), pass.speakers(), pass.nanos()),
         planner.unservedAddresses(pass.speakers(), pass.nanos()),
         planner.placedEarly(pass.speakers(), snapshot.nodes().size(), pass.nanos()));
   }
@@ -323,7 +325,8 @@ final class ServiceReconciler {
         owners.result(),
         routing,
         owners.unannounced(),
-        leftOut);
+        leftOut,
+        pass.deadNodes());
   }
 
   /**

@@ -70,6 +70,7 @@ public final class TestSpeaker {
           false,
           false,
           true,
+          true,
           Duration.ofMinutes(10),
           new SpreadSettings(true, Set.of(), Set.of(), Duration.ofSeconds(5)));
 

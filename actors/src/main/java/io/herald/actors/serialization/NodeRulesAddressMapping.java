@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -40,6 +41,10 @@ final class NodeRulesAddressMapping {
       }
       served.ports().forEach(port -> entry.addPorts(toProto(port, nodes)));
       served.gateway().map(ProtoMapping::toProto).ifPresent(entry::setGateway);
+      entry.setListsAllPods(served.unreadyPods().isPresent());
+      served.unreadyPods().orElse(Set.of()).stream()
+          .sorted()
+          .forEach(pod -> entry.addUnreadyPods(ProtoMapping.toProto(pod)));
       builder.addEntries(entry);
     }
     return builder.addAllNodes(nodes.keySet()).build();
@@ -82,7 +87,13 @@ final class NodeRulesAddressMapping {
         entry.getPortsList().stream().map(port -> fromProto(port, nodes)).toList(),
         Optional.of(entry.getGateway())
             .filter(bytes -> !bytes.isEmpty())
-            .map(ProtoMapping::fromProto));
+            .map(ProtoMapping::fromProto),
+        entry.getListsAllPods()
+            ? Optional.of(
+                entry.getUnreadyPodsList().stream()
+                    .map(ProtoMapping::fromProto)
+                    .collect(Collectors.toUnmodifiableSet()))
+            : Optional.empty());
   }
 
   private static NodeRulesAddress.Port fromProto(ServedPart.Port port, List<String> nodes) {

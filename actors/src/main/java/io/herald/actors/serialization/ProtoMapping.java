@@ -130,6 +130,7 @@ final class ProtoMapping {
             .setAddress(toProto(assignment.address()))
             .setEpoch(assignment.epoch())
             .setRetiring(assignment.retiring())
+            .setUnready(assignment.unready())
             .addAllFormerOwners(assignment.formerOwners());
     assignment.services().forEach(service -> builder.addServices(toProto(service)));
     assignment.candidates().forEach(candidate -> builder.addCandidates(toProto(candidate)));
@@ -155,7 +156,8 @@ final class ProtoMapping {
         assignment.getEpoch(),
         assignment.getRetiring(),
         fallbacks,
-        assignment.getFormerOwnersList());
+        assignment.getFormerOwnersList(),
+        assignment.getUnready());
   }
 
   private static io.herald.actors.serialization.proto.Candidate toProto(Candidate candidate) {

@@ -173,6 +173,7 @@ public final class AllocatorProblems {
     problems.addAll(ofConditions(service));
     problems.addAll(ofSetup(service));
     ofEndpoints(service).ifPresent(problems::add);
+    ofDeadNodes(service).ifPresent(problems::add);
     problems.addAll(ofLeftOutNodes(service));
     return problems;
   }
@@ -220,6 +221,26 @@ public final class AllocatorProblems {
         .map(
             why ->
                 Problem.warning(ProblemCode.NO_ENDPOINTS, name(service), why.message(), why.fix()));
+  }
+
+  /**
+   * Returns a problem if all pods of a Service are on nodes that are down. Its address may still be
+   * announced, because a Service's last pods stay ready until Kubernetes notices the failure.
+   */
+  Optional<Problem> ofDeadNodes(Service service) {
+    if (pass.deadNodes().isEmpty() || service.ingress().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(pass.snapshot().endpointsOf(service.key()).nodes())
+        .filter(nodes -> !nodes.isEmpty() && pass.deadNodes().containsAll(nodes))
+        .map(
+            nodes ->
+                Problem.error(
+                    ProblemCode.PODS_ON_DEAD_NODES,
+                    name(service),
+                    "all its pods are on nodes that are down: "
+                        + Unannounced.names(List.copyOf(nodes)),
+                    "bring such a node back, or run a pod on another node"));
   }
 
   private List<Problem> ofNodeAddressesInUse(Service service) {

@@ -14,6 +14,7 @@ import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The inputs and results of one run of allocation, placement and BGP routing, from which the
@@ -23,6 +24,7 @@ import java.util.Map;
  *     plan that resulted from this run
  * @param unannounced for each Service that neither layer 2 nor BGP announces, the reason
  * @param leftOut for each Service with a spread address, why some nodes get no connections
+ * @param deadNodes the nodes that the allocator's speaker finds to be down
  */
 public record DecisionPass(
     AllocationSettings allocationSettings,
@@ -32,7 +34,8 @@ public record DecisionPass(
     PlacementResult placement,
     RoutingResult routing,
     Map<ServiceKey, Unannounced> unannounced,
-    Map<ServiceKey, List<String>> leftOut) {
+    Map<ServiceKey, List<String>> leftOut,
+    Set<String> deadNodes) {
 
   ClusterSnapshot snapshot() {
     return input.snapshot();

@@ -116,7 +116,8 @@ public record PlacementAnswer(List<Group> groups) {
 
   private static PlacementInput excluding(PlacementInput input, String drained) {
     Map<String, Node> nodes = new HashMap<>(input.snapshot().nodes());
-    nodes.computeIfPresent(drained, (name, node) -> node.withLabel(Node.EXCLUDE_LABEL));
+    nodes.computeIfPresent(
+        drained, (name, node) -> node.withLabel(Node.EXCLUDE_LABEL).withDrained(true));
     return new PlacementInput(
         input.snapshot().withNodes(nodes),
         input.addressesByService(),

@@ -10,6 +10,7 @@ import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.Unannounced.Cause;
 import io.herald.model.json.Records;
 import io.herald.model.net.IpAddress;
+import io.herald.model.problem.ProblemCode;
 import io.herald.model.report.MoveEffects;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,6 +53,9 @@ public final class ServiceExplainer {
   private final Optional<Unannounced> unannounced;
   private final Map<IpAddress, SortedMap<String, Refusal>> refusals;
 
+  /** For each of the Service's addresses that prefers the node with all its pods, that node. */
+  private final Map<IpAddress, String> podNodes = new TreeMap<>();
+
   private ServiceExplainer(DecisionPass pass, Service service) {
     this.pass = pass;
     this.service = service;
@@ -60,6 +65,11 @@ public final class ServiceExplainer {
             pass.input(),
             pass.placementSettings(),
             pass.input().addressesByService().getOrDefault(service.key(), List.of()));
+    for (IpAddress address :
+        endpoints().podNode().isPresent() ? refusals.keySet() : Set.<IpAddress>of()) {
+      Placement.podNode(pass.input(), pass.placementSettings(), address)
+          .ifPresent(node -> podNodes.put(address, node));
+    }
   }
 
   /**
@@ -80,7 +90,7 @@ public final class ServiceExplainer {
         Records.texts(pass.allocation().foreignAddresses().getOrDefault(key, List.of())),
         pass.allocation().foreignRefused().getOrDefault(key, ""),
         unassigned(),
-        unannounced.map(this::refine).orElse(Reason.NONE),
+        withDeadNodes(unannounced.map(this::refine).orElse(Reason.NONE), problems),
         unannounced
             .filter(
                 why ->
@@ -96,6 +106,23 @@ public final class ServiceExplainer {
         pass.leftOut().getOrDefault(key, List.of()),
         pass.isOurs(service) ? problems.ofSetup(service) : List.of(),
         pass.isOurs(service) && problems.targetPorts(service).allWrong());
+  }
+
+  /**
+   * Returns the reason why the Service is not served, which says first if all its pods are on dead
+   * nodes. A reason that exists without that fact keeps its cause, since scripts match on it.
+   */
+  private Reason withDeadNodes(Reason reason, AllocatorProblems problems) {
+    return problems
+        .ofDeadNodes(service)
+        .map(
+            dead ->
+                reason.exists()
+                    ? new Reason(
+                        reason.cause(), dead.message() + "; " + reason.message(), dead.fix())
+                    : new Reason(
+                        ProblemCode.PODS_ON_DEAD_NODES.label(), dead.message(), dead.fix()))
+        .orElse(reason);
   }
 
   private Endpoints endpoints() {
@@ -218,7 +245,28 @@ public final class ServiceExplainer {
                     .map(Refusal::toString))
         .map(reason -> new Eligibility(node.name(), "no", reason))
         .or(() -> drawback(node).map(reason -> new Eligibility(node.name(), LAST_RESORT, reason)))
-        .orElse(new Eligibility(node.name(), "yes", ""));
+        .orElseGet(() -> new Eligibility(node.name(), "yes", podPreference(node.name())));
+  }
+
+  /**
+   * Returns a remark for the node that has all pods, or for the node that owns an address in its
+   * place. Returns an empty string for the other nodes.
+   */
+  private String podPreference(String node) {
+    if (podNodes.containsValue(node)) {
+      return "it is preferred, because all pods are there";
+    }
+    return podNodes.keySet().stream()
+        .filter(pass.placement().nodesWithLocalPods()::containsKey)
+        .filter(
+            address ->
+                pass.placement()
+                    .plan()
+                    .assignment(address)
+                    .filter(planned -> planned.isOwnedBy(node))
+                    .isPresent())
+        .map(address -> address + " " + pass.placement().explanations().get(address))
+        .collect(Collectors.joining("; "));
   }
 
   private Optional<String> drawback(Node node) {

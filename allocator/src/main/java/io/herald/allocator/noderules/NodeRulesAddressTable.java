@@ -8,6 +8,8 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.net.Link;
 import io.herald.model.noderules.NodeRulesAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Exposure;
 import io.herald.model.snapshot.ReadyPods;
@@ -18,8 +20,10 @@ import io.herald.model.table.Table;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,7 +32,7 @@ import java.util.stream.Stream;
 
 /**
  * Builds the table of addresses and pods from which the speakers derive their nftables rules. The
- * table lists each announced address with its ports, ready pods, source ranges and gateway, and is
+ * table lists each announced address with its ports, pods, source ranges and gateway, and is
  * replicated to all speakers beside the plan. The rules use it to send no traffic to the pods of
  * dead nodes, answer ping, use virtual MAC addresses, and send replies through a gateway. The table
  * is rebuilt for each update.
@@ -36,8 +40,8 @@ import java.util.stream.Stream;
 public final class NodeRulesAddressTable {
   /**
    * The size limit for each of the parts in which the table of announced addresses is replicated,
-   * so that a part fits into one Akka message. Each source range counts as one, and so does each
-   * combination of a pod and a port.
+   * so that a part fits into one Akka message. Each source range counts as one, and so do each
+   * combination of a ready pod and a port, and each pod that is not ready.
    */
   public static final int MAX_PER_PART = 3000;
 
@@ -50,6 +54,8 @@ public final class NodeRulesAddressTable {
 
   private final ClusterSnapshot snapshot;
   private final SortedMap<IpAddress, Set<ServiceKey>> users = new TreeMap<>();
+  private final Map<IpAddress, Set<IpAddress>> unreadyPods = new HashMap<>();
+  private final Plan plan;
   private final Map<Long, String> nodeNames = new HashMap<>();
   private final AddressHolders holders;
   private final Set<IpAddress> virtual;
@@ -57,6 +63,7 @@ public final class NodeRulesAddressTable {
   private NodeRulesAddressTable(SpreadInput input, Set<IpAddress> virtual) {
     this.virtual = virtual;
     snapshot = input.snapshot();
+    plan = input.plan();
     holders = new AddressHolders(snapshot.nodes(), input.speakers().values());
     snapshot.nodes().keySet().forEach(node -> nodeNames.put(Hashes.name(node), node));
     input
@@ -70,6 +77,39 @@ public final class NodeRulesAddressTable {
                 users
                     .computeIfAbsent(routed.address(), unused -> new TreeSet<>())
                     .add(routed.service()));
+    snapshot.services().values().forEach(this::addUnreadyPods);
+  }
+
+  /**
+   * Records a Service's pods that are present but not ready, up to one more than {@link
+   * #MAX_PER_SERVICE} for each address. This covers all Services, because the plan omits a Service
+   * without a ready pod if it shares its address with another.
+   */
+  private void addUnreadyPods(Service service) {
+    for (IpAddress address :
+        service.localTrafficOnly() ? List.<IpAddress>of() : service.ingress()) {
+      for (IpAddress pod : snapshot.endpointsOf(service.key()).unreadyPods()) {
+        Set<IpAddress> pods = unreadyPods.computeIfAbsent(address, unused -> new HashSet<>());
+        if (pod.family() == address.family() && pods.size() <= MAX_PER_SERVICE) {
+          pods.add(pod);
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the address's pods that are present but not ready, or empty if it has too many pods for
+   * the table to list them all.
+   */
+  private Optional<Set<IpAddress>> listedUnreadyPods(IpAddress address) {
+    Set<IpAddress> pods = unreadyPods.getOrDefault(address, Set.of());
+    boolean fits =
+        pods.size() <= MAX_PER_SERVICE
+            && services(address).stream()
+                .allMatch(
+                    service ->
+                        podPorts(service, allSlices(service, address.family())) <= MAX_PER_SERVICE);
+    return fits ? Optional.of(Set.copyOf(pods)) : Optional.empty();
   }
 
   /**
@@ -96,15 +136,17 @@ public final class NodeRulesAddressTable {
                 sizes.put(
                     address,
                     services(address).stream()
-                        .mapToInt(service -> size(service, address.family()))
-                        .sum()));
+                            .mapToInt(service -> size(service, address.family()))
+                            .sum()
+                        + listedUnreadyPods(address).map(Set::size).orElse(0)));
     int[] used = new int[Table.PARTS];
     SortedMap<IpAddress, NodeRulesAddress> entries = new TreeMap<>();
     for (IpAddress address :
         users.keySet().stream().sorted(Comparator.comparing(sizes::get)).toList()) {
       int part = Table.partOf(address);
       used[part] += sizes.get(address);
-      List<Service> services = used[part] <= MAX_PER_PART ? services(address) : List.of();
+      boolean fits = used[part] <= MAX_PER_PART;
+      List<Service> services = fits ? services(address) : List.of();
       entries.put(
           address,
           new NodeRulesAddress(
@@ -112,7 +154,8 @@ public final class NodeRulesAddressTable {
               virtual.contains(address),
               pingSources(address, services),
               ports(services, address.family()),
-              snapshot.configuration().flatMap(configuration -> configuration.gatewayOf(address))));
+              snapshot.configuration().flatMap(configuration -> configuration.gatewayOf(address)),
+              fits ? listedUnreadyPods(address) : Optional.empty()));
     }
     return List.copyOf(entries.values());
   }
@@ -138,23 +181,25 @@ public final class NodeRulesAddressTable {
    * with {@code externalTrafficPolicy: Local}, where a node uses only its own pods.
    */
   private List<ReadyPods> slices(Service service, IpFamily family) {
-    List<ReadyPods> slices =
-        snapshot.endpointsOf(service.key()).readyPods().stream()
-            .filter(slice -> slice.family() == family)
-            .toList();
-    return service.localTrafficOnly() || podPorts(service, slices) > MAX_PER_SERVICE
-        ? List.of()
-        : slices;
+    List<ReadyPods> slices = allSlices(service, family);
+    return podPorts(service, slices) > MAX_PER_SERVICE ? List.of() : slices;
+  }
+
+  private List<ReadyPods> allSlices(Service service, IpFamily family) {
+    return snapshot.endpointsOf(service.key()).readyPods().stream()
+        .filter(slice -> slice.family() == family && !service.localTrafficOnly())
+        .toList();
   }
 
   /**
    * Returns the client networks from which Herald answers pings to the address. These are the
    * source ranges that the address's Services allow, without ranges that another one contains.
    * Returns none for an address on a node's interface, since that node's kernel answers ping
-   * itself.
+   * itself. It also returns none while the address has no ready pod, so that ping shows the outage.
    */
   private List<Cidr> pingSources(IpAddress address, List<Service> services) {
-    if (!holders.of(address).isEmpty()) {
+    if (!holders.of(address).isEmpty()
+        || plan.assignment(address).filter(Assignment::unready).isPresent()) {
       return List.of();
     }
     List<Cidr> disjoint = new ArrayList<>();

@@ -191,6 +191,13 @@ public final class LocalTraffic {
     ready.remove(check.node());
     Map<String, Integer> counts = new HashMap<>(all.podCounts());
     counts.put(check.node(), 0);
-    return new Endpoints(all.anyServing(), serving, ready, counts);
+    return new Endpoints(
+        all.anyServing(),
+        serving,
+        ready,
+        counts,
+        all.readyPods(),
+        all.unreadyPods(),
+        all.podNode());
   }
 }

@@ -91,6 +91,9 @@ final class CordonHandOver {
                     .isPresent())) {
       return "the annotation " + ServiceAnnotation.PREFERRED_NODE.key() + " names the node";
     }
+    if (evaluated.eligibleNodes().podNode().filter(owner.name()::equals).isPresent()) {
+      return "all pods are on the node";
+    }
     return evaluated.eligibleNodes().best().stream()
         .filter(
             target ->

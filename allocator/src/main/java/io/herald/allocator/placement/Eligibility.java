@@ -10,6 +10,8 @@ import io.herald.model.config.Configuration;
 import io.herald.model.config.L2Advertisement;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Claim;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
@@ -51,6 +53,9 @@ final class Eligibility {
   private final List<SelectedNodes> advertisements = new ArrayList<>();
   private final Map<String, List<SelectedNodes>> byPool = new HashMap<>();
 
+  /** For each address, the claim with the highest epoch. */
+  private final Map<IpAddress, Claim> takeovers = new HashMap<>();
+
   Eligibility(PlacementInput input, Configuration configuration, PlacementSettings settings) {
     this.input = input;
     this.snapshot = input.snapshot();
@@ -67,6 +72,9 @@ final class Eligibility {
             new UnreachedLinks(input.speakers()),
             input.previous(),
             settings.honourExcludeStrictly());
+    input.claims().stream()
+        .sorted(Comparator.comparingLong(Claim::epoch).thenComparing(Claim::node))
+        .forEach(claim -> takeovers.put(claim.address(), claim));
     for (L2Advertisement advertisement : configuration.l2Advertisements()) {
       advertisements.add(new SelectedNodes(advertisement, liveNodes.speakers()));
     }
@@ -92,9 +100,15 @@ final class Eligibility {
             .collect(Collectors.joining("; "));
     if (announced.isEmpty()) {
       return new EvaluatedAddress(
-          address, users, RankedNodes.NONE, new Unannounced(cause(users), problems), List.of());
+          address,
+          users,
+          whileUnready(address, users),
+          new Unannounced(cause(users), problems),
+          List.of());
     }
-    List<Requirements> requirements = announced.stream().map(AddressUser::requirements).toList();
+    Optional<String> podNode = podNode(address, announced);
+    List<Requirements> requirements =
+        announced.stream().map(user -> user.requirements().withPodNode(podNode)).toList();
     RankedNodes eligibleNodes = liveNodes.eligibleNodes(address, requirements);
     if (eligibleNodes.isEmpty()) {
       return noEligibleNode(address, users, liveNodes.refusals(address, requirements));
@@ -110,6 +124,71 @@ final class Eligibility {
             : List.of();
     return new EvaluatedAddress(
         address, users, eligibleNodes, new Unannounced(Cause.NO_ELIGIBLE_NODE, remark), warnings);
+  }
+
+  /**
+   * Returns the node that has all pods of all the given Services, if the address should prefer it.
+   * There is no preference while that node's speaker is unreachable, because Kubernetes lists a
+   * dead node's pods for minutes. There is none for a drained node, which ranks as high as the
+   * others if all have the exclusion label. There is also none if a Service has several addresses
+   * of this IP family, since their purpose is to use several nodes.
+   */
+  private Optional<String> podNode(IpAddress address, List<AddressUser> users) {
+    List<Service> services = users.stream().map(AddressUser::service).toList();
+    Optional<String> node = snapshot.endpointsOf(services.get(0).key()).podNode();
+    boolean applies =
+        settings.followPods()
+            && node.filter(liveNodes::isReachable).isPresent()
+            && node.map(snapshot.nodes()::get)
+                .filter(home -> home.drained() && home.isExcluded())
+                .isEmpty()
+            && !services.stream().allMatch(Service::localTrafficOnly)
+            && services.stream()
+                .allMatch(
+                    service ->
+                        snapshot.endpointsOf(service.key()).podNode().equals(node)
+                            && !hasSibling(service, address));
+    return applies ? node : Optional.empty();
+  }
+
+  private boolean hasSibling(Service service, IpAddress address) {
+    return input.addressesByService().getOrDefault(service.key(), List.of()).stream()
+        .anyMatch(other -> other.family() == address.family() && !other.equals(address));
+  }
+
+  /**
+   * Returns the node that goes on answering for an address whose pods are present but not ready, or
+   * no node. Readiness concerns only new connections, and open ones would stall once their clients'
+   * ARP entries expire. Only the node that already announces the address qualifies, so a Service
+   * that was never ready is not announced.
+   */
+  private RankedNodes whileUnready(IpAddress address, List<AddressUser> users) {
+    Assignment before = input.previous().assignment(address).orElse(null);
+    if (before == null || before.owner().isEmpty()) {
+      return RankedNodes.NONE;
+    }
+    Claim takeover = takeovers.get(address);
+    String node =
+        takeover != null && takeover.epoch() > before.epoch()
+            ? takeover.node()
+            : before.owner().get().node();
+    List<Requirements> requirements =
+        users.stream()
+            .filter(user -> before.services().contains(user.service().key()))
+            .filter(user -> hasUnreadyPodsBehind(node, user.service()))
+            .map(user -> user.requirements().withoutEndpoints())
+            .toList();
+    return new RankedNodes(
+        liveNodes.eligibleNodes(address, requirements).all().stream()
+            .filter(eligible -> eligible.node().equals(node))
+            .toList());
+  }
+
+  private boolean hasUnreadyPodsBehind(String node, Service service) {
+    Endpoints endpoints = snapshot.endpointsOf(service.key());
+    return endpoints.isUnready()
+        && !input.pods().unreadyTooLong().contains(service.key())
+        && (!service.localTrafficOnly() || endpoints.anyOn(node));
   }
 
   /**
@@ -195,6 +274,7 @@ final class Eligibility {
             matching,
             Optional.of(endpoints).filter(all -> local),
             Optional.of(endpoints).filter(all -> !local && service.prefersSameNode()),
+            Optional.empty(),
             Annotations.wantsSpreading(service));
     List<String> withoutSpeaker =
         local

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *     PreferSameNode} and no ready pod on the node
  * @param score the sum of the weights of the L2Advertisements' {@code preferredNodeSelectors} that
  *     match the node
+ * @param hasAllPods whether the address prefers this node because all pods of its Services are here
  */
 record EligibleNode(
     String node,
@@ -41,7 +42,8 @@ record EligibleNode(
     int servableServices,
     int terminatingServices,
     int servicesWithoutLocalPod,
-    int score) {
+    int score,
+    boolean hasAllPods) {
 
   /**
    * Tells whether a node is being taken out of service, and in which way. The constants are ordered
@@ -101,8 +103,7 @@ record EligibleNode(
 
   /**
    * Returns whether this node and {@code other} rank equally if preferences are ignored, namely
-   * {@code trafficDistribution: PreferSameNode} and the L2Advertisements' {@code
-   * preferredNodeSelectors}.
+   * those for nodes with pods, and the L2Advertisements' {@code preferredNodeSelectors}.
    */
   boolean isAsFitAs(EligibleNode other) {
     return hasBetterAlternative == other.hasBetterAlternative
@@ -125,7 +126,8 @@ record EligibleNode(
         servableServices,
         terminatingServices,
         servicesWithoutLocalPod,
-        score);
+        score,
+        hasAllPods);
   }
 
   Candidate asCandidate() {

@@ -41,13 +41,22 @@ record EvaluatedAddress(
   }
 
   /**
-   * Returns whether the address moves to a node that runs its Service's pods. It does if one of its
-   * Services has both {@code trafficDistribution: PreferSameNode} and {@code externalTrafficPolicy:
-   * Cluster}.
+   * Returns whether the address keeps its owner only so that open connections continue, because the
+   * pods of its Services are present but not ready.
+   */
+  boolean isUnready() {
+    return !eligibleNodes.isEmpty() && users.stream().noneMatch(AddressUser::isAnnounced);
+  }
+
+  /**
+   * Returns whether the address moves to a node that runs its Service's pods. It does if one node
+   * has all the pods, or if one of its Services has both {@code trafficDistribution:
+   * PreferSameNode} and {@code externalTrafficPolicy: Cluster}.
    */
   boolean followsPods() {
-    return users.stream()
-        .anyMatch(user -> user.requirements().preferredLocalEndpoints().isPresent());
+    return eligibleNodes.podNode().isPresent()
+        || users.stream()
+            .anyMatch(user -> user.requirements().preferredLocalEndpoints().isPresent());
   }
 
   /**

@@ -55,6 +55,11 @@ final class HarmlessMoves {
         new Route(dataPlane(owner), dataPlane(target.node()), obstacle, evaluated.isSpread()));
   }
 
+  /** Returns whether the node's rules pass packets to other nodes on any network. */
+  boolean hasRings(String node) {
+    return reachable.containsKey(node) && !reachable.get(node).rings().isEmpty();
+  }
+
   private boolean passesPackets(EvaluatedAddress evaluated, String owner, EligibleNode target) {
     SpeakerReport report = reachable.get(target.node());
     return report != null

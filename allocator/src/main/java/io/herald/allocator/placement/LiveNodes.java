@@ -85,6 +85,10 @@ final class LiveNodes {
     return speakers.containsKey(node);
   }
 
+  boolean isReachable(String node) {
+    return contains(node) && speakers.get(node).reachable();
+  }
+
   Collection<Speaker> speakers() {
     return speakers.values();
   }
@@ -250,7 +254,9 @@ final class LiveNodes {
             requirements.stream()
                 .filter(required -> required.preferredPodIsMissingOn(speaker.node()))
                 .count(),
-        score);
+        score,
+        requirements.stream()
+            .anyMatch(required -> required.podNode().equals(Optional.of(speaker.node()))));
   }
 
   private static int served(Speaker speaker, List<Requirements> requirements) {

@@ -143,7 +143,7 @@ public record OwnersWithoutSpeaker(PlacementResult result, Plan observedPlan) {
         input.previous(),
         input.claims(),
         input.inUse(),
-        input.stablePodNodes(),
+        input.pods(),
         input.unserved(),
         input.placedEarly());
   }

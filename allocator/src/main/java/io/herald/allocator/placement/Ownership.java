@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  *       announces the address with a higher epoch than the previous plan has. The node may rank
  *       lower if {@link PodLocality} delays the move to a node with the Service's pods.
  *   <li>The node named in the Service's annotation {@code herald.io/preferred-node} becomes the
- *       owner, even if only {@code preferredNodeSelectors} or {@code PreferSameNode} would favor
+ *       owner, even if only {@code preferredNodeSelectors} or the location of the pods would favor
  *       another node. The annotation also moves an address that has an owner, because some node
  *       answers for the address throughout a planned move.
  *   <li>If the Service does not answer probes through the current owner, a node through which it
@@ -80,8 +80,8 @@ final class Ownership {
             .filter(SpeakerReport::unreachable)
             .map(SpeakerReport::node)
             .collect(Collectors.toSet());
-    podLocality = new PodLocality(input.stablePodNodes(), unreachable);
     HarmlessMoves moves = new HarmlessMoves(input.speakers());
+    podLocality = new PodLocality(input.pods(), unreachable, moves);
     handOver = new CordonHandOver(input.snapshot().nodes(), moves);
     balance = new StartupBalance(input.placedEarly(), moves);
     siblings = new SiblingAddresses(input.addressesByService());
@@ -194,7 +194,7 @@ final class Ownership {
           evaluated
               .eligibleNodes()
               .best(claim.node())
-              .or(() -> podLocality.keptUntilPodsAreStable(evaluated, claim.node()));
+              .or(() -> podLocality.keptForNow(evaluated, claim.node()));
       if (claimant.isPresent()) {
         return claimant.map(node -> new Choice(node, explainClaim(node.node(), before, evaluated)));
       }
@@ -214,10 +214,9 @@ final class Ownership {
                   "stays on " + node.node() + ", which is retiring, for its existing clients"));
     }
     Optional<EligibleNode> waitingForPods =
-        owner.flatMap(node -> podLocality.keptUntilPodsAreStable(evaluated, node));
+        owner.flatMap(node -> podLocality.keptForNow(evaluated, node));
     if (waitingForPods.isPresent()) {
-      return waitingForPods.map(
-          node -> new Choice(node, "stays on " + node.node() + " while pods come and go"));
+      return waitingForPods.map(node -> new Choice(node, podLocality.whyKept(evaluated, node)));
     }
     for (Candidate candidate : before.map(Assignment::candidates).orElse(List.of())) {
       String node = candidate.node();
@@ -241,10 +240,10 @@ final class Ownership {
   /**
    * Chooses as the address's owner the node that the annotation {@code herald.io/preferred-node}
    * names, or returns empty if the annotation does not apply. It overrides {@code
-   * preferredNodeSelectors} and {@code PreferSameNode}, but is ignored if the node ranks lower for
-   * any other reason. A node whose speaker is unreachable is chosen only if it owns the address
-   * already. If a Service has several addresses of one IP family, the annotation applies only to
-   * the first.
+   * preferredNodeSelectors} and the preferences for nodes with pods, but is ignored if the node
+   * ranks lower for any other reason. A node whose speaker is unreachable is chosen only if it owns
+   * the address already. If a Service has several addresses of one IP family, the annotation
+   * applies only to the first.
    */
   private Optional<Choice> preferred(EvaluatedAddress evaluated, Optional<Assignment> before) {
     return evaluated.users().stream()
@@ -276,7 +275,7 @@ final class Ownership {
     return Optional.ofNullable(unserved.get(evaluated.address()))
         .filter(node -> evaluated.users().size() == 1 && !evaluated.isSpread())
         .filter(node -> !unreachable.contains(node))
-        .flatMap(evaluated.eligibleNodes()::best)
+        .flatMap(evaluated.eligibleNodes()::bestExceptForPodNode)
         .map(
             node ->
                 new Choice(
@@ -394,15 +393,17 @@ final class Ownership {
         RankedNodes.avoidingCordons(preferReachable(evaluated.eligibleNodes().best()));
     EligibleNode owner = leastLoaded(best, evaluated.address());
     String reason =
-        best.size() < evaluated.eligibleNodes().all().size()
-            ? owner.node()
-                + " ranks highest of "
-                + evaluated.eligibleNodes().all().size()
-                + " eligible nodes"
-            : owner.node()
-                + " announces the fewest addresses of "
-                + best.size()
-                + " eligible nodes";
+        owner.hasAllPods()
+            ? "all pods are on " + owner.node()
+            : best.size() < evaluated.eligibleNodes().all().size()
+                ? owner.node()
+                    + " ranks highest of "
+                    + evaluated.eligibleNodes().all().size()
+                    + " eligible nodes"
+                : owner.node()
+                    + " announces the fewest addresses of "
+                    + best.size()
+                    + " eligible nodes";
     return new Choice(
         owner,
         previous

@@ -32,11 +32,14 @@ record PlacedAddress(
 
   /**
    * Returns the Services that the plan lists for this address: those that the owner can serve, or
-   * all Services at the address if it has no owner.
+   * all Services at the address if it has no owner or no ready pod.
    */
   SortedSet<ServiceKey> services() {
     return evaluated.users().stream()
-        .filter(user -> owner.flatMap(node -> user.whyUnannouncedBy(node.node())).isEmpty())
+        .filter(
+            user ->
+                evaluated.isUnready()
+                    || owner.flatMap(node -> user.whyUnannouncedBy(node.node())).isEmpty())
         .map(user -> user.service().key())
         .collect(Collectors.toCollection(TreeSet::new));
   }
@@ -46,8 +49,12 @@ record PlacedAddress(
     for (AddressUser user : evaluated.users()) {
       ServiceKey service = user.service().key();
       if (owner.isPresent()) {
+        String state =
+            evaluated.isUnready()
+                ? "IP \"%s\" is announced only for open connections"
+                : "IP \"%s\" is not announced for this Service";
         user.whyUnannouncedBy(owner.get().node())
-            .map(why -> why.withPrefix("IP \"%s\" is not announced for this Service", address()))
+            .map(why -> why.withPrefix(state, address()))
             .ifPresent(why -> unannounced.put(service, why));
       } else {
         Unannounced why = user.whyUnannounced().orElse(evaluated.reason());

@@ -45,9 +45,9 @@ import java.util.stream.Stream;
  *
  * <p>A move can break connections, so an address moves only for a cause, such as a better-ranked
  * node, a cordon or an operator's request. It moves for balance only once after a cold start
- * ({@link StartupBalance}), and does not return to a former owner of equal rank. Failover does not
- * wait for the allocator: a standby takes over by itself and reports it, and the next plan confirms
- * that node as the owner.
+ * ({@link StartupBalance}), and does not return to a former owner of equal rank. {@link
+ * PodLocality} decides when it follows its pods. Failover does not wait for the allocator: a
+ * standby takes over by itself and reports it, and the next plan confirms that node as the owner.
  *
  * <p>Placement does no I/O, reads no clock and keeps no state. Every plan is computed in full from
  * a {@link PlacementInput}, so a new allocator is no special case. Rules that depend on time are
@@ -100,6 +100,20 @@ public final class Placement {
                     (address, users) ->
                         refusals.put(address, eligibility.refusals(address, users))));
     return refusals;
+  }
+
+  /**
+   * Returns the node that an address prefers because all pods of its Services are there. Returns
+   * empty if there is no such node, or if another node ranks higher.
+   */
+  public static Optional<String> podNode(
+      PlacementInput input, PlacementSettings settings, IpAddress address) {
+    SortedSet<ServiceKey> services = byAddress(input).getOrDefault(address, new TreeSet<>());
+    return input
+        .snapshot()
+        .configuration()
+        .map(configuration -> new Eligibility(input, configuration, settings))
+        .flatMap(eligibility -> eligibility.evaluate(address, services).eligibleNodes().podNode());
   }
 
   /**
@@ -159,6 +173,7 @@ public final class Placement {
     for (PlacedAddress placed : all) {
       placed
           .owner()
+          .filter(owner -> !placed.evaluated().isUnready())
           .flatMap(owner -> eligibility.whyUnserved(placed.evaluated(), owner.node()))
           .ifPresent(
               why -> {
@@ -176,7 +191,7 @@ public final class Placement {
   private static SortedMap<IpAddress, Unannounced> unannounced(List<PlacedAddress> all) {
     TreeMap<IpAddress, Unannounced> unannounced = new TreeMap<>();
     for (PlacedAddress placed : all) {
-      if (placed.owner().isEmpty()) {
+      if (placed.owner().isEmpty() || placed.evaluated().isUnready()) {
         unannounced.put(placed.address(), placed.evaluated().reason());
       }
     }
@@ -215,7 +230,8 @@ public final class Placement {
         placed.epoch(),
         retiring,
         candidates.containsAll(fallbacks) ? List.of() : fallbacks,
-        placed.previous().map(before -> before.formerOwnersAfterMoveTo(owner)).orElse(List.of()));
+        placed.previous().map(before -> before.formerOwnersAfterMoveTo(owner)).orElse(List.of()),
+        placed.evaluated().isUnready());
   }
 
   private static SortedMap<IpAddress, SortedSet<ServiceKey>> byAddress(PlacementInput input) {

@@ -20,9 +20,6 @@ import java.util.Set;
  *     takeover
  * @param inUse the addresses of Services that are not in a plan yet but were announced before, by
  *     MetalLB or by a Herald whose plan was lost
- * @param stablePodNodes for each address that waits to move to its Service's pods ({@code
- *     trafficDistribution: PreferSameNode}), the nodes that have had such pods for {@code
- *     StablePods.STABILIZATION_TIMEOUT}; see {@link PlacementResult#nodesWithLocalPods}
  * @param unserved the addresses whose Service does not answer the forwarding check's probes through
  *     their owner, each with a node through which the Service does answer
  * @param placedEarly the addresses that got their owners while the speakers were still starting,
@@ -35,7 +32,7 @@ public record PlacementInput(
     Plan previous,
     Set<Claim> claims,
     Set<IpAddress> inUse,
-    Map<IpAddress, Set<String>> stablePodNodes,
+    PodHistory pods,
     Map<IpAddress, String> unserved,
     Set<IpAddress> placedEarly) {
 
@@ -56,7 +53,7 @@ public record PlacementInput(
         previous,
         claims,
         Set.of(),
-        Map.of(),
+        PodHistory.NONE,
         Map.of(),
         Set.of());
   }

@@ -16,10 +16,10 @@ import java.util.SortedMap;
  * @param unannounced the reason for each address that has no owner, or whose owner cannot serve it
  * @param unannouncedServices the reason for each Service that is not announced or not served at one
  *     of its addresses
- * @param nodesWithLocalPods for each address whose owner has no ready pod of a Service with {@code
- *     trafficDistribution: PreferSameNode}, the nodes that have one. The caller lists a node in
- *     {@link PlacementInput#stablePodNodes} once it has been in this map for {@code
- *     StablePods.STABILIZATION_TIMEOUT}, and the address can then move there
+ * @param nodesWithLocalPods for each address that waits to move to its Service's pods, the nodes
+ *     that have those pods. The caller lists a node in {@link PodHistory#stableNodes} once it has
+ *     been in this map for {@code StablePods.STABILIZATION_TIMEOUT}, and the address can then move
+ *     there
  * @param events the Kubernetes events to publish. A warning is included for as long as its cause
  *     lasts, so the caller must skip those that it has already published
  */

@@ -7,12 +7,17 @@ package io.herald.allocator.placement;
  *     node.kubernetes.io/exclude-from-external-load-balancers} has no effect
  * @param honourExcludeStrictly whether an address stays unannounced if all its eligible nodes have
  *     that label. Otherwise they announce it as a last resort
+ * @param followPods whether an address prefers the node that has all pods of its Services
  * @param maxCandidates the most nodes that the plan lists for an address, counting the owner and
  *     the standbys
  * @param node the allocator's own node, which events name as their source
  */
 public record PlacementSettings(
-    boolean ignoreExcludeLabel, boolean honourExcludeStrictly, int maxCandidates, String node) {
+    boolean ignoreExcludeLabel,
+    boolean honourExcludeStrictly,
+    boolean followPods,
+    int maxCandidates,
+    String node) {
 
   /**
    * The default number of nodes that the plan lists for an address, including the owner. It allows
@@ -24,5 +29,11 @@ public record PlacementSettings(
     if (maxCandidates < 1) {
       throw new IllegalArgumentException("maxCandidates is " + maxCandidates + "; give at least 1");
     }
+  }
+
+  /** Creates settings in which addresses follow their pods, as they do by default. */
+  public PlacementSettings(
+      boolean ignoreExcludeLabel, boolean honourExcludeStrictly, int maxCandidates, String node) {
+    this(ignoreExcludeLabel, honourExcludeStrictly, true, maxCandidates, node);
   }
 }

@@ -28,6 +28,7 @@ final class RankedNodes {
    *       externalTrafficPolicy: Local}.
    *   <li>It has ready pods for Services with {@code trafficDistribution: PreferSameNode}.
    *   <li>It has the highest score from {@code preferredNodeSelectors}.
+   *   <li>It has all pods of the address's Services.
    * </ol>
    *
    * <p>The number of addresses that a node owns is not part of its rank.
@@ -38,7 +39,8 @@ final class RankedNodes {
           .thenComparing(EligibleNode::frozenRules)
           .thenComparingInt(EligibleNode::terminatingServices)
           .thenComparingInt(EligibleNode::servicesWithoutLocalPod)
-          .thenComparing(EligibleNode::score, Comparator.reverseOrder());
+          .thenComparing(EligibleNode::score, Comparator.reverseOrder())
+          .thenComparing(EligibleNode::hasAllPods, Comparator.reverseOrder());
 
   static final String NOT_READY = "whose Node is not Ready";
 
@@ -95,7 +97,7 @@ final class RankedNodes {
 
   /**
    * Returns the named node if it has the highest rank for announcing the address, or would have it
-   * without {@code trafficDistribution: PreferSameNode} and {@code preferredNodeSelectors}.
+   * without the preferences for nodes with pods and {@code preferredNodeSelectors}.
    */
   Optional<EligibleNode> bestExceptForPreferences(String node) {
     return all.stream()
@@ -105,9 +107,10 @@ final class RankedNodes {
   }
 
   /**
-   * Returns the named node if it ranks lower because it has no ready pod of a Service with {@code
-   * trafficDistribution: PreferSameNode}, while another node has one. Returns empty if it also
-   * ranks lower for a more important reason, such as being excluded from load balancers.
+   * Returns the named node if it ranks lower because of where the pods are: another node has a
+   * ready pod of a Service with {@code trafficDistribution: PreferSameNode} and this one has none,
+   * or another node has all pods. Returns empty if it also ranks lower for a more important reason,
+   * such as being excluded from load balancers.
    */
   Optional<EligibleNode> lackingPods(String node) {
     // A node of the highest rank cannot be outranked, so return early for it. This method runs for
@@ -116,8 +119,28 @@ final class RankedNodes {
         ? Optional.empty()
         : bestExceptForPreferences(node)
             .filter(
-                eligible ->
-                    eligible.servicesWithoutLocalPod() > all.get(0).servicesWithoutLocalPod());
+                eligible -> lacksRequestedPods(eligible) || eligible.score() == all.get(0).score());
+  }
+
+  /**
+   * Returns whether the best nodes have ready pods of more Services with {@code
+   * trafficDistribution: PreferSameNode} than this node has.
+   */
+  boolean lacksRequestedPods(EligibleNode node) {
+    return node.servicesWithoutLocalPod() > all.get(0).servicesWithoutLocalPod();
+  }
+
+  /**
+   * Returns the named node if it has the highest rank, or would have it if no other node had all
+   * pods of the address's Services.
+   */
+  Optional<EligibleNode> bestExceptForPodNode(String node) {
+    return best(node).or(() -> lackingPods(node).filter(other -> !lacksRequestedPods(other)));
+  }
+
+  /** Returns the node that has the highest rank and all pods of the address's Services, if any. */
+  Optional<String> podNode() {
+    return best.stream().filter(EligibleNode::hasAllPods).map(EligibleNode::node).findAny();
   }
 
   /**
@@ -167,9 +190,12 @@ final class RankedNodes {
     if (eligible.terminatingServices() > 0) {
       return "whose pods are terminating";
     }
-    return lackingPods(node).isPresent()
+    if (lackingPods(node).isEmpty()) {
+      return "which the L2Advertisements prefer less";
+    }
+    return lacksRequestedPods(eligible)
         ? "which has no ready pod, while trafficDistribution prefers a node with one"
-        : "which the L2Advertisements prefer less";
+        : "because all pods are on " + all.get(0).node();
   }
 
   boolean isEmpty() {

@@ -14,13 +14,27 @@ import java.util.Optional;
  * @param preferredLocalEndpoints the Service's endpoints if it has the policy {@code Cluster} and
  *     {@code trafficDistribution: PreferSameNode}, so that the node should have one of them;
  *     otherwise empty
+ * @param podNode the node that has all pods of all Services at the address, if the address should
+ *     be announced there; otherwise empty
  * @param spread whether the Service asks for its connections to be spread over several nodes
  */
 record Requirements(
     List<SelectedNodes> advertisements,
     Optional<Endpoints> requiredLocalEndpoints,
     Optional<Endpoints> preferredLocalEndpoints,
+    Optional<String> podNode,
     boolean spread) {
+
+  Requirements withPodNode(Optional<String> node) {
+    return new Requirements(
+        advertisements, requiredLocalEndpoints, preferredLocalEndpoints, node, spread);
+  }
+
+  /** Returns these requirements without those that concern the location of the pods. */
+  Requirements withoutEndpoints() {
+    return new Requirements(
+        advertisements, Optional.empty(), Optional.empty(), Optional.empty(), spread);
+  }
 
   /** Returns whether one of the Service's L2Advertisements selects the node. */
   boolean covers(String node) {

@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
  * heartbeats.
  *
  * <p>A first standby that is still suitable is replaced only if that makes the distribution more
- * even, so planning again from a plan gives the same plan. Addresses of Services with {@code
- * trafficDistribution: PreferSameNode} are distributed separately, so that a pod's move does not
- * change the standbys of unrelated addresses. Not thread-safe.
+ * even, so planning again from a plan gives the same plan. Addresses that follow their pods are
+ * distributed separately, so that a pod's move does not change the standbys of unrelated addresses.
+ * Not thread-safe.
  */
 final class Standbys {
 
@@ -66,8 +66,7 @@ final class Standbys {
 
   /**
    * Identifies a set of addresses whose first standbys are balanced together. Each owner has up to
-   * two such sets: one for Services with {@code trafficDistribution: PreferSameNode}, and one for
-   * all others.
+   * two such sets: one for the addresses that follow their pods, and one for all others.
    */
   private record Batch(String owner, boolean followsPods) {
     static final Comparator<Batch> ORDER =

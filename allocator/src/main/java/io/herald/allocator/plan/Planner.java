@@ -6,6 +6,7 @@ import io.herald.allocator.placement.Placement;
 import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementResult;
 import io.herald.allocator.placement.PlacementSettings;
+import io.herald.allocator.placement.PodHistory;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.UnreachableOwners;
 import io.herald.model.api.Event;
@@ -16,6 +17,7 @@ import io.herald.model.plan.Plan;
 import io.herald.model.plan.PlanVersion;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.RoutedAddress;
+import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.ServiceKey;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,6 +56,7 @@ public final class Planner {
   private final Consumer<Event> publishEvent;
   private final Moves moves = new Moves();
   private final StablePods stablePods = new StablePods();
+  private final PodChanges podChanges = new PodChanges();
   private final UnservedAddresses unserved = new UnservedAddresses();
   private final EarlyPlacements early;
   private final PlanVersion firstContinuation;
@@ -111,8 +114,17 @@ public final class Planner {
     return moves.last();
   }
 
-  public Map<IpAddress, Set<String>> stablePodNodes(long nanos) {
-    return stablePods.stablePodNodes(nanos);
+  /** Records the Services' current endpoints, and returns what placement needs of their history. */
+  public PodHistory podHistory(
+      ClusterSnapshot snapshot, Collection<SpeakerReport> speakers, long nanos) {
+    Set<String> reachable =
+        speakers.stream()
+            .filter(report -> !report.unreachable())
+            .map(SpeakerReport::node)
+            .collect(Collectors.toSet());
+    podChanges.update(snapshot, reachable, plan, nanos);
+    return new PodHistory(
+        stablePods.stablePodNodes(nanos), podChanges.replaced(), podChanges.unreadyTooLong(nanos));
   }
 
   /**
@@ -150,6 +162,11 @@ public final class Planner {
             placed, withUnreachableOwners, input, speakersDown.get(), settings);
     PlacementResult placement = corrected.result();
     stablePods.update(placement.nodesWithLocalPods(), nanos);
+    for (IpAddress address : input.unserved().keySet()) {
+      plan.assignment(address)
+          .flatMap(Assignment::owner)
+          .ifPresent(owner -> stablePods.avoid(address, owner.node()));
+    }
     List<Event> events = new ArrayList<>(placement.events());
     events.addAll(CrowdedAddresses.warnings(input, placement.plan(), settings.node()));
     events.stream().filter(event -> !publishedEvents.contains(event)).forEach(publishEvent);

@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Delays the move of an address that follows its pods, as with {@code trafficDistribution:
- * PreferSameNode}. When the owner has no pod of the Service, the address moves only to a node that
- * has had one for {@link #STABILIZATION_TIMEOUT} since then. So a pod's restart, a rollout or a
- * briefly failing readiness probe moves nothing. Not thread-safe.
+ * Delays the move of an address that follows its pods. When the owner has no pod of the Service,
+ * the address moves only to a node that has had one for {@link #STABILIZATION_TIMEOUT} since then.
+ * So a pod's restart, a rollout or a briefly failing readiness probe moves nothing. Not
+ * thread-safe.
  */
 final class StablePods {
 
@@ -23,6 +23,7 @@ final class StablePods {
   static final Duration STABILIZATION_TIMEOUT = Duration.ofSeconds(10);
 
   private Map<IpAddress, Map<String, Long>> since = Map.of();
+  private final Map<IpAddress, String> avoided = new HashMap<>();
 
   /**
    * Records, for each address whose owner lacks a pod of its Service, which other nodes have one.
@@ -39,6 +40,19 @@ final class StablePods {
                       Collectors.toMap(node -> node, node -> before.getOrDefault(node, nanos))));
         });
     since = next;
+    avoided
+        .keySet()
+        .removeIf(
+            address -> !next.getOrDefault(address, Map.of()).containsKey(avoided.get(address)));
+  }
+
+  /**
+   * Keeps an address from returning to a node through which its Service did not answer. The node
+   * does not count as stable until the address has stopped waiting for it, which happens when the
+   * pods move or the node's speaker restarts.
+   */
+  void avoid(IpAddress address, String node) {
+    avoided.put(address, node);
   }
 
   /**
@@ -54,6 +68,7 @@ final class StablePods {
                 nodes.entrySet().stream()
                     .filter(node -> nanos - node.getValue() >= STABILIZATION_TIMEOUT.toNanos())
                     .map(Map.Entry::getKey)
+                    .filter(node -> !node.equals(avoided.get(address)))
                     .collect(Collectors.toSet())));
     return stable;
   }

@@ -80,7 +80,7 @@ public final class StatusReports {
     Map<ServiceKey, Map<String, LinkSelection>> links = new HashMap<>();
     for (Assignment assignment : plan.assignments().values()) {
       Candidate owner = assignment.owner().orElse(null);
-      if (owner != null) {
+      if (owner != null && !assignment.unready()) {
         for (ServiceKey service : assignment.services()) {
           links
               .computeIfAbsent(service, unused -> new HashMap<>())

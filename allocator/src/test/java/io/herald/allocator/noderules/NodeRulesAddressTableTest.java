@@ -25,6 +25,7 @@ import io.herald.model.report.SpeakerReport;
 import io.herald.model.snapshot.ClusterSnapshot;
 import io.herald.model.snapshot.Endpoints;
 import io.herald.model.snapshot.Exposure;
+import io.herald.model.snapshot.PodState;
 import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.Service;
 import io.herald.model.snapshot.ServiceAnnotation;
@@ -42,6 +43,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -78,7 +80,9 @@ class NodeRulesAddressTableTest {
             new TreeSet<>(),
             new TreeSet<>(),
             Map.of(),
-            List.of(new ReadyPods(ready, Map.of(1L, 8080), false))));
+            List.of(new ReadyPods(ready, Map.of(1L, 8080), false)),
+            List.of(),
+            Optional.empty()));
     planned.add(
         new Assignment(
             address,
@@ -110,6 +114,60 @@ class NodeRulesAddressTableTest {
         Set.of(),
         Plan.of(new PlanVersion(1, 1), planned, List.of()),
         List.of());
+  }
+
+  /** A speaker resets the connections of a pod that the table shows as gone. */
+  @ParameterizedTest
+  @CsvSource({
+    "1, 1, PRESENT, GONE",
+    "0, 1, PRESENT, GONE",
+    "1001, 1, PRESENT, PRESENT",
+    "1, 1001, PRESENT, PRESENT"
+  })
+  void pod_isGone_onlyIfAllPodsAreListed(int ready, int unready, PodState listed, PodState other)
+      throws IOException {
+    ServiceKey service = add(Math.max(1, ready), "false");
+    List<IpAddress> pods =
+        LongStream.range(0, unready).mapToObj(i -> new IpAddress(IpFamily.IPV6, 7, i)).toList();
+    endpoints.computeIfPresent(
+        service,
+        (key, all) ->
+            new Endpoints(
+                ready > 0,
+                new TreeSet<>(),
+                new TreeSet<>(),
+                Map.of(),
+                ready > 0 ? all.readyPods() : List.of(),
+                pods,
+                Optional.empty()));
+
+    var part = new Table.Part<>(new PlanVersion(1, 1), NodeRulesAddressTable.of(input(), Set.of()));
+    var read = ReplicatedCodecs.NODE_RULES_PART.read(ReplicatedCodecs.NODE_RULES_PART.write(part));
+
+    assertThat(read).isEqualTo(part);
+    assertThat(read.entries().get(0).podStates().apply(pods.get(0))).isEqualTo(listed);
+    assertThat(read.entries().get(0).podStates().apply(IpAddress.parse("fd99::1")))
+        .isEqualTo(other);
+  }
+
+  @Test
+  void addressWithoutAReadyPod_answersNoPing() {
+    add(1, "false");
+    assertThat(NodeRulesAddressTable.of(input(), Set.of()).get(0).pingSources()).isNotEmpty();
+
+    planned.replaceAll(
+        old ->
+            new Assignment(
+                old.address(),
+                old.services(),
+                old.candidates(),
+                1,
+                false,
+                List.of(),
+                List.of(),
+                true));
+
+    assertThat(NodeRulesAddressTable.of(input(), Set.of()).get(0).pingSources()).isEmpty();
   }
 
   @Test

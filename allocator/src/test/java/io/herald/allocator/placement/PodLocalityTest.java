@@ -122,9 +122,10 @@ class PodLocalityTest {
       long nanos = Duration.ofSeconds(Long.parseLong(parts[0])).toNanos();
       site.servingOn("s", words(parts[1].replace('+', ' ')));
       site.plan = planner.plan();
-      site.steady.clear();
-      site.steady.putAll(planner.stablePodNodes(nanos));
-      planner.place(site.input(), List.of(), nanos);
+      planner.place(
+          site.input(snapshot -> planner.podHistory(snapshot, site.speakers.values(), nanos)),
+          List.of(),
+          nanos);
 
       assertThat(planner.plan().assignment(IpAddress.parse(VIP)).flatMap(Assignment::owner))
           .as("%s, after %s s", what, parts[0])

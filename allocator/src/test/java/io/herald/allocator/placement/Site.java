@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -250,6 +251,10 @@ final class Site {
   }
 
   PlacementInput input() {
+    return input(snapshot -> new PodHistory(steady, Map.of(), Set.of()));
+  }
+
+  PlacementInput input(Function<ClusterSnapshot, PodHistory> history) {
     Optional<Configuration> configuration =
         Optional.of(new Configuration(pools, advertisements, BgpConfiguration.NONE));
     ClusterSnapshot snapshot =
@@ -268,7 +273,7 @@ final class Site {
         plan,
         claims,
         inUse,
-        steady,
+        history.apply(snapshot),
         unserved,
         placedEarly);
   }

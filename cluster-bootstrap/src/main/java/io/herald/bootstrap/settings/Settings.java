@@ -125,12 +125,14 @@ public record Settings(
    * balancers.
    *
    * @param loadBalancerClass the class of the Services to handle; empty for those without a class
+   * @param followPods whether an address prefers the node that has all pods of its Services
    * @param configMap the name of the ConfigMap in the format of MetalLB 0.9
    */
   public record Services(
       String loadBalancerClass,
       boolean ignoreExcludeLabel,
       boolean honourExcludeLabelStrictly,
+      boolean followPods,
       String configMap) {}
 
   /**
@@ -333,6 +335,7 @@ public record Settings(
         section.text("load-balancer-class"),
         section.flag("ignore-exclude-label"),
         section.flag("honour-exclude-label-strictly"),
+        section.flag("follow-pods"),
         section.text("config-map", DNS_NAME, "the name of a ConfigMap"));
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DrainLabels {
 
-  static final String ANNOTATION = "herald.io/drained";
+  static final String ANNOTATION = Node.DRAINED_ANNOTATION;
 
   private static final String ADDED = "label-added";
   private static final String KEPT = "label-kept";
@@ -46,8 +46,7 @@ final class DrainLabels {
    * installers such as kubeadm set it.
    */
   boolean keepsLabel() {
-    return isExcluded()
-        && (drainAnnotation.equals(KEPT) || isExcludedByPlatform());
+    return isExcluded() && (drainAnnotation.equals(KEPT) || isExcludedByPlatform());
   }
 
   /**

@@ -160,7 +160,8 @@ public final class AllocatorDecisions {
         placement,
         routing,
         unannounced,
-        Map.of());
+        Map.of(),
+        Set.of());
   }
 
   /** Returns whether Herald allocates this Service's addresses. */

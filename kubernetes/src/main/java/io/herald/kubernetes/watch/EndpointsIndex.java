@@ -6,7 +6,9 @@ import io.herald.model.snapshot.ServiceKey;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -82,9 +84,11 @@ final class EndpointsIndex {
     }
     TreeSet<String> serving = new TreeSet<>();
     TreeSet<String> ready = new TreeSet<>();
+    Set<String> notTerminating = new HashSet<>();
     Map<String, Integer> counts = new HashMap<>();
     for (Slice part : parts) {
       serving.addAll(part.serving().resolve(nodes));
+      notTerminating.addAll(part.notTerminating().resolve(nodes));
       for (String node : part.ready().resolve(nodes)) {
         ready.add(node);
         counts.merge(node, 1, Integer::sum);
@@ -97,6 +101,8 @@ final class EndpointsIndex {
         serving,
         ready,
         counts,
-        parts.stream().flatMap(part -> part.readyPods().stream()).toList());
+        parts.stream().flatMap(part -> part.readyPods().stream()).toList(),
+        List.copyOf(parts.stream().flatMap(part -> part.unreadyPods().stream()).toList()),
+        notTerminating.size() == 1 ? notTerminating.stream().findAny() : Optional.empty());
   }
 }

@@ -49,6 +49,7 @@ public final class ObjectReader {
 
   static final Selection NODE =
       LABELS.and(
+          "metadata annotations " + Node.DRAINED_ANNOTATION,
           "spec taints key",
           "spec unschedulable",
           "status conditions type",
@@ -122,6 +123,7 @@ public final class ObjectReader {
             leaving,
             internalAddresses(status))
         .withUnschedulable(Json.text(Json.child(object, "spec"), "unschedulable").equals("true"))
+        .withDrained(Json.child(metadata(object), "annotations").has(Node.DRAINED_ANNOTATION))
         // Record only Ready=Unknown, which means that the kubelet has stopped reporting.
         // Ready=False is ignored, because a restarting kubelet posts it briefly.
         .withReadyUnknown(hasCondition(status, "Ready", "Unknown"));
@@ -168,31 +170,38 @@ public final class ObjectReader {
   }
 
   static Slice slice(JsonObject object) {
-    List<JsonObject> serving =
-        Json.objects(object, "endpoints").stream().filter(ObjectReader::serves).toList();
+    List<JsonObject> all = Json.objects(object, "endpoints");
+    List<JsonObject> serving = all.stream().filter(ObjectReader::serves).toList();
     return new Slice(
         nonEmpty(labels(object).getOrDefault(SERVICE_NAME, ""))
             .map(service -> new ServiceKey(key(object).namespace(), service)),
         !serving.isEmpty(),
         nodes(serving.stream()),
         nodes(serving.stream().filter(ObjectReader::isReady)),
-        nodes(Json.objects(object, "endpoints").stream().filter(endpoint -> !serves(endpoint))),
-        readyPods(object, serving.stream().filter(ObjectReader::isReady).toList()));
+        nodes(all.stream().filter(endpoint -> !serves(endpoint))),
+        nodes(all.stream().filter(endpoint -> !isTerminating(endpoint))),
+        readyPods(object, serving.stream().filter(ObjectReader::isReady).toList()),
+        all.stream()
+            .filter(endpoint -> !isReady(endpoint))
+            .flatMap(endpoint -> address(endpoint).stream())
+            .toList());
+  }
+
+  /** Returns an endpoint's first address, which is the only one that kube-proxy uses. */
+  private static Optional<IpAddress> address(JsonObject endpoint) {
+    return Json.texts(endpoint, "addresses").stream().findFirst().flatMap(IpAddress::tryParse);
   }
 
   /**
-   * Returns the addresses, nodes and ports of an EndpointSlice's ready endpoints. As in kube-proxy,
-   * only the first address of each endpoint is used. Returns empty if there is no address, if IP
-   * families are mixed, or if a slice that Kubernetes does not manage has no ports.
+   * Returns the addresses, nodes and ports of an EndpointSlice's ready endpoints. Returns empty if
+   * there is no address, if IP families are mixed, or if a slice that Kubernetes does not manage
+   * has no ports.
    */
   private static Optional<ReadyPods> readyPods(JsonObject slice, List<JsonObject> ready) {
     List<ReadyPods.Pod> pods = new ArrayList<>();
     for (JsonObject endpoint : ready) {
       long node = Hashes.name(Json.text(endpoint, "nodeName"));
-      Json.texts(endpoint, "addresses").stream()
-          .findFirst()
-          .flatMap(IpAddress::tryParse)
-          .ifPresent(address -> pods.add(new ReadyPods.Pod(address, node)));
+      address(endpoint).ifPresent(address -> pods.add(new ReadyPods.Pod(address, node)));
     }
     Map<Long, Integer> ports = new HashMap<>();
     Json.objects(slice, "ports").stream()
@@ -222,8 +231,13 @@ public final class ObjectReader {
     // For a terminating endpoint, treat a missing "serving" condition as true. A hand-written
     // EndpointSlice may omit it.
     String serving = condition(endpoint, "serving");
-    boolean terminating = "true".equals(condition(endpoint, "terminating"));
-    return isReady(endpoint) || "true".equals(serving) || (serving.isEmpty() && terminating);
+    return isReady(endpoint)
+        || "true".equals(serving)
+        || (serving.isEmpty() && isTerminating(endpoint));
+  }
+
+  private static boolean isTerminating(JsonObject endpoint) {
+    return "true".equals(condition(endpoint, "terminating"));
   }
 
   private static boolean isReady(JsonObject endpoint) {

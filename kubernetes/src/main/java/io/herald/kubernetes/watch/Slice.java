@@ -1,7 +1,9 @@
 package io.herald.kubernetes.watch;
 
+import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.ReadyPods;
 import io.herald.model.snapshot.ServiceKey;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,6 +13,8 @@ import java.util.Optional;
  * @param serving the nodes of the serving endpoints
  * @param ready the nodes of the ready endpoints
  * @param notServing the nodes of the endpoints that are not serving
+ * @param notTerminating the nodes of the endpoints that are not terminating
+ * @param unreadyPods the addresses of the endpoints that are not ready
  */
 record Slice(
     Optional<ServiceKey> service,
@@ -18,13 +22,17 @@ record Slice(
     NodeNames serving,
     NodeNames ready,
     NodeNames notServing,
-    Optional<ReadyPods> readyPods) {
+    NodeNames notTerminating,
+    Optional<ReadyPods> readyPods,
+    List<IpAddress> unreadyPods) {
 
   /**
-   * Uses one object for {@code ready} and {@code serving} if they are equal. That saves memory,
-   * because there can be thousands of slices.
+   * Uses one object for the lists of nodes that are equal. That saves memory, because there can be
+   * thousands of slices.
    */
   Slice {
     ready = ready.equals(serving) ? serving : ready;
+    notTerminating = notTerminating.equals(ready) ? ready : notTerminating;
+    unreadyPods = List.copyOf(unreadyPods);
   }
 }

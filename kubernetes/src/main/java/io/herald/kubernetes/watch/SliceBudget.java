@@ -14,6 +14,7 @@ record SliceBudget(HeapShares heap, Predicate<ServiceKey> isAnnounced)
     implements Budget<ServiceKey, Slice> {
   private static final int BYTES_PER_SLICE = 1000;
   private static final int BYTES_PER_POD = 24;
+  private static final int BYTES_PER_UNREADY_POD = 48;
   private static final int BYTES_PER_PORT = 50;
   private static final int BYTES_PER_NODE_NAME = 8;
 
@@ -53,6 +54,7 @@ record SliceBudget(HeapShares heap, Predicate<ServiceKey> isAnnounced)
     return BYTES_PER_SLICE
         + BYTES_PER_NODE_NAME * ((long) names + slice.ready().size())
         + BYTES_PER_NODE * (long) Math.min(nodes, MAX_NODES)
+        + BYTES_PER_UNREADY_POD * (long) slice.unreadyPods().size()
         + slice
             .readyPods()
             .map(pods -> BYTES_PER_POD * pods.size() + BYTES_PER_PORT * pods.portCount())

@@ -2,14 +2,20 @@ package io.herald.kubernetes.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
+import io.herald.model.net.IpAddress;
 import io.herald.model.snapshot.Endpoints;
+import io.herald.model.snapshot.PodState;
 import io.herald.model.snapshot.ServiceKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EndpointsIndexTest {
 
@@ -34,7 +40,9 @@ class EndpointsIndexTest {
         names,
         names,
         NodeNames.of(Stream.of()),
-        Optional.empty());
+        names,
+        Optional.empty(),
+        List.of());
   }
 
   @Test
@@ -56,7 +64,9 @@ class EndpointsIndexTest {
             twice,
             twice,
             NodeNames.of(Stream.of("a", "b")),
-            Optional.empty()));
+            NodeNames.of(Stream.of("a", "b")),
+            Optional.empty(),
+            List.of()));
     index.onChange(TWO, null, slice(WEB, "a"));
 
     Endpoints endpoints = index.view().get(WEB);
@@ -74,11 +84,50 @@ class EndpointsIndexTest {
             NodeNames.of(nodes.stream()),
             NodeNames.of(Stream.of()),
             NodeNames.of(Stream.of()),
-            Optional.empty());
+            NodeNames.of(Stream.of()),
+            Optional.empty(),
+            List.of());
     index.onChange(ONE, null, terminating);
     index.onChange(TWO, null, slice(WEB, "a"));
     assertThat(index.view().get(WEB))
-        .isEqualTo(new Endpoints(true, nodes, new TreeSet<>(List.of("a"))));
+        .isEqualTo(
+            new Endpoints(
+                true,
+                nodes,
+                new TreeSet<>(List.of("a")),
+                Map.of(),
+                List.of(),
+                List.of(),
+                Optional.of("a")));
+  }
+
+  /** The first pod is ready on node a. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a | {"ready": true}                                        | a | READY
+          b | {"ready": true}                                        |   | READY
+          a | {"ready": false}                                       | a | PRESENT
+          b | {"ready": false}                                       |   | PRESENT
+          b | {"ready": false, "serving": true, "terminating": true} | a | PRESENT
+          """)
+  void view_knowsTheNodeWithAllPods_andEachPodsState(
+      String node, String conditions, String podNode, PodState state) {
+    var slice =
+        """
+        {"metadata": {"namespace": "%s", "labels": {"kubernetes.io/service-name": "%s"}},
+         "ports": [{"port": 80}],
+         "endpoints": [{"addresses": ["10.0.0.1"], "nodeName": "a"},
+                       {"addresses": ["10.0.0.2"], "nodeName": "%s", "conditions": %s}]}
+        """
+            .formatted(WEB.namespace(), WEB.name(), node, conditions);
+    index.onChange(ONE, null, ObjectReader.slice(JsonParser.parseString(slice).getAsJsonObject()));
+
+    Endpoints endpoints = index.view().get(WEB);
+    assertThat(endpoints.podNode()).isEqualTo(Optional.ofNullable(podNode));
+    assertThat(endpoints.podStates()).containsEntry(IpAddress.parse("10.0.0.2"), state).hasSize(2);
   }
 
   @Test
@@ -119,7 +168,8 @@ class EndpointsIndexTest {
 
   private static Slice withoutNode(boolean serving) {
     NodeNames none = NodeNames.of(Stream.of());
-    return new Slice(Optional.of(WEB), serving, none, none, none, Optional.empty());
+    return new Slice(
+        Optional.of(WEB), serving, none, none, none, none, Optional.empty(), List.of());
   }
 
   /** This applies to Cilium gateways and to most manually created slices. */

@@ -2,10 +2,14 @@ package io.herald.model.noderules;
 
 import io.herald.model.net.Cidr;
 import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.PodState;
 import io.herald.model.snapshot.ServicePort;
 import io.herald.model.table.AddressEntry;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The data that each node's nftables rules need about one announced address, so that they can skip
@@ -18,14 +22,44 @@ import java.util.Optional;
  * @param ports the Service ports whose connections may go to pods on other nodes
  * @param gateway the router to which replies from the address are sent; empty if they follow the
  *     node's routing table
+ * @param unreadyPods the addresses of the pods that are present but not ready. The Optional is
+ *     empty if the entry may lack some pods, because there are too many, or because the allocator
+ *     runs release 0.6.0 or earlier
  */
 public record NodeRulesAddress(
     IpAddress address,
     boolean virtualMac,
     List<Cidr> pingSources,
     List<Port> ports,
-    Optional<IpAddress> gateway)
+    Optional<IpAddress> gateway,
+    Optional<Set<IpAddress>> unreadyPods)
     implements AddressEntry {
+
+  /** Creates an entry that lists only the ready pods. */
+  public NodeRulesAddress(
+      IpAddress address,
+      boolean virtualMac,
+      List<Cidr> pingSources,
+      List<Port> ports,
+      Optional<IpAddress> gateway) {
+    this(address, virtualMac, pingSources, ports, gateway, Optional.empty());
+  }
+
+  /**
+   * Returns a function that gives the state of the pod with an IP address. No pod counts as gone if
+   * this entry may lack some pods.
+   */
+  public Function<IpAddress, PodState> podStates() {
+    Set<IpAddress> ready = new HashSet<>();
+    ports.forEach(port -> port.pods().forEach(pod -> ready.add(pod.address())));
+    return pod -> {
+      if (ready.contains(pod)) {
+        return PodState.READY;
+      }
+      boolean present = unreadyPods.map(unready -> unready.contains(pod)).orElse(true);
+      return present ? PodState.PRESENT : PodState.GONE;
+    };
+  }
 
   /**
    * A Service port and its ready pods.

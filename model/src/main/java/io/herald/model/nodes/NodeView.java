@@ -108,6 +108,13 @@ public record NodeView(
     return names(entry -> entry.status() == NodeStatus.NODE_DOWN);
   }
 
+  /** Returns the nodes that are down, including those without a speaker that answer no probes. */
+  public Set<String> silentNodes() {
+    Set<String> silent = speakerless(node -> node.watched() && node.isSilent());
+    silent.addAll(down());
+    return silent;
+  }
+
   public Set<String> names(Predicate<Entry> wanted) {
     return nodes.keySet().stream()
         .filter(node -> wanted.test(nodes.get(node)))

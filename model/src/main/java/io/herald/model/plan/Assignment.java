@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  *     has neither the owner nor a standby
  * @param formerOwners the last few nodes that owned the address before, the latest first. They may
  *     still have TCP connections of the address
+ * @param unready whether the owner answers only so that open connections continue, because the
+ *     Services' pods are present but not ready. The Services do not count as announced
  */
 public record Assignment(
     IpAddress address,
@@ -32,7 +34,8 @@ public record Assignment(
     long epoch,
     boolean retiring,
     List<Candidate> fallbacks,
-    List<String> formerOwners) {
+    List<String> formerOwners,
+    boolean unready) {
 
   /**
    * The epoch of an address that has never been announced before. If the owner finds that another
@@ -60,6 +63,17 @@ public record Assignment(
       SortedSet<ServiceKey> services,
       List<Candidate> candidates,
       long epoch,
+      boolean retiring,
+      List<Candidate> fallbacks,
+      List<String> formerOwners) {
+    this(address, services, candidates, epoch, retiring, fallbacks, formerOwners, false);
+  }
+
+  public Assignment(
+      IpAddress address,
+      SortedSet<ServiceKey> services,
+      List<Candidate> candidates,
+      long epoch,
       boolean retiring) {
     this(address, services, candidates, epoch, retiring, List.of(), List.of());
   }
@@ -73,11 +87,13 @@ public record Assignment(
   public Assignment retiring(boolean isRetiring) {
     return isRetiring == retiring
         ? this
-        : new Assignment(address, services, candidates, epoch, isRetiring, fallbacks, formerOwners);
+        : new Assignment(
+            address, services, candidates, epoch, isRetiring, fallbacks, formerOwners, unready);
   }
 
   public Assignment withCandidates(List<Candidate> next) {
-    return new Assignment(address, services, next, epoch, retiring, fallbacks, formerOwners);
+    return new Assignment(
+        address, services, next, epoch, retiring, fallbacks, formerOwners, unready);
   }
 
   /**
@@ -122,7 +138,8 @@ public record Assignment(
       }
       first.add(service);
     }
-    return new Assignment(address, first, candidates, epoch, retiring, fallbacks, formerOwners);
+    return new Assignment(
+        address, first, candidates, epoch, retiring, fallbacks, formerOwners, unready);
   }
 
   /** Returns the node that announces the address, or empty if no node may announce it. */

@@ -39,6 +39,7 @@ public enum ProblemCode {
   OUTSIDE_NODE_NETWORKS("OutsideNodeNetworks"),
   PERMISSION_MISSING("PermissionMissing"),
   POD_NETWORK_BROKEN("PodNetworkBroken"),
+  PODS_ON_DEAD_NODES("PodsOnDeadNodes"),
   PODS_REFUSED("PodsRefused"),
   PODS_SILENT("PodsSilent"),
   PORT_BLOCKED("PortBlocked"),

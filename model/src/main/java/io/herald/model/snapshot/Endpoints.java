@@ -1,8 +1,11 @@
 package io.herald.model.snapshot;
 
+import io.herald.model.net.IpAddress;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -17,13 +20,18 @@ import java.util.TreeSet;
  * @param podCounts the number of ready endpoints on each node that has several, and 0 for each node
  *     whose endpoints are all not serving. Other nodes are left out to save memory
  * @param readyPods the addresses of the ready endpoints, for each EndpointSlice
+ * @param unreadyPods the addresses of the other endpoints, whose state is {@link PodState#PRESENT}
+ * @param podNode the node that has all endpoints, whether they are ready or not, apart from those
+ *     that are terminating. It is empty if there is no such node
  */
 public record Endpoints(
     boolean anyServing,
     SortedSet<String> servingNodes,
     SortedSet<String> readyNodes,
     Map<String, Integer> podCounts,
-    List<ReadyPods> readyPods) {
+    List<ReadyPods> readyPods,
+    List<IpAddress> unreadyPods,
+    Optional<String> podNode) {
   public static final Endpoints NONE = new Endpoints(false, new TreeSet<>());
 
   public Endpoints {
@@ -42,7 +50,7 @@ public record Endpoints(
       SortedSet<String> servingNodes,
       SortedSet<String> readyNodes,
       Map<String, Integer> podCounts) {
-    this(anyServing, servingNodes, readyNodes, podCounts, List.of());
+    this(anyServing, servingNodes, readyNodes, podCounts, List.of(), List.of(), Optional.empty());
   }
 
   /** Creates an instance in which each of the given nodes has exactly one endpoint. */
@@ -56,6 +64,28 @@ public record Endpoints(
    */
   public Endpoints(boolean anyServing, SortedSet<String> readyNodes) {
     this(anyServing, readyNodes, readyNodes);
+  }
+
+  /** Returns the state of each listed pod by its IP address. A dual-stack pod has two entries. */
+  public Map<IpAddress, PodState> podStates() {
+    Map<IpAddress, PodState> states = new HashMap<>();
+    unreadyPods.forEach(pod -> states.put(pod, PodState.PRESENT));
+    readyPods.stream()
+        .flatMap(ReadyPods::pods)
+        .forEach(pod -> states.put(pod.address(), PodState.READY));
+    return states;
+  }
+
+  /** Returns whether the Service has pods that may have connections, but none that is serving. */
+  public boolean isUnready() {
+    return !anyServing && !unreadyPods.isEmpty();
+  }
+
+  /** Returns the nodes on which the Service has any endpoint, whether it is ready or not. */
+  public SortedSet<String> nodes() {
+    SortedSet<String> nodes = new TreeSet<>(servingNodes);
+    nodes.addAll(podCounts.keySet());
+    return nodes;
   }
 
   /**

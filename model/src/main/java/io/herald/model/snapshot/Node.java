@@ -23,6 +23,7 @@ import java.util.Set;
  *     which kube-proxy had installed its rules by then, and which the node therefore still forwards
  * @param cordon present only while the Node is cordoned and Herald's nftables rules let its
  *     connections survive a move of its addresses
+ * @param drained whether the Node has the annotation {@link #DRAINED_ANNOTATION}
  */
 public record Node(
     String name,
@@ -35,7 +36,8 @@ public record Node(
     Optional<NodeFailure> failure,
     List<Link> links,
     Optional<Set<IpAddress>> frozenRules,
-    Optional<Cordon> cordon) {
+    Optional<Cordon> cordon,
+    boolean drained) {
 
   public static final String EXCLUDE_LABEL =
       "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -48,6 +50,12 @@ public record Node(
    * of new clients.
    */
   public static final String RETIRING_LABEL = "herald.io/retiring";
+
+  /**
+   * The annotation with which {@code herald drain} marks a node. It tells a drained node from one
+   * that has {@link #EXCLUDE_LABEL} permanently, as control plane nodes often do.
+   */
+  public static final String DRAINED_ANNOTATION = "herald.io/drained";
 
   public Node {
     labels = Map.copyOf(labels);
@@ -73,7 +81,8 @@ public record Node(
         Optional.empty(),
         List.of(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   public Node withReadyUnknown(boolean unknown) {
@@ -88,7 +97,8 @@ public record Node(
         failure,
         links,
         frozenRules,
-        cordon);
+        cordon,
+        drained);
   }
 
   public Node withUnschedulable(boolean cordoned) {
@@ -103,7 +113,24 @@ public record Node(
         failure,
         links,
         frozenRules,
-        cordon);
+        cordon,
+        drained);
+  }
+
+  public Node withDrained(boolean isDrained) {
+    return new Node(
+        name,
+        labels,
+        networkUnavailable,
+        leaving,
+        addresses,
+        readyUnknown,
+        unschedulable,
+        failure,
+        links,
+        frozenRules,
+        cordon,
+        isDrained);
   }
 
   public Node withCordon(Cordon next) {
@@ -118,7 +145,8 @@ public record Node(
         failure,
         links,
         frozenRules,
-        Optional.of(next));
+        Optional.of(next),
+        drained);
   }
 
   public Node withLabel(String label) {
@@ -135,7 +163,8 @@ public record Node(
         failure,
         links,
         frozenRules,
-        cordon);
+        cordon,
+        drained);
   }
 
   public Node withNetworkAvailable() {
@@ -150,7 +179,8 @@ public record Node(
         failure,
         links,
         frozenRules,
-        cordon);
+        cordon,
+        drained);
   }
 
   /**
@@ -172,7 +202,8 @@ public record Node(
         newFailure,
         newLinks,
         newFrozenRules,
-        cordon);
+        cordon,
+        drained);
   }
 
   public boolean isExcluded() {

@@ -111,6 +111,7 @@ public final class AllocatorWiring {
         Optional.of(services.loadBalancerClass()).filter(name -> !name.isEmpty()),
         services.ignoreExcludeLabel(),
         services.honourExcludeLabelStrictly(),
+        services.followPods(),
         settings.nodeRules().moveOnCordon(),
         QUARANTINE,
         new SpreadSettings(

@@ -2,6 +2,8 @@ package io.herald.speaker.metrics;
 
 import io.herald.announcer.takeover.AnnouncedAddress;
 import io.herald.model.net.MacAddress;
+import io.herald.model.plan.Assignment;
+import io.herald.model.plan.Plan;
 import io.herald.model.report.CheckReport;
 import io.herald.model.report.SpeakerReport;
 import io.herald.model.routing.RoutedAddress;
@@ -30,7 +32,13 @@ public final class AnnouncementMetrics {
     registrar.series(
         Catalogue.ANNOUNCED,
         series -> {
+          Plan plan = speakerState.cluster().plan();
           for (AnnouncedAddress announcement : speakerState.announced()) {
+            // Leave out an address that has no ready pod, because alerts on this metric must still
+            // fire while the node answers for open connections.
+            if (plan.assignment(announcement.address()).filter(Assignment::unready).isPresent()) {
+              continue;
+            }
             for (ServiceKey service : announcement.assignment().services()) {
               series.add(1, service.toString(), LAYER2, node, announcement.address().toString());
             }

@@ -1,0 +1,37 @@
+package io.herald.allocator.placement;
+
+import io.herald.model.net.IpAddress;
+import io.herald.model.snapshot.ServiceKey;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The facts about the Services' pods that {@link Placement} needs and that depend on time.
+ *
+ * @param stableNodes for each address that waits to move to its Service's pods, the nodes that have
+ *     had those pods for {@code StablePods.STABILIZATION_TIMEOUT}; see {@link
+ *     PlacementResult#nodesWithLocalPods}
+ * @param replaced the Services whose ready pods have all just been replaced
+ * @param unreadyTooLong the Services whose pods have not been ready for {@code
+ *     PodChanges.UNREADY_TIMEOUT}
+ */
+public record PodHistory(
+    Map<IpAddress, Set<String>> stableNodes,
+    Map<ServiceKey, Replacement> replaced,
+    Set<ServiceKey> unreadyTooLong) {
+
+  public static final PodHistory NONE = new PodHistory(Map.of(), Map.of(), Set.of());
+
+  /** Tells which clients a Service can have just after its pods were replaced. */
+  public enum Replacement {
+    /** An old pod may still be running and have clients. */
+    OLD_PODS_REMAIN,
+    /**
+     * The old pods have ended. The new pods may have had clients for a while, because they became
+     * ready before their node's speaker did, as after a reboot.
+     */
+    BEFORE_SPEAKER,
+    /** The old pods have ended, and the new pods have only just become ready. */
+    COMPLETE
+  }
+}
