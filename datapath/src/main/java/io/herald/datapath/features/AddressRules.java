@@ -8,6 +8,8 @@ import io.herald.datapath.rules.Destination;
 import io.herald.datapath.rules.DetourRules;
 import io.herald.datapath.rules.Detours;
 import io.herald.datapath.rules.Detours.Detour;
+import io.herald.datapath.rules.HeldPorts;
+import io.herald.datapath.rules.HoldRules;
 import io.herald.datapath.rules.HostState;
 import io.herald.datapath.rules.PingRules;
 import io.herald.model.net.IpAddress;
@@ -47,7 +49,8 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>virtual MAC addresses ({@link VirtualMacs});
  *   <li>skipping the pods of dead nodes ({@link DetourRules} and {@link DeadPodResets}), and those
- *       that the {@link SilentPodDetector} finds;
+ *       that the {@link SilentPodDetector} finds, and waiting for a silent node that has all pods
+ *       ({@link HeldPorts});
  *   <li>answering ping ({@link PingRules});
  *   <li>sending replies through a pool's gateway ({@link GatewayTable}).
  * </ul>
@@ -120,10 +123,13 @@ public final class AddressRules implements AutoCloseable {
   // Only the thread of the loop uses the fields below, until that thread has ended.
   private final VirtualMacs macs;
   private final LeasedTable detourTable;
+  private final LeasedTable holdTable;
   private final LeasedTable pingTable;
   private final GatewayTable gatewayTable;
   private final Detours detours = new Detours();
   private final DeadPodResets resets;
+  private final HeldPorts heldPorts = new HeldPorts();
+  private final PodProbes podProbes = new PodProbes();
   private final Map<String, String> problems = new HashMap<>();
   private PingScript ping = new PingScript(List.of(), List.of(), "");
   private HostState host = HostState.PLAIN;
@@ -141,6 +147,7 @@ public final class AddressRules implements AutoCloseable {
     resets = new DeadPodResets(options.silentNodeTimeout());
     macs = new VirtualMacs(nft, wire, System.nanoTime());
     detourTable = new LeasedTable(nft, DetourRules.TABLE, DETOUR_LEASE);
+    holdTable = new LeasedTable(nft, HoldRules.TABLE, DETOUR_LEASE);
     pingTable = new LeasedTable(nft, PingRules.TABLE, PING_LEASE);
     gatewayTable = new GatewayTable(nft, wire, new Gateways(gateways, this::wake));
   }
@@ -225,9 +232,13 @@ public final class AddressRules implements AutoCloseable {
       List<NodeRulesAddress> current = isTableMaintained() && !replaced ? table.get() : List.of();
       VirtualMacStatus before = status.virtualMacs();
       VirtualMacStatus virtual = syncMacs(current, own);
+      List<NodeRulesAddress> withPods =
+          dataPlane.allows(Feature.SKIPPING_PODS) ? current : List.of();
+      Map<IpAddress, Set<IpAddress>> skipped = syncDetours(withPods, own);
+      syncHeldPorts(withPods);
       Status next =
           new Status(
-              syncDetours(dataPlane.allows(Feature.SKIPPING_PODS) ? current : List.of(), own),
+              skipped,
               syncPing(current, own),
               virtual,
               // Give the gateway rules all announced addresses even if another speaker runs without
@@ -377,7 +388,7 @@ public final class AddressRules implements AutoCloseable {
                     .log("skipping the pods of dead nodes");
                 redirectFlows(skipped);
               }
-              resetConnections(resets.due(current, declaredDeadAt, nodes, now));
+              resetConnections(options.skipDeadPods() ? current : List.of(), declaredDeadAt, now);
             });
     return loaded ? skipped : Map.of();
   }
@@ -396,22 +407,51 @@ public final class AddressRules implements AutoCloseable {
   }
 
   /**
-   * Deletes the conntrack entries of the TCP connections to the given dead pods. The client's next
-   * packet then goes to a live pod, which answers with a reset.
+   * Deletes the conntrack entries of the TCP connections to the pods of dead nodes. The client's
+   * next packet then goes to a live pod, which answers with a reset.
    */
-  private void resetConnections(Set<Destination> due) throws IOException {
+  private void resetConnections(
+      List<NodeRulesAddress> current, Map<String, Long> declaredDeadAt, long now)
+      throws IOException {
+    Set<Destination> due = resets.due(current, declaredDeadAt, nodes, now);
+    Set<Destination> recent = resets.recentlyReset(now);
+    if (due.isEmpty() && recent.isEmpty()) {
+      return;
+    }
+    int count =
+        Conntrack.delete(
+            flow -> {
+              var pod = new Destination(flow.destination(), flow.port(), flow.pod());
+              return flow.isTcp()
+                  && (due.contains(pod) || (!flow.answered() && recent.contains(pod)));
+            });
+    resets.confirm(due, now);
     if (!due.isEmpty()) {
-      int count =
-          Conntrack.delete(
-              flow ->
-                  flow.isTcp()
-                      && due.contains(
-                          new Destination(flow.destination(), flow.port(), flow.pod())));
-      resets.confirm(due);
       log.atInfo()
           .addKeyValue("connections", count)
           .log("resetting the connections to the pods of dead nodes");
     }
+  }
+
+  /**
+   * Updates the rules that keep this node from adopting the connections of a silent node's pods.
+   * They are not used if the silent-node timeout is zero, because no packet would be passed to that
+   * node when it returns.
+   */
+  private void syncHeldPorts(List<NodeRulesAddress> current) throws InterruptedException {
+    long now = System.nanoTime();
+    Set<String> silent = new HashSet<>(deadSince.get().keySet());
+    silent.addAll(nodes.down());
+    HeldPorts.Result held =
+        heldPorts.update(
+            options.silentNodeTimeout().isZero() ? List.of() : current,
+            silent,
+            podProbes.collect(now),
+            now);
+    attempt(
+        "wait for the pods of silent nodes",
+        () -> holdTable.sync(HoldRules.script(held.ports()), now));
+    podProbes.start(held.probes(), now);
   }
 
   private long syncPing(List<NodeRulesAddress> current, SpeakerReport own)
@@ -456,6 +496,8 @@ public final class AddressRules implements AutoCloseable {
             "remove its rules, which expire by themselves",
             () -> {
               detourTable.sync("", 0);
+              holdTable.sync("", 0);
+              podProbes.close();
               pingTable.sync("", 0);
               gatewayTable.remove();
               macs.remove();

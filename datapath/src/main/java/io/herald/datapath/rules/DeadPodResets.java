@@ -3,6 +3,7 @@ package io.herald.datapath.rules;
 import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.nodes.NodeView;
+import io.herald.model.snapshot.PodState;
 import io.herald.model.spread.Ports;
 import java.time.Duration;
 import java.util.Collections;
@@ -11,13 +12,22 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
  * Decides when the TCP connections to the pods of a dead node are reset. Nothing else would end
- * them, so their clients would retransmit for about 15 minutes.
+ * them, so their clients would retransmit for about 15 minutes. They are reset in two cases:
+ *
+ * <ul>
+ *   <li>The node has been dead for {@link #MIN_WAIT}, and the clients can reconnect to another pod.
+ *   <li>The pod is {@linkplain PodState#GONE gone}, and its node has been dead for any time, as in
+ *       a reboot. Both facts are needed, because a paused node returns with its pods, and a pod
+ *       whose labels have changed keeps its connections.
+ * </ul>
  *
  * <p>The caller resets a connection by deleting its conntrack entry, so that the next packet
  * reaches a live pod, which answers with a reset. An nftables rule that rejects the packets would
@@ -29,16 +39,21 @@ public final class DeadPodResets {
   /**
    * The minimum time for which a node must be dead before the connections to its pods are reset. A
    * paused virtual machine or a replugged cable is back within this time with its connections
-   * intact. A reboot takes longer, and loses them anyway.
+   * intact.
    */
   static final Duration MIN_WAIT = Duration.ofSeconds(20);
 
   /**
    * How long a pod is remembered after it has left its Service, so that its connections can still
-   * be reset if its node dies. A pod that is terminating or not ready can keep connections for
-   * about this long.
+   * be reset if its node dies.
    */
   static final Duration REMEMBERED_FOR = Duration.ofMinutes(10);
+
+  /**
+   * How long the pods of a node that has returned may still be listed as ready, although a reboot
+   * has ended them. The node's kubelet reports the truth within this time.
+   */
+  static final Duration KUBELET_DELAY = Duration.ofMinutes(2);
 
   /**
    * The most combinations of a removed pod and a port that are remembered for all addresses. They
@@ -52,19 +67,39 @@ public final class DeadPodResets {
    */
   static final int MAX_REMEMBERED_PER_ADDRESS = 2000;
 
-  private record Removed(String node, long at) {}
+  /** A pod that was ready earlier, and is now either present or gone. */
+  private static final class Removed {
+    final String node;
+    long listedAt;
+    boolean gone;
+
+    /** True if the allocator still lists the pod, so that it is remembered for any time. */
+    boolean listed = true;
+
+    /** True if the pod's node has been dead since shortly before the pod was last ready. */
+    boolean nodeDied;
+
+    Removed(String node) {
+      this.node = node;
+    }
+  }
 
   private final Duration wait;
   private Map<IpAddress, NodeRulesAddress> listed = Map.of();
 
   /**
-   * The pods that have recently left their Service, by address and oldest first, each with its node
-   * and the time. The pods of a dead node are usually among them, because Herald marks them as not
-   * ready before their connections are due to be reset.
+   * The pods that are no longer ready, by address and oldest first. The pods of a dead node are
+   * usually among them, because Herald marks them as not ready before their connections are due to
+   * be reset.
    */
   private final Map<IpAddress, Map<Destination, Removed>> removed = new HashMap<>();
 
-  private final Set<Destination> done = new HashSet<>();
+  /** The time at which the connections to each pod were reset. */
+  private final Map<Destination, Long> resetAt = new HashMap<>();
+
+  /** The last time at which each node was dead, for up to {@link #KUBELET_DELAY}. */
+  private final Map<String, Long> lastDeadAt = new HashMap<>();
+
   private Map<String, Long> deadSince = Map.of();
   private OptionalLong cutOffAt = OptionalLong.empty();
 
@@ -80,13 +115,20 @@ public final class DeadPodResets {
    * Returns the connections to dead pods that have to be reset now. Later calls return them again
    * until they are passed to {@link #confirm}.
    *
-   * @param table the announced addresses with their ready pods
+   * @param table the announced addresses with their pods
    * @param declaredDeadAt for each dead node, the time since which it has been declared dead
    *     without interruption
    */
   public Set<Destination> due(
       List<NodeRulesAddress> table, Map<String, Long> declaredDeadAt, NodeView nodes, long now) {
     deadSince = declaredDeadAt;
+    // Count a node as having died even without a vote, because there is no majority for one if most
+    // nodes reboot together.
+    nodes.down().stream()
+        .filter(node -> !nodes.awaited().contains(node))
+        .forEach(node -> lastDeadAt.put(node, now));
+    declaredDeadAt.keySet().forEach(node -> lastDeadAt.put(node, now));
+    lastDeadAt.values().removeIf(at -> now - at > KUBELET_DELAY.toNanos());
     trackRemovedPods(table, now);
     // Restart the wait before a dead node's connections are reset while this node may itself be cut
     // off from the network, because it would then not notice that a dead node has returned.
@@ -95,8 +137,16 @@ public final class DeadPodResets {
       cutOffAt = OptionalLong.of(now);
     }
     Set<Destination> due = declaredDeadAt.isEmpty() ? new HashSet<>() : overdue(now);
-    done.retainAll(due);
-    due.removeAll(done);
+    for (Map<Destination, Removed> pods : removed.values()) {
+      pods.forEach(
+          (destination, pod) -> {
+            if (pod.gone && pod.nodeDied) {
+              due.add(destination);
+            }
+          });
+    }
+    resetAt.keySet().retainAll(due);
+    due.removeAll(resetAt.keySet());
     return due;
   }
 
@@ -104,8 +154,24 @@ public final class DeadPodResets {
    * Records that the caller has reset these connections, so that {@link #due} does not return them
    * again.
    */
-  public void confirm(Set<Destination> reset) {
-    done.addAll(reset);
+  public void confirm(Set<Destination> reset, long now) {
+    reset.forEach(destination -> resetAt.put(destination, now));
+  }
+
+  /**
+   * Returns the pods that are gone and whose connections were reset within {@link
+   * Detours#PROXY_DELAY}. kube-proxy may not know yet that such a pod is gone, and may send a
+   * client's next packet there again. The caller must delete those unanswered conntrack entries.
+   */
+  public Set<Destination> recentlyReset(long now) {
+    return resetAt.keySet().stream()
+        .filter(pod -> now - resetAt.get(pod) < Detours.PROXY_DELAY.toNanos())
+        .filter(
+            pod ->
+                Optional.ofNullable(removed.getOrDefault(pod.address(), Map.of()).get(pod))
+                    .filter(record -> record.gone)
+                    .isPresent())
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -125,9 +191,9 @@ public final class DeadPodResets {
   }
 
   /**
-   * Records the pods that have left their Service since the last call. Such a pod is dropped from
-   * the record when another pod of the Service gets its IP address, or after {@link
-   * #REMEMBERED_FOR} unless its node is dead.
+   * Records the pods that have stopped being ready since the last call. Such a pod is dropped from
+   * the record when a ready pod of the Service has its IP address, or when it has not been listed
+   * for {@link #REMEMBERED_FOR}, unless its node is dead.
    */
   private void trackRemovedPods(List<NodeRulesAddress> table, long now) {
     Map<IpAddress, NodeRulesAddress> next = new HashMap<>();
@@ -137,8 +203,15 @@ public final class DeadPodResets {
       if (before != null && !before.equals(entry)) {
         Map<Destination, Removed> pods =
             removed.computeIfAbsent(entry.address(), unused -> new LinkedHashMap<>());
-        nodesOfPods(before).forEach((pod, node) -> pods.put(pod, new Removed(node, now)));
+        nodesOfPods(before).forEach((pod, node) -> pods.put(pod, new Removed(node)));
         nodesOfPods(entry).keySet().forEach(pods::remove);
+        Function<IpAddress, PodState> states = entry.podStates();
+        pods.forEach(
+            (destination, pod) -> {
+              pod.listedAt = pod.listed ? now : pod.listedAt;
+              pod.gone = states.apply(destination.pod()) == PodState.GONE;
+              pod.listed = !pod.gone && entry.unreadyPods().isPresent();
+            });
       }
     }
     listed = next;
@@ -147,7 +220,12 @@ public final class DeadPodResets {
       pods.values()
           .removeIf(
               pod ->
-                  now - pod.at() > REMEMBERED_FOR.toNanos() && !deadSince.containsKey(pod.node()));
+                  !pod.listed
+                      && now - pod.listedAt > REMEMBERED_FOR.toNanos()
+                      && !deadSince.containsKey(pod.node));
+      for (Removed pod : pods.values()) {
+        pod.nodeDied |= lastDeadAt.containsKey(pod.node);
+      }
     }
     forgetSurplus();
     removed.values().removeIf(Map::isEmpty);
@@ -182,7 +260,7 @@ public final class DeadPodResets {
   private Set<Destination> overdue(long now) {
     Map<Destination, String> candidates = new HashMap<>();
     for (Map<Destination, Removed> pods : removed.values()) {
-      pods.forEach((destination, pod) -> candidates.put(destination, pod.node()));
+      pods.forEach((destination, pod) -> candidates.put(destination, pod.node));
     }
     Map<IpAddress, Set<Integer>> servedPorts = new HashMap<>();
     for (NodeRulesAddress entry : listed.values()) {

@@ -7,6 +7,8 @@ import io.herald.model.net.IpAddress;
 import io.herald.model.net.IpFamily;
 import io.herald.model.noderules.NodeRulesAddress;
 import io.herald.model.noderules.NodeRulesAddress.Pod;
+import io.herald.model.nodes.HeartbeatStatus;
+import io.herald.model.nodes.NodeStatus;
 import io.herald.model.nodes.NodeView;
 import io.herald.model.snapshot.ServicePort;
 import java.time.Duration;
@@ -56,7 +58,7 @@ class DeadPodResetsTest {
     assertThat(due(wait, ON_A, ON_B)).containsExactly(TO_B);
     assertThat(due(wait + 1, ON_A, ON_B)).as("after a failed attempt").containsExactly(TO_B);
 
-    resets.confirm(Set.of(TO_B));
+    resets.confirm(Set.of(TO_B), seconds(wait + 1));
 
     assertThat(due(wait + 2, ON_A, ON_B)).isEmpty();
   }
@@ -110,6 +112,73 @@ class DeadPodResetsTest {
     assertThat(due(3600)).isEmpty();
 
     assertThat(due(3601, ON_A)).containsExactly(TO_B);
+  }
+
+  /**
+   * Each step has a time in seconds, the state of the only pod, and whether its node b is up. The
+   * last column lists the times at which the pod's connections are reset.
+   */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "a short reboot,              0:READY:up 1:READY:dead 9:READY:up 12:GONE:up 14:GONE:up, 12",
+    "the pod goes before the verdict ends, 0:READY:up 1:READY:dead 9:GONE:dead 40:GONE:up, 9",
+    "a long reboot,               0:READY:up 1:READY:dead 50:PRESENT:dead 900:PRESENT:up 1900:PRESENT:up 1901:GONE:up, 1901",
+    "a pause,                     0:READY:up 1:READY:dead 50:PRESENT:dead 60:PRESENT:up 62:READY:up, ''",
+    "new labels,                  0:READY:up 1:GONE:up 100:GONE:up, ''",
+    "new labels and then a reboot, 0:READY:up 1:GONE:up 100:GONE:dead 108:GONE:up, 100",
+    "new labels long after a pause, 0:READY:up 1:READY:dead 2:READY:up 123:GONE:up, ''",
+    "not ready for long before a reboot, 0:READY:up 1:PRESENT:up 9000:PRESENT:dead 9008:GONE:up, 9008",
+    "an allocator of 0.6.0,       0:READY:up 1:READY:dead 2:UNLISTED:dead 9:UNLISTED:up, ''",
+    "most nodes reboot without a vote, 0:READY:up 1:READY:down 9:GONE:up, 9",
+    "this node was cut off,       0:READY:up 1:GONE:awaited 9:GONE:up, ''",
+  })
+  void podThatIsGone_isReset_ifItsNodeHasDied(String what, String steps, String expected) {
+    List<String> times = new ArrayList<>();
+    for (String step : steps.split(" ", -1)) {
+      String[] parts = step.split(":", -1);
+      long now = seconds(Integer.parseInt(parts[0]));
+      var down =
+          new NodeView.Entry(NodeStatus.NODE_DOWN, 0, HeartbeatStatus.UNKNOWN, false, false, "");
+      nodes =
+          new NodeView(
+              Set.of("down", "awaited").contains(parts[2]) ? Map.of("b", down) : Map.of(),
+              Set.of(),
+              Map.of(),
+              Map.of(),
+              parts[2].equals("awaited") ? Set.of("b") : Set.of());
+      Set<Destination> due =
+          resets.due(
+              onlyPod(parts[1]), parts[2].equals("dead") ? Map.of("b", 0L) : Map.of(), nodes, now);
+      resets.confirm(due, now);
+      if (due.contains(TO_B)) {
+        times.add(parts[0]);
+      }
+    }
+    assertThat(String.join(" ", times)).as(what).isEqualTo(expected);
+  }
+
+  @Test
+  void entriesThatASlowKubeProxyCreatesAgain_areDeletedForAMinute_unlessThePodsAddressIsReused() {
+    resets.due(onlyPod("READY"), deadSince, nodes, 0);
+    resets.confirm(resets.due(onlyPod("GONE"), Map.of(), nodes, 0), 0);
+
+    assertThat(resets.recentlyReset(seconds(59))).containsExactly(TO_B);
+    assertThat(resets.recentlyReset(seconds(60))).isEmpty();
+    resets.due(onlyPod("READY"), Map.of(), nodes, seconds(1));
+    assertThat(resets.recentlyReset(seconds(1))).isEmpty();
+  }
+
+  private static List<NodeRulesAddress> onlyPod(String state) {
+    var port = new NodeRulesAddress.Port(ThreeNodes.WEB, false, false, List.of(ON_B));
+    Set<IpAddress> unready = state.equals("PRESENT") ? Set.of(ON_B.address()) : Set.of();
+    return List.of(
+        new NodeRulesAddress(
+            ADDRESS,
+            false,
+            List.of(),
+            state.equals("READY") ? List.of(port) : List.of(),
+            Optional.empty(),
+            state.equals("UNLISTED") ? Optional.empty() : Optional.of(unready)));
   }
 
   /**

@@ -1,0 +1,46 @@
+package io.herald.datapath.rules;
+
+import static io.herald.datapath.rules.Template.chain;
+import static io.herald.datapath.rules.Template.elements;
+import static io.herald.datapath.rules.Template.key;
+
+import io.herald.model.net.IpFamily;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Generates the nftables rules that drop the packets of unknown TCP connections to the {@link
+ * HeldPorts}. The rules run after those of {@link SearchRules}, so they see only the packets that
+ * no other node has kept, and before kube-proxy translates them.
+ */
+public final class HoldRules {
+  public static final String TABLE = "inet herald-held";
+
+  private static final String SET = "add set $table ports$v { type $type . inet_service; }\n";
+
+  private static final String DROP =
+      PassRules.UNKNOWN_TCP + " meta pkttype @lease $ip daddr . tcp dport @ports$v drop";
+
+  private HoldRules() {}
+
+  /** Returns the sets and chains of the nftables table, or an empty string if no port is held. */
+  public static String script(Collection<HeldPorts.Port> ports) {
+    StringBuilder script = new StringBuilder();
+    for (IpFamily family : IpFamily.values()) {
+      List<String> keys =
+          ports.stream()
+              .filter(port -> port.address().family() == family)
+              .map(port -> key(port.address(), port.port()))
+              .toList();
+      if (!keys.isEmpty()) {
+        script.append(
+            Template.of(TABLE, family)
+                .expand(
+                    SET
+                        + elements("$table ports$v", keys.stream())
+                        + chain("$table hold$v", "prerouting priority -155", DROP)));
+      }
+    }
+    return script.toString();
+  }
+}
