@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.herald.lab.Lab;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.probe.ProbeSpec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -153,6 +154,73 @@ class ServicesIT {
                 .filter(
                     any ->
                         herald.addresses("first").size() + herald.addresses("second").size() == 1));
+  }
+
+  /** Other Services have the addresses of the first and the third Service of a backup. */
+  @Test
+  void restore_twoOfSixAddressesAreTaken_onlyThoseServicesChange_withAWarning() {
+    herald.pool("192.168.1.210-192.168.1.220", "fd00:192:168:1::210-fd00:192:168:1::220");
+    for (var i : List.of(0, 2)) {
+      herald.apply(
+          dualStack("holder-" + i, "metallb.io/loadBalancerIPs", String.join(",", both(210 + i))));
+      awaitAddresses("holder-" + i, both(210 + i));
+    }
+
+    for (var way : List.of("singly", "together")) {
+      var backup = new ArrayList<String>();
+      for (int i = 0; i < 6; i++) {
+        var name = way + "-" + i;
+        var record = "default/" + name + "=" + String.join(",", both(210 + i));
+        backup.add(dualStack(name, "allocator.herald.io/last-addresses", record));
+      }
+      if (way.equals("together")) {
+        create(String.join("---\n", backup));
+      } else {
+        for (int i = 0; i < 6; i++) {
+          create(backup.get(i));
+          herald.awaitAddresses(way + "-" + i, 2);
+        }
+      }
+
+      for (var i : List.of(0, 2)) {
+        assertThat(herald.awaitAddresses(way + "-" + i, 2))
+            .doesNotContainAnyElementsOf(both(210 + i));
+        herald.awaitEvents(way + "-" + i, "AddressRenumbered");
+        assertThat(renumberings(way + "-" + i)).singleElement().asString().contains(both(210 + i));
+      }
+      for (var i : List.of(1, 3, 4, 5)) {
+        assertThat(herald.awaitAddresses(way + "-" + i, 2)).isEqualTo(both(210 + i));
+        assertThat(renumberings(way + "-" + i)).isEmpty();
+      }
+      for (int i = 0; i < 6; i++) {
+        herald.kubectl("delete service " + way + "-" + i);
+      }
+    }
+  }
+
+  private static List<String> both(int host) {
+    return List.of("192.168.1." + host, "fd00:192:168:1::" + host);
+  }
+
+  private static String dualStack(String name, String annotation, String value) {
+    return TestCluster.balanced(name, "none", "ipFamilyPolicy: RequireDualStack")
+        .replace(
+            "{name: " + name,
+            "{annotations: {%s: '%s'}, name: %s".formatted(annotation, value, name));
+  }
+
+  private void create(String yaml) {
+    herald.cluster().kubectlWithInput(yaml, "create", "-f", "-").orThrow("kubectl create");
+  }
+
+  /** Returns the messages of the warnings that a Service's address has changed. */
+  private List<String> renumberings(String service) {
+    return herald.api().list("/api/v1/namespaces/default/events").stream()
+        .filter(event -> Json.text(event, "involvedObject", "name").equals(service))
+        .filter(event -> Json.text(event, "type").equals("Warning"))
+        .filter(event -> Json.text(event, "reason").equals("AddressRenumbered"))
+        .map(event -> Json.text(event, "message"))
+        .toList();
   }
 
   private void awaitAddresses(String service, List<String> expected) {
