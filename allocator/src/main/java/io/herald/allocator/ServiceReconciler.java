@@ -266,7 +266,7 @@ final class ServiceReconciler {
         planner.plan(),
         reportedClaims.newerThan(planner.plan()),
         adopted,
-        planner.podHistory(pass.snapshot(), pass.speakers(), pass.nanos()),
+        planner.podTimeline(pass.snapshot(), pass.speakers(), pass.nanos()),
         planner.unservedAddresses(pass.speakers(), pass.nanos()),
         planner.placedEarly(pass.speakers(), snapshot.nodes().size(), pass.nanos()));
   }

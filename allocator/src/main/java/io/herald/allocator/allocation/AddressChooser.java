@@ -169,7 +169,7 @@ final class AddressChooser {
         Stream.concat(poolsWithFormerAddress(service), displacedFrom), pools.automaticFor(service));
   }
 
-  /** Returns whether the Service is {@linkplain AllocatedAddresses#returning returning}. */
+  /** Returns whether the Service came with a record of previous addresses, as after a restore. */
   boolean isReturning(Service service) {
     if (service.ingress().isEmpty()) {
       return !LastAddresses.of(service).isEmpty();
@@ -478,8 +478,7 @@ final class AddressChooser {
   /**
    * Finds an address of the pool, and prefers one that the Service had before. If that is taken,
    * the search starts at the pool's end. In a restore, the first free addresses probably belong to
-   * Services that are still to come, and each of those would displace the next. A Service's DHCP
-   * leases are its own, so their order stays.
+   * Services that are still to come, and each of those would displace the next. A DHCP pool is searched as usual, because no other Service can get this Service's leases.
    */
   private Optional<IpAddress> find(Service service, AddressPool pool, IpFamily family) {
     boolean leased = family == IpFamily.IPV4 && pool.network().provides(family);

@@ -655,8 +655,7 @@ final class AllocationPass {
 
   /**
    * Publishes a warning if a returning Service gets other addresses than its previous ones, without
-   * having asked for them. The write of the new addresses replaces the record of the old ones. So
-   * the problem persists until a write succeeds, and is published once.
+   * having asked for them. The write of the new addresses replaces the record of the old ones. The warning is published once, even if that write has to be repeated.
    */
   private void warnOfLostAddresses(ManagedService managed, AllocatedAddresses allocated) {
     Service service = managed.service();
@@ -667,8 +666,8 @@ final class AllocationPass {
       return;
     }
     Set<IpAddress> taken = chooser.takenAddresses(service);
-    // An address that is in no pool, such as a DHCP lease of another cluster, counts only once it
-    // is replaced. If the status still has it, other events report its loss.
+    // Warn of a previous address that is in no pool, such as a DHCP lease of another cluster, only
+    // when the Service gets a new one. If the status still has it, other events report its loss.
     Predicate<IpAddress> replaced =
         old ->
             service.ingress().isEmpty() && AdditionalAddresses.count(addresses, old.family()) > 0;

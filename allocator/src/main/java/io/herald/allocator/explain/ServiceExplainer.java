@@ -109,8 +109,7 @@ public final class ServiceExplainer {
   }
 
   /**
-   * Returns the reason why the Service is not served, which says first if all its pods are on dead
-   * nodes. A reason that exists without that fact keeps its cause, since scripts match on it.
+   * Puts a statement that all pods are on dead nodes, if they are, in front of the reason why the Service is not announced. An existing reason keeps its code, because scripts match on it.
    */
   private Reason withDeadNodes(Reason reason, AllocatorProblems problems) {
     return problems

@@ -40,8 +40,7 @@ import java.util.stream.Stream;
 public final class NodeRulesAddressTable {
   /**
    * The size limit for each of the parts in which the table of announced addresses is replicated,
-   * so that a part fits into one Akka message. Each source range counts as one, and so do each
-   * combination of a ready pod and a port, and each pod that is not ready.
+   * so that a part fits into one Akka message. Each source range counts as one, and so does each pod that is not ready, and each combination of a ready pod and a port.
    */
   public static final int MAX_PER_PART = 3000;
 
@@ -81,8 +80,7 @@ public final class NodeRulesAddressTable {
   }
 
   /**
-   * Records a Service's pods that are present but not ready, up to one more than {@link
-   * #MAX_PER_SERVICE} for each address. This covers all Services, because the plan omits a Service
+   * Records a Service's pods that are present but not ready. It stops once an address has more than {@link #MAX_PER_SERVICE}, since none is listed then. The caller passes every Service, and not only those of the plan, because the plan omits a Service
    * without a ready pod if it shares its address with another.
    */
   private void addUnreadyPods(Service service) {

@@ -32,7 +32,7 @@ public record PlacementInput(
     Plan previous,
     Set<Claim> claims,
     Set<IpAddress> inUse,
-    PodHistory pods,
+    PodTimeline pods,
     Map<IpAddress, String> unserved,
     Set<IpAddress> placedEarly) {
 
@@ -53,7 +53,7 @@ public record PlacementInput(
         previous,
         claims,
         Set.of(),
-        PodHistory.NONE,
+        PodTimeline.NONE,
         Map.of(),
         Set.of());
   }

@@ -17,7 +17,7 @@ import java.util.SortedMap;
  * @param unannouncedServices the reason for each Service that is not announced or not served at one
  *     of its addresses
  * @param nodesWithLocalPods for each address that waits to move to its Service's pods, the nodes
- *     that have those pods. The caller lists a node in {@link PodHistory#stableNodes} once it has
+ *     that have those pods. The caller lists a node in {@link PodTimeline#stableNodes} once it has
  *     been in this map for {@code StablePods.STABILIZATION_TIMEOUT}, and the address can then move
  *     there
  * @param events the Kubernetes events to publish. A warning is included for as long as its cause

@@ -1,6 +1,6 @@
 package io.herald.allocator.placement;
 
-import io.herald.allocator.placement.PodHistory.Replacement;
+import io.herald.allocator.placement.PodTimeline.Replacement;
 import io.herald.model.net.IpAddress;
 import io.herald.model.report.MoveEffects;
 import io.herald.model.report.MoveEffects.Effect;
@@ -29,12 +29,12 @@ import java.util.stream.Collectors;
  */
 final class PodLocality {
 
-  private final PodHistory history;
+  private final PodTimeline history;
   private final Set<String> unreachable;
   private final HarmlessMoves moves;
   private final Map<IpAddress, Set<String>> nodesWithLocalPods = new HashMap<>();
 
-  PodLocality(PodHistory history, Set<String> unreachable, HarmlessMoves moves) {
+  PodLocality(PodTimeline history, Set<String> unreachable, HarmlessMoves moves) {
     this.history = history;
     this.unreachable = unreachable;
     this.moves = moves;
@@ -76,7 +76,7 @@ final class PodLocality {
 
   /**
    * Returns whether the address may move from {@code owner} to {@code next}, a node of the highest
-   * rank. It always may if {@code next} ranks higher for another reason than its pods.
+   * rank. It always may if {@code next} ranks higher for a reason other than its pods.
    */
   boolean mayFollow(EvaluatedAddress evaluated, String owner, EligibleNode next) {
     Optional<EligibleNode> from = evaluated.eligibleNodes().lackingPods(owner);
@@ -114,10 +114,7 @@ final class PodLocality {
    * Returns the effects of a move that keep the address from following its pods. There are none
    * once all pods that had clients have ended.
    *
-   * <p>After a reboot, the new pods can get clients before their node's speaker runs. If the owner
-   * has the node rules, the address then waits until those TCP connections would survive. Otherwise
-   * it returns at once, as it does with MetalLB. The owner has conntrack entries that lead to the
-   * old pods, and only the move resets those connections.
+   * <p>After a reboot, the new pods can get clients before their node's speaker runs. If the owner has the node rules, the move waits until those TCP connections would survive it. Without the node rules, the address moves at once, as it does with MetalLB, because nothing else would reset the connections to the old pods.
    */
   private List<Effect> effects(EvaluatedAddress evaluated, String owner, EligibleNode next) {
     return switch (replacement(evaluated).orElse(Replacement.OLD_PODS_REMAIN)) {
@@ -131,8 +128,7 @@ final class PodLocality {
   }
 
   /**
-   * Returns the least complete replacement among the address's Services, or empty unless the pods
-   * of all of them have just been replaced.
+   * Returns empty unless the pods of all Services at the address have just been replaced. Otherwise it returns the result of the Service that is most likely to have clients.
    */
   private Optional<Replacement> replacement(EvaluatedAddress evaluated) {
     List<Replacement> replacements =

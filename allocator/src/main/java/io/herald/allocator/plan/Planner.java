@@ -6,7 +6,7 @@ import io.herald.allocator.placement.Placement;
 import io.herald.allocator.placement.PlacementInput;
 import io.herald.allocator.placement.PlacementResult;
 import io.herald.allocator.placement.PlacementSettings;
-import io.herald.allocator.placement.PodHistory;
+import io.herald.allocator.placement.PodTimeline;
 import io.herald.allocator.placement.Unannounced;
 import io.herald.allocator.placement.UnreachableOwners;
 import io.herald.model.api.Event;
@@ -115,7 +115,7 @@ public final class Planner {
   }
 
   /** Records the Services' current endpoints, and returns what placement needs of their history. */
-  public PodHistory podHistory(
+  public PodTimeline podTimeline(
       ClusterSnapshot snapshot, Collection<SpeakerReport> speakers, long nanos) {
     Set<String> reachable =
         speakers.stream()
@@ -123,7 +123,7 @@ public final class Planner {
             .map(SpeakerReport::node)
             .collect(Collectors.toSet());
     podChanges.update(snapshot, reachable, plan, nanos);
-    return new PodHistory(
+    return new PodTimeline(
         stablePods.stablePodNodes(nanos), podChanges.replaced(), podChanges.unreadyTooLong(nanos));
   }
 

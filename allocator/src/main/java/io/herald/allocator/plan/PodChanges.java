@@ -1,6 +1,6 @@
 package io.herald.allocator.plan;
 
-import io.herald.allocator.placement.PodHistory.Replacement;
+import io.herald.allocator.placement.PodTimeline.Replacement;
 import io.herald.model.net.IpAddress;
 import io.herald.model.plan.Plan;
 import io.herald.model.snapshot.ClusterSnapshot;
@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 
 /**
  * Compares the Services' endpoints from one allocation pass to the next. It finds the Services
- * whose pods have just been replaced, and those whose pods have not been ready for a long time. The
- * pods of the first snapshot count as old, since they may have had clients for any time. Not
+ * whose pods have just been replaced, and those that have been without a ready pod for a long time. The
+ * pods of the first snapshot count as old, since they may have had clients for long. Not
  * thread-safe; times are those of {@link System#nanoTime}.
  */
 final class PodChanges {
@@ -97,8 +97,8 @@ final class PodChanges {
     last = Optional.of(snapshot);
     rollouts.keySet().retainAll(snapshot.services().keySet());
     rollouts.values().forEach(rollout -> rollout.newUntil.values().removeIf(end -> now - end >= 0));
-    // Forget a replacement once the addresses are on the pods' node. If that node fails next, its
-    // standby must keep them.
+    // Forget a replacement once the addresses are on the pods' node. If that node failed next, the
+    // remembered replacement would move them from its standby back to the failed node.
     replaced().keySet().stream()
         .filter(service -> isOnPodNode(snapshot, snapshot.services().get(service), plan))
         .forEach(rollouts::remove);

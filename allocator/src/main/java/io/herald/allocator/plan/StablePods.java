@@ -47,9 +47,7 @@ final class StablePods {
   }
 
   /**
-   * Keeps an address from returning to a node through which its Service did not answer. The node
-   * does not count as stable until the address has stopped waiting for it, which happens when the
-   * pods move or the node's speaker restarts.
+   * Keeps an address from returning to a node through which its Service did not answer. The node does not count as stable until the pods move or the node's speaker restarts.
    */
   void avoid(IpAddress address, String node) {
     avoided.put(address, node);

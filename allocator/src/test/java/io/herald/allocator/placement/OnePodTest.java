@@ -112,7 +112,7 @@ class OnePodTest {
     pods("s", pods);
     site.result =
         planner.place(
-            site.input(snapshot -> planner.podHistory(snapshot, site.speakers.values(), nanos)),
+            site.input(snapshot -> planner.podTimeline(snapshot, site.speakers.values(), nanos)),
             List.of(),
             nanos);
     site.plan = planner.plan();

@@ -123,7 +123,7 @@ class PodLocalityTest {
       site.servingOn("s", words(parts[1].replace('+', ' ')));
       site.plan = planner.plan();
       planner.place(
-          site.input(snapshot -> planner.podHistory(snapshot, site.speakers.values(), nanos)),
+          site.input(snapshot -> planner.podTimeline(snapshot, site.speakers.values(), nanos)),
           List.of(),
           nanos);
 

@@ -251,10 +251,10 @@ final class Site {
   }
 
   PlacementInput input() {
-    return input(snapshot -> new PodHistory(steady, Map.of(), Set.of()));
+    return input(snapshot -> new PodTimeline(steady, Map.of(), Set.of()));
   }
 
-  PlacementInput input(Function<ClusterSnapshot, PodHistory> history) {
+  PlacementInput input(Function<ClusterSnapshot, PodTimeline> history) {
     Optional<Configuration> configuration =
         Optional.of(new Configuration(pools, advertisements, BgpConfiguration.NONE));
     ClusterSnapshot snapshot =

@@ -434,9 +434,7 @@ public final class AddressRules implements AutoCloseable {
   }
 
   /**
-   * Updates the rules that keep this node from adopting the connections of a silent node's pods.
-   * They are not used if the silent-node timeout is zero, because no packet would be passed to that
-   * node when it returns.
+   * Updates the rules that drop the packets of unknown connections while all pods are on silent nodes; see {@link HeldPorts}. The rules are off if the silent-node timeout is zero. That setting turns off passing packets between nodes, so the connections could not continue anyway.
    */
   private void syncHeldPorts(List<NodeRulesAddress> current) throws InterruptedException {
     long now = System.nanoTime();

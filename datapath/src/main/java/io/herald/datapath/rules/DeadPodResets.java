@@ -24,8 +24,7 @@ import java.util.stream.Collectors;
  *
  * <ul>
  *   <li>The node has been dead for {@link #MIN_WAIT}, and the clients can reconnect to another pod.
- *   <li>The pod is {@linkplain PodState#GONE gone}, and its node has been dead for any time, as in
- *       a reboot. Both facts are needed, because a paused node returns with its pods, and a pod
+ *   <li>The pod is {@linkplain PodState#GONE gone}, and its node has been dead, however briefly, as in a reboot. Both facts are needed, because a paused node returns with its pods, and a pod
  *       whose labels have changed keeps its connections.
  * </ul>
  *
@@ -73,10 +72,10 @@ public final class DeadPodResets {
     long listedAt;
     boolean gone;
 
-    /** True if the allocator still lists the pod, so that it is remembered for any time. */
+    /** True if the allocator still lists the pod, so that its record does not expire. */
     boolean listed = true;
 
-    /** True if the pod's node has been dead since shortly before the pod was last ready. */
+    /** True if the pod's node was dead at some point while the pod was in this record, or within {@link #KUBELET_DELAY} before that. */
     boolean nodeDied;
 
     Removed(String node) {
@@ -192,8 +191,7 @@ public final class DeadPodResets {
 
   /**
    * Records the pods that have stopped being ready since the last call. Such a pod is dropped from
-   * the record when a ready pod of the Service has its IP address, or when it has not been listed
-   * for {@link #REMEMBERED_FOR}, unless its node is dead.
+   * the record when a ready pod of the Service has its IP address. It is also dropped if its node is alive and it has not been listed for {@link #REMEMBERED_FOR}.
    */
   private void trackRemovedPods(List<NodeRulesAddress> table, long now) {
     Map<IpAddress, NodeRulesAddress> next = new HashMap<>();

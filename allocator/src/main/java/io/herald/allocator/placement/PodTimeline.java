@@ -12,17 +12,17 @@ import java.util.Set;
  *     had those pods for {@code StablePods.STABILIZATION_TIMEOUT}; see {@link
  *     PlacementResult#nodesWithLocalPods}
  * @param replaced the Services whose ready pods have all just been replaced
- * @param unreadyTooLong the Services whose pods have not been ready for {@code
+ * @param unreadyTooLong the Services that have been without a ready pod for {@code
  *     PodChanges.UNREADY_TIMEOUT}
  */
-public record PodHistory(
+public record PodTimeline(
     Map<IpAddress, Set<String>> stableNodes,
     Map<ServiceKey, Replacement> replaced,
     Set<ServiceKey> unreadyTooLong) {
 
-  public static final PodHistory NONE = new PodHistory(Map.of(), Map.of(), Set.of());
+  public static final PodTimeline NONE = new PodTimeline(Map.of(), Map.of(), Set.of());
 
-  /** Tells which clients a Service can have just after its pods were replaced. */
+  /** The state of a Service's pods just after they were replaced. The constants are ordered from the most to the least likely to have clients. */
   public enum Replacement {
     /** An old pod may still be running and have clients. */
     OLD_PODS_REMAIN,
