@@ -31,9 +31,10 @@ import picocli.CommandLine.Option;
     description = {
       "Measures Herald's column of the comparison with MetalLB, on a real Kubernetes of three nodes"
           + " with the node rules: what clients lose when a node is silent, loses power or is"
-          + " drained, and what an idle speaker needs ten minutes after its start.",
+          + " drained, what an idle speaker needs ten minutes after its start, and what the"
+          + " clients of an application with one pod lose.",
       "",
-      "It takes about 12 minutes, and writes target/bench/comparison.md with the logs beside it."
+      "It takes about 25 minutes, and writes target/bench/comparison.md with the logs beside it."
           + " The exit status is 0 if every row was measured, and otherwise 1."
     })
 public final class ComparisonCommand implements Callable<Integer> {

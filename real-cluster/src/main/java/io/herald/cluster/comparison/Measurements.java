@@ -1,8 +1,9 @@
 package io.herald.cluster.comparison;
 
 import io.herald.cluster.RealCluster;
-import io.herald.cluster.comparison.EchoConnections.Ending;
-import io.herald.cluster.comparison.EchoConnections.Outcome;
+import io.herald.cluster.spread.EchoConnections;
+import io.herald.cluster.spread.EchoConnections.Ending;
+import io.herald.cluster.spread.EchoConnections.Outcome;
 import io.herald.cluster.spread.Greeting;
 import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Workload;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -23,8 +25,8 @@ import java.util.stream.Collectors;
  * Measures rows, one after the other, on one cluster. MetalLB was measured with the same rates,
  * durations and timeouts, so its figures are no longer comparable if these change.
  *
- * <p>Every fault affects the same node. The speakers of the other two nodes therefore keep running,
- * and reach the age for {@link Row#IDLE} during the other rows.
+ * <p>Every fault before {@link Row#IDLE} affects the same node. The speakers of the other two nodes
+ * therefore keep running, and reach their age during those rows.
  */
 final class Measurements {
   private static final Target TARGET = new Target(Target.Policy.Cluster, false, false, false);
@@ -120,7 +122,10 @@ final class Measurements {
 
   /** Repairs what earlier rows have left, and measures a row. */
   Result measure(Row row) {
-    restore(row == Row.OTHER_SILENT || row == Row.OTHER_POWER ? healthy : failing);
+    repair();
+    if (!row.hasOnePod()) {
+      serveFrom(row == Row.OTHER_SILENT || row == Row.OTHER_POWER ? healthy : failing);
+    }
     return switch (row) {
       case OTHER_SILENT -> silence(Duration.ofSeconds(12), Duration.ofSeconds(40));
       case ANNOUNCER_SILENT -> silence(Duration.ofMillis(1500), Duration.ofSeconds(15));
@@ -131,7 +136,20 @@ final class Measurements {
         Sleep.during(BEFORE_IDLE);
         yield new Result("", IdleSpeakers.measure(firstSpeakers, IDLE_AGE, IDLE_WINDOW));
       }
+      case ONE_POD_POWER -> onePod(rows -> rows.powerOff(rows.onPodsNode()));
+      case ONE_POD_POWER_PINNED -> onePod(rows -> rows.powerOff(rows.elsewhere()));
+      case ONE_POD_PAUSE -> onePod(rows -> rows.pause(rows.onPodsNode()));
+      case ONE_POD_PAUSE_PINNED -> onePod(rows -> rows.pause(rows.elsewhere()));
+      case ONE_POD_DRAIN -> onePod(OnePodRows::drain);
+      case ONE_POD_UNREADY -> onePod(OnePodRows::unready);
     };
+  }
+
+  private Result onePod(Function<OnePodRows, Result> row) {
+    workload.awaitSpeakers();
+    var rows = new OnePodRows(workload);
+    workload.awaitRings();
+    return row.apply(rows);
   }
 
   private Result silence(Duration silence, Duration length) {
@@ -152,7 +170,7 @@ final class Measurements {
 
   private Traffic traffic(Duration length, Duration echoTimeout, LongSupplier fault) {
     try (var held = connections(echoTimeout);
-        var requests = cluster.client().start(requests())) {
+        var requests = cluster.client().start(requests(TARGET.address()))) {
       long start = System.nanoTime();
       long end = start + length.toNanos();
       for (int i = 0; i < HELD_CONNECTIONS; i++) {
@@ -211,13 +229,19 @@ final class Measurements {
     return outcome.node().equals(failing.name());
   }
 
-  /** Undoes all faults, and waits until the announcer serves clients from a pod on each node. */
-  private void restore(Node announcer) {
+  /** Undoes all faults. */
+  private void repair() {
     cluster.lan().namespace().run("nft", "delete table bridge silence");
-    if (!failing.host().powered()) {
-      failing.powerOn();
+    for (var node : cluster.nodes()) {
+      if (!node.host().powered()) {
+        node.powerOn();
+      }
+      workload.kubectl("uncordon " + node);
     }
-    workload.kubectl("uncordon " + failing);
+  }
+
+  /** Waits until the announcer serves clients from a pod on each node. */
+  private void serveFrom(Node announcer) {
     workload.awaitHealthy(TARGETS);
     workload.announceFrom(announcer, TARGETS);
     workload.awaitStandbys(TARGETS);
@@ -254,14 +278,14 @@ final class Measurements {
   }
 
   private boolean losesNothing() {
-    try (var requests = cluster.client().start(requests())) {
+    try (var requests = cluster.client().start(requests(TARGET.address()))) {
       Sleep.during(BASELINE);
       return requests.stop().lost() == 0;
     }
   }
 
-  private static ProbeSpec requests() {
-    return ProbeSpec.tcp(TARGET.address(), Target.WEB_PORT)
+  static ProbeSpec requests(String address) {
+    return ProbeSpec.tcp(address, Target.WEB_PORT)
         .every(REQUEST_INTERVAL_MILLIS)
         .timeout(REQUEST_TIMEOUT_MILLIS);
   }

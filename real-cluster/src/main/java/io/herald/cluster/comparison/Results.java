@@ -23,6 +23,10 @@ record Results(String image, String kubernetes, List<Line> lines) {
         power failure, or for 20 s after a silence. The times of resets count from the power failure or the start of the silence.
       - Around the drain, the client instead started a transfer of ten seconds every 250 ms, for 40 s. The drain began after 10 s.
       - The idle speakers are those that had run since the installation. Their CPU use is the average of one minute.
+      - The rows with one pod have their own Services. The client held four connections of each kind in each IP family. Talking ones sent
+        a byte every 200 ms, listening ones a single byte once the Service answered again, and streaming ones received a byte every second.
+        They hung if TCP's next retransmission then brought no answer. The requests used IPv4, and ended when the Service answered again.
+      - The node that was drained in those rows had announced the addresses until 30 s earlier, when Herald was left to place them.
 
       """;
 

@@ -9,8 +9,14 @@ enum Row {
   ANNOUNCER_POWER("The announcing node loses power"),
   OTHER_POWER("Another node loses power"),
   DRAIN("The announcing node is drained, and powered off 20 s later"),
-  /** This row is last, so that the other rows run while the speakers reach their age. */
-  IDLE("The speakers are idle");
+  /** The rows above run while the speakers reach their age. Those below would make them older. */
+  IDLE("The speakers are idle"),
+  ONE_POD_POWER("One pod. Its node announces the address, and is off for 30 s"),
+  ONE_POD_POWER_PINNED("One pod. Its node is off for 30 s, and another node announces"),
+  ONE_POD_PAUSE("One pod. Its node announces the address, and is paused for 40 s"),
+  ONE_POD_PAUSE_PINNED("One pod. Its node is paused for 40 s, and another node announces"),
+  ONE_POD_DRAIN("One pod. Another node is drained and rebooted"),
+  ONE_POD_UNREADY("One pod. It is not ready for 70 s, but goes on sending");
 
   private final String description;
 
@@ -20,6 +26,10 @@ enum Row {
 
   String description() {
     return description;
+  }
+
+  boolean hasOnePod() {
+    return compareTo(IDLE) > 0;
   }
 
   /** Returns the row's name on the command line. */

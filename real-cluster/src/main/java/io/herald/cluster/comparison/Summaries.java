@@ -1,11 +1,16 @@
 package io.herald.cluster.comparison;
 
-import io.herald.cluster.comparison.EchoConnections.Ending;
-import io.herald.cluster.comparison.EchoConnections.Outcome;
+import io.herald.cluster.onepod.Clients.Group;
+import io.herald.cluster.onepod.Clients.Kind;
+import io.herald.cluster.spread.EchoConnections.Ending;
+import io.herald.cluster.spread.EchoConnections.Outcome;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Describes measurements in the words of the report. */
 final class Summaries {
@@ -41,6 +46,17 @@ final class Summaries {
         + " broke"
         + (details.isEmpty() ? "" : " (" + String.join(", ", details) + ")")
         + (unconnected == 0 ? "" : ", and " + unconnected + " more could not connect");
+  }
+
+  /** Describes how the connections of each kind ended, over all addresses. */
+  static String byKind(Map<Group, List<Outcome>> groups, long fault) {
+    var kinds = new EnumMap<Kind, List<Outcome>>(Kind.class);
+    groups.forEach(
+        (group, all) ->
+            kinds.computeIfAbsent(group.kind(), unused -> new ArrayList<>()).addAll(all));
+    return kinds.entrySet().stream()
+        .map(kind -> kind.getKey() + ": " + connections(kind.getValue(), fault))
+        .collect(Collectors.joining("; ", "Connections, ", ""));
   }
 
   /** Returns the lowest and the highest value, or one value if both look the same in the format. */

@@ -42,10 +42,14 @@ public record Workload(RealCluster cluster, ClusterApi api) {
   /** Creates the pool, the pods and the Services of these targets. */
   public void create(List<Target> targets) {
     kubectl("wait --for=condition=Established crd --all");
-    apply(
-        resource("workload.yaml")
-            .replace("${SERVER}", Json.write(TextNode.valueOf(resource("server.pl")))));
+    apply(withServer("workload.yaml"));
     createServices(targets);
+  }
+
+  /** Reads a manifest from a resource, and fills in the program of the pods' server. */
+  public static String withServer(String resource) {
+    return resource(resource)
+        .replace("${SERVER}", Json.write(TextNode.valueOf(resource("server.pl"))));
   }
 
   void createServices(List<Target> targets) {

@@ -1,15 +1,16 @@
 # The server in each pod. A greeting is one line: the pod, its node, and the client's address as the pod sees it.
 #
 #   TCP 7   greets and echoes; sends "!" when the pod ends
+#   TCP 8   greets, and sends a byte every second
 #   TCP 9   reads to the end, and answers with the number of bytes
 #   TCP 19  sends without end
-#   TCP 80  answers an HTTP request with the node's name
+#   TCP 80  answers an HTTP request with the node's name; after GET /busy/SECONDS, with status 503 for that long
 #   UDP 7   answers with a greeting and the length of the query
 use strict;
 use IO::Socket::IP;
 
 my $block = 'x' x 65536;
-my (%listeners, %udp, %connections, $readers, $writers);
+my (%listeners, %udp, %connections, $readers, $writers, $busy_until, $streamed_at);
 
 sub open_port {
     my $socket = IO::Socket::IP->new(LocalHost => '::', V6Only => 0, ReuseAddr => 1, @_) or die $@;
@@ -29,7 +30,7 @@ sub accept_on {
     $socket->blocking(0);
     $connections{fileno $socket} = {socket => $socket, port => $port, bytes => 0};
     vec($port == 19 ? $writers : $readers, fileno $socket, 1) = 1;
-    syswrite $socket, greeting($socket) . "\n" if $port == 7;
+    syswrite $socket, greeting($socket) . "\n" if $port == 7 || $port == 8;
     return 1;
 }
 
@@ -43,8 +44,10 @@ sub serve {
     return $length && syswrite $socket, $data if $port == 7;
     $connection->{bytes} += $length;
     return 1 if $port == 9 && $length;
+    $busy_until = time + $1 if $data =~ m{^GET /busy/(\d+)};
+    my $status = time < $busy_until ? '503 Busy' : '200 OK';
     syswrite $socket, $port == 9 ? "$connection->{bytes}\n"
-        : "HTTP/1.0 200 OK\r\nContent-Length: " . length($ENV{NODE}) . "\r\n\r\n$ENV{NODE}";
+        : "HTTP/1.0 $status\r\nContent-Length: " . length($ENV{NODE}) . "\r\n\r\n$ENV{NODE}";
     return 0;
 }
 
@@ -58,12 +61,16 @@ for my $address (split /,/, $ENV{ADDRESSES}) {
     my $socket = open_port(LocalHost => $address, LocalPort => 7, Proto => 'udp');
     $udp{fileno $socket} = $socket;
 }
-for my $port (7, 9, 19, 80) {
+for my $port (7, 8, 9, 19, 80) {
     my $listener = open_port(LocalPort => $port, Listen => 1024);
     $listeners{fileno $listener} = $listener;
 }
 while (1) {
-    next if select(my $readable = $readers, my $writable = $writers, undef, 1) < 1;
+    if ($streamed_at != time) {
+        $streamed_at = time;
+        syswrite $_->{socket}, '.' for grep { $_->{port} == 8 } values %connections;
+    }
+    next if select(my $readable = $readers, my $writable = $writers, undef, 0.25) < 1;
     my $ready = unpack 'b*', $readable | ($writable // '');
     while ($ready =~ /1/g) {
         my $fd = pos($ready) - 1;

@@ -3,8 +3,11 @@ package io.herald.cluster.comparison;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.herald.cluster.comparison.EchoConnections.Ending;
-import io.herald.cluster.comparison.EchoConnections.Outcome;
+import io.herald.cluster.onepod.Clients.Group;
+import io.herald.cluster.onepod.Clients.Kind;
+import io.herald.cluster.spread.EchoConnections;
+import io.herald.cluster.spread.EchoConnections.Ending;
+import io.herald.cluster.spread.EchoConnections.Outcome;
 import io.herald.lab.apiserver.json.Json;
 import io.herald.lab.network.LabException;
 import java.io.IOException;
@@ -16,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +84,54 @@ class ComparisonTest {
         .isEqualTo(
             "4 of 5 broke (2 reset after 6.0 to 7.0 s, 1 hung, 1 closed by the pod), and 1 more could not connect");
     assertThat(Summaries.connections(List.of(finished), 0)).isEqualTo("0 of 1 broke");
+  }
+
+  @Test
+  void connectionThatStillWaits_countsAsHung_untilItsEchoArrives() throws IOException {
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var connections =
+            new EchoConnections(
+                Socket::new,
+                (InetSocketAddress) server.getLocalSocketAddress(),
+                Duration.ofDays(1))) {
+      server.setSoTimeout(30_000);
+      connections.start(Duration.ZERO, progress -> progress.echoes() < 1);
+
+      try (var pod = server.accept()) {
+        serve(pod, Ending.HUNG);
+        assertThat(connections.haveEnded()).isFalse();
+        assertThat(connections.outcomesSoFar())
+            .extracting(Outcome::ending)
+            .containsExactly(Ending.HUNG);
+
+        pod.getOutputStream().write('.');
+        connections.await();
+        assertThat(connections.haveEnded()).isTrue();
+        assertThat(connections.outcomesSoFar())
+            .extracting(Outcome::ending)
+            .containsExactly(Ending.FINISHED);
+      }
+    }
+  }
+
+  @Test
+  void summaryByKind_joinsTheAddresses() {
+    var groups =
+        Map.of(
+            new Group(Kind.LISTENING, "192.0.2.1"), List.of(new Outcome("", Ending.HUNG, 0)),
+            new Group(Kind.TALKING, "192.0.2.1"), List.of(new Outcome("a", Ending.FINISHED, 0)),
+            new Group(Kind.TALKING, "2001:db8::1"),
+                List.of(new Outcome("a", Ending.RESET, SECOND)));
+
+    assertThat(Summaries.byKind(groups, 0))
+        .isEqualTo(
+            "Connections, talking: 1 of 2 broke (1 reset after 1.0 s); listening: 1 of 1 broke (1 hung)");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Row.class)
+  void rowsWithOnePod_runAfterTheIdleSpeakersAreMeasured(Row row) {
+    assertThat(row.hasOnePod()).isEqualTo(row.toString().startsWith("one-pod-"));
   }
 
   @Test

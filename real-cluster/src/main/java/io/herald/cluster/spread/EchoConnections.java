@@ -1,6 +1,5 @@
-package io.herald.cluster.comparison;
+package io.herald.cluster.spread;
 
-import io.herald.cluster.spread.Greeting;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.Patience;
 import io.herald.lab.network.Sleep;
@@ -25,16 +24,17 @@ import java.util.function.Supplier;
 
 /**
  * Connections to the pods' echo port. Each has its own thread, which sends a byte, waits for the
- * echo, and pauses for 200 ms. Not thread-safe.
+ * echo, and pauses for 200 ms. On the stream port, it only receives. Not thread-safe.
  */
-final class EchoConnections implements AutoCloseable {
+public final class EchoConnections implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final int CONNECT_TIMEOUT_MILLIS = 3000;
 
   /** The pool starts one thread for each connection, up to this number. */
   private static final int MAX_THREADS = 200;
 
-  enum Ending {
+  /** How a connection ended. */
+  public enum Ending {
     FINISHED,
     RESET,
     /** An echo did not arrive within the timeout. */
@@ -50,10 +50,10 @@ final class EchoConnections implements AutoCloseable {
    * @param node the node of its pod, or an empty string if it did not connect
    * @param at when it ended, as {@link System#nanoTime()}
    */
-  record Outcome(String node, Ending ending, long at) {}
+  public record Outcome(String node, Ending ending, long at) {}
 
   /** What a connection has done so far. */
-  record Progress(Greeting greeting, int echoes) {}
+  public record Progress(Greeting greeting, int echoes) {}
 
   private final Supplier<Socket> sockets;
   private final InetSocketAddress server;
@@ -64,28 +64,38 @@ final class EchoConnections implements AutoCloseable {
   /**
    * @param sockets creates an unconnected socket on the client
    */
-  EchoConnections(Supplier<Socket> sockets, InetSocketAddress server, Duration echoTimeout) {
+  public EchoConnections(Supplier<Socket> sockets, InetSocketAddress server, Duration echoTimeout) {
     this.sockets = sockets;
     this.server = server;
     this.echoTimeout = echoTimeout;
   }
 
   /** Opens a connection after a delay. It keeps sending while the condition holds. */
-  void start(Duration delay, Predicate<Progress> condition) {
+  public void start(Duration delay, Predicate<Progress> condition) {
     started.add(threads.schedule(() -> run(condition), delay.toNanos(), TimeUnit.NANOSECONDS));
   }
 
   /** Waits until all connections have ended. */
-  List<Outcome> await() {
-    var outcomes = new ArrayList<Outcome>();
-    for (var connection : started) {
-      try {
-        outcomes.add(Patience.get(connection, "a connection to end"));
-      } catch (ExecutionException e) {
-        throw new LabException("the client failed: " + e.getCause(), e);
-      }
+  public List<Outcome> await() {
+    return started.stream().map(EchoConnections::outcome).toList();
+  }
+
+  public boolean haveEnded() {
+    return started.stream().allMatch(Future::isDone);
+  }
+
+  /** Returns at once. A connection that has not ended counts as hung, and has no node. */
+  public List<Outcome> outcomesSoFar() {
+    var hung = new Outcome("", Ending.HUNG, System.nanoTime());
+    return started.stream().map(each -> each.isDone() ? outcome(each) : hung).toList();
+  }
+
+  private static Outcome outcome(Future<Outcome> connection) {
+    try {
+      return Patience.get(connection, "a connection to end");
+    } catch (ExecutionException e) {
+      throw new LabException("the client failed: " + e.getCause(), e);
     }
-    return outcomes;
   }
 
   private Outcome run(Predicate<Progress> condition) {
@@ -110,7 +120,9 @@ final class EchoConnections implements AutoCloseable {
     try {
       socket.setSoTimeout((int) echoTimeout.toMillis());
       for (int echoes = 0; condition.test(new Progress(greeting, echoes)); echoes++) {
-        socket.getOutputStream().write('.');
+        if (server.getPort() != Target.STREAM_PORT) {
+          socket.getOutputStream().write('.');
+        }
         if (in.read() != '.') {
           return Ending.CLOSED;
         }
