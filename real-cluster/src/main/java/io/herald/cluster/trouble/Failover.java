@@ -1,5 +1,6 @@
 package io.herald.cluster.trouble;
 
+import io.herald.cluster.onepod.OnePod;
 import io.herald.lab.Answerers;
 import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.network.Addresses;
@@ -40,9 +41,13 @@ record Failover(Look look, Node node, List<String> addresses) {
     if (!look.anyServerIsReady(name -> !name.equals(node.name()))) {
       throw new LabException("no other node has a web server");
     }
+    var services = look.ledger().addresses();
+    if (look.onePod().node().filter(podsNode -> podsNode != node).isEmpty()) {
+      // No node can serve an application whose only pod fails too.
+      services.values().removeAll(OnePod.SERVICES);
+    }
     var owners =
-        new Answerers(cluster.client(), cluster.nodes())
-            .await(look.ledger().addresses().keySet(), SPEAKERS_TIMEOUT);
+        new Answerers(cluster.client(), cluster.nodes()).await(services.keySet(), SPEAKERS_TIMEOUT);
     return new Failover(
         look, node, owners.keySet().stream().filter(each -> owners.get(each) == node).toList());
   }

@@ -51,6 +51,11 @@ record LabTroubledCluster(Lab lab, WrongClocks clocks) implements TroubledCluste
   }
 
   @Override
+  public boolean hasOnePod() {
+    return false;
+  }
+
+  @Override
   public Rig rig() {
     return lab;
   }

@@ -2,6 +2,7 @@ package io.herald.cluster.trouble;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.herald.cluster.onepod.OnePod;
 import io.herald.lab.ClusterApi;
 import io.herald.lab.SpeakerExpectations;
 import io.herald.lab.apiserver.json.Json;
@@ -27,6 +28,10 @@ import java.util.stream.StreamSupport;
  */
 record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
   static final String SERVICES = "/api/v1/namespaces/default/services";
+
+  /** The value of the web servers' label {@code app}. */
+  static final String WEB = "web";
+
   private static final String PODS = "/api/v1/namespaces/default/pods";
 
   /** Long enough to also receive the answer of a second node. */
@@ -79,7 +84,7 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
 
   /** Whether a web server is ready on a node whose name matches. */
   boolean anyServerIsReady(Predicate<String> node) {
-    return api.list(PODS).stream()
+    return pods(WEB)
         .filter(pod -> node.test(Json.text(pod, "spec", "nodeName")))
         .filter(pod -> !pod.path("metadata").has("deletionTimestamp"))
         .flatMap(Look::conditions)
@@ -87,13 +92,28 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
         .anyMatch(condition -> condition.path("status").asText().equals("True"));
   }
 
-  /** The addresses of all Services, if every node can pass packets to every other. */
+  private Stream<ObjectNode> pods(String app) {
+    return api.list(PODS).stream()
+        .filter(pod -> Json.text(pod, "metadata", "labels", "app").equals(app));
+  }
+
+  OnePod onePod() {
+    return new OnePod(api, cluster.nodes());
+  }
+
+  /** Whether every node can pass packets to every other. */
+  boolean ringsAreFull() {
+    return cluster.nodes().stream()
+        .allMatch(node -> SpeakerExpectations.fullRings(node, cluster.nodes().size()) >= 2);
+  }
+
+  /** The addresses of the web servers' Services, if their connections would survive a move. */
   List<String> keptAddresses() {
-    boolean ready =
-        cluster.nodes().stream()
-            .allMatch(node -> SpeakerExpectations.fullRings(node, cluster.nodes().size()) >= 2);
-    return ready
-        ? api.list(SERVICES).stream().flatMap(service -> addresses(service).stream()).toList()
+    return ringsAreFull()
+        ? api.list(SERVICES).stream()
+            .filter(service -> !OnePod.SERVICES.contains(name(service)))
+            .flatMap(service -> addresses(service).stream())
+            .toList()
         : List.of();
   }
 
@@ -112,11 +132,11 @@ record Look(TroubledCluster cluster, ClusterApi api, Ledger ledger) {
   }
 
   /**
-   * Returns the running web servers on each node. A restarted or terminating server never equals an
+   * Returns the pods of an application on each node. A restarted or terminating pod never equals an
    * earlier one.
    */
-  Map<String, Set<String>> podsByNode() {
-    return api.list(PODS).stream()
+  Map<String, Set<String>> podsByNode(String app) {
+    return pods(app)
         .collect(
             Collectors.groupingBy(
                 pod -> Json.text(pod, "spec", "nodeName"),

@@ -1,5 +1,6 @@
 package io.herald.cluster.trouble;
 
+import io.herald.cluster.onepod.OnePod;
 import io.herald.lab.Lab;
 import io.herald.lab.network.LabException;
 import io.herald.lab.network.ProgramResult;
@@ -97,6 +98,10 @@ final class Owners {
               "Local",
               "PreferDualStack"));
     }
+    if (cluster.hasOnePod()) {
+      OnePod.SERVICES.forEach(ledger::add);
+      apply(OnePod.manifest(cluster.nodes()));
+    }
   }
 
   /**
@@ -162,12 +167,19 @@ final class Owners {
   }
 
   private String anyService(Random chance) {
-    var names = ledger.services().stream().filter(name -> !name.equals(SPREAD)).sorted().toList();
+    var names =
+        ledger.services().stream()
+            .filter(name -> !name.equals(SPREAD) && !OnePod.SERVICES.contains(name))
+            .sorted()
+            .toList();
     return names.get(chance.nextInt(names.size()));
   }
 
   void deletePods() {
     kubectl("delete", "pods", "-l", "app=web", "--wait=false");
+    if (cluster.hasOnePod()) {
+      kubectl("delete", "pods", "-l", "app=" + OnePod.APP, "--wait=false");
+    }
   }
 
   /** Adds a pool that no Service needs. */

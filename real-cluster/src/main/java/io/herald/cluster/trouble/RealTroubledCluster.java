@@ -84,6 +84,11 @@ record RealTroubledCluster(
   }
 
   @Override
+  public boolean hasOnePod() {
+    return spreads;
+  }
+
+  @Override
   public Rig rig() {
     return cluster;
   }

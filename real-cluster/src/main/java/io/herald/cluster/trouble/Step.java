@@ -117,6 +117,11 @@ record Step(int number, List<Hit> hits, Duration length, Duration calm) {
                         && length.compareTo(TOLERATED) >= 0));
   }
 
+  /** Whether the pods on the node with this index may be lost or unreachable. */
+  boolean cuts(int node) {
+    return hits.stream().anyMatch(hit -> hit.node() == node && hit.cutsItsNode());
+  }
+
   /** Whether the step only moves addresses, and interrupts at most one node for a short time. */
   boolean keepsEveryConnection() {
     var harmless =

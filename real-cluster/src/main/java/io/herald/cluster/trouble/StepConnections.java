@@ -71,7 +71,7 @@ final class StepConnections implements AutoCloseable {
               : List.<String>of()) {
         held.connect(address, PER_ADDRESS);
       }
-      held.pods = look.podsByNode();
+      held.pods = look.podsByNode(Look.WEB);
     } catch (LabException | UncheckedIOException e) {
       held.close();
       return new StepConnections(look);
@@ -208,7 +208,7 @@ final class StepConnections implements AutoCloseable {
 
   private Optional<Map<String, Set<String>>> podsIfKnown() {
     try {
-      return Optional.of(look.podsByNode());
+      return Optional.of(look.podsByNode(Look.WEB));
     } catch (LabException e) {
       return Optional.empty();
     }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs steps on a cluster, and checks the cluster after each one. The caller owns the cluster. Not
@@ -71,13 +72,31 @@ final class Trial implements AutoCloseable {
   Outcome play(Step step) {
     var impossible = new ArrayList<String>();
     var check = failoverCheck(step, impossible);
+    try (var onePod = connectToOnePod(step, impossible)) {
+      carryOut(step, check, impossible);
+      var outcome = recover(bound.after(step, System.nanoTime()), step.calm(), impossible);
+      return onePod == null || !outcome.broken().isEmpty()
+          ? outcome
+          : new Outcome(outcome.recovery(), onePod.broken(), outcome.last(), impossible);
+    }
+  }
+
+  private @Nullable OnePodConnections connectToOnePod(Step step, List<String> impossible) {
+    try {
+      return look.cluster().hasOnePod() ? new OnePodConnections(look, step) : null;
+    } catch (LabException e) {
+      impossible.add("the connections to the application with one pod: " + e.getMessage());
+      return null;
+    }
+  }
+
+  private void carryOut(Step step, Runnable check, List<String> impossible) {
     try (var held = StepConnections.open(look, step)) {
       Runnable meanwhile =
           step.leavesNoConnectionHanging() ? () -> complain(held.hanging(step)) : check;
       impossible.addAll(troublemaker.carryOut(step, meanwhile));
       complain(held.broken(step));
     }
-    return recover(bound.after(step, System.nanoTime()), step.calm(), impossible);
   }
 
   private void complain(List<String> violations) {

@@ -39,6 +39,7 @@ import picocli.CommandLine.Option;
           + " of a node's failure other nodes serve its addresses; no node loses an"
           + " address to duplicate address detection; every speaker is ready again;"
           + " no connection breaks in a move or a short interruption;"
+          + " no connection to an application with one pod hangs once its Service answers again;"
           + " and a connection to a spread Service breaks"
           + " only if its own pod or its own node has failed.",
       "",

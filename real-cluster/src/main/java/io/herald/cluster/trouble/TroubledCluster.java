@@ -19,6 +19,9 @@ interface TroubledCluster extends AutoCloseable {
   /** Whether its speakers are set up to spread addresses. */
   boolean spreads();
 
+  /** Whether it runs the application with one pod, which needs real pods and the node rules. */
+  boolean hasOnePod();
+
   default List<Node> nodes() {
     return rig().nodes();
   }
