@@ -175,12 +175,25 @@ public final class Takeover {
     if (node.equals(situation.node())) {
       return ahead ? keepUnlessOwnerAnswers() : new Provisional(nextEpoch(), takeoverReason());
     }
+    if (!ahead && situation.ownEpoch() > assignment.epoch() && mayHaveOlderPlanThanOwner(node)) {
+      return new Hold("the owner has handed it over, and the plan may be outdated");
+    }
     if (!ahead) {
       return new HandOver(node, handOverEpoch(node), "the plan says node " + node);
     }
     return shouldGiveBack()
         ? new HandOver(owner(), nextEpoch(), "the owner is alive")
         : keepUnlessOwnerAnswers();
+  }
+
+  /**
+   * Returns whether the owner may have handed the address to this node under a plan that has not
+   * arrived here yet. A speaker that has just started is not even a standby in the older plan.
+   */
+  private boolean mayHaveOlderPlanThanOwner(String firstInLine) {
+    return firstInLine.equals(owner())
+        && situation.status(owner()) == NodeStatus.UP
+        && !situation.ownerSettled();
   }
 
   private Decision keepUnlessOwnerAnswers() {

@@ -283,6 +283,18 @@ class TakeoverTest {
 
   private static void planMovedAway(List<Row> rows) {
     rows.add(
+        row("just handed to a node that the older plan does not list", "o", "s")
+            .owner(UP)
+            .own(6)
+            .gives(
+                new Decision.Hold("the owner has handed it over, and the plan may be outdated")));
+    rows.add(
+        row("handed long ago to a node that the plan still does not list", "o", "s")
+            .owner(UP)
+            .ownerSettled()
+            .own(6)
+            .gives(new Decision.HandOver("o", 7, "the plan says node o")));
+    rows.add(
         row("plan moved it, new owner alive", "o", ME)
             .owner(UP)
             .own(4)
