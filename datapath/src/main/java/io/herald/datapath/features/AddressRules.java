@@ -434,7 +434,9 @@ public final class AddressRules implements AutoCloseable {
   }
 
   /**
-   * Updates the rules that drop the packets of unknown connections while all pods are on silent nodes; see {@link HeldPorts}. The rules are off if the silent-node timeout is zero. That setting turns off passing packets between nodes, so the connections could not continue anyway.
+   * Updates the rules that drop the packets of unknown connections while all pods are on silent
+   * nodes; see {@link HeldPorts}. The rules are off if the silent-node timeout is zero. That
+   * setting turns off passing packets between nodes, so the connections could not continue anyway.
    */
   private void syncHeldPorts(List<NodeRulesAddress> current) throws InterruptedException {
     long now = System.nanoTime();

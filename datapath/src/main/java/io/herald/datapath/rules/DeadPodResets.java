@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
  *
  * <ul>
  *   <li>The node has been dead for {@link #MIN_WAIT}, and the clients can reconnect to another pod.
- *   <li>The pod is {@linkplain PodState#GONE gone}, and its node has been dead, however briefly, as in a reboot. Both facts are needed, because a paused node returns with its pods, and a pod
+ *   <li>The pod is {@linkplain PodState#GONE gone}, and its node has been dead, however briefly, as
+ *       in a reboot. Both facts are needed, because a paused node returns with its pods, and a pod
  *       whose labels have changed keeps its connections.
  * </ul>
  *
@@ -75,7 +76,10 @@ public final class DeadPodResets {
     /** True if the allocator still lists the pod, so that its record does not expire. */
     boolean listed = true;
 
-    /** True if the pod's node was dead at some point while the pod was in this record, or within {@link #KUBELET_DELAY} before that. */
+    /**
+     * True if the pod's node was dead at some point while the pod was in this record, or within
+     * {@link #KUBELET_DELAY} before that.
+     */
     boolean nodeDied;
 
     Removed(String node) {
@@ -96,8 +100,11 @@ public final class DeadPodResets {
   /** The time at which the connections to each pod were reset. */
   private final Map<Destination, Long> resetAt = new HashMap<>();
 
-  /** The last time at which each node was dead, for up to {@link #KUBELET_DELAY}. */
-  private final Map<String, Long> lastDeadAt = new HashMap<>();
+  /**
+   * The last time at which each pod was listed as ready on a dead node, by the pod's address and
+   * for up to {@link #KUBELET_DELAY}.
+   */
+  private final Map<IpAddress, Long> onDeadNodeAt = new HashMap<>();
 
   private Map<String, Long> deadSince = Map.of();
   private OptionalLong cutOffAt = OptionalLong.empty();
@@ -123,12 +130,11 @@ public final class DeadPodResets {
     deadSince = declaredDeadAt;
     // Count a node as having died even without a vote, because there is no majority for one if most
     // nodes reboot together.
-    nodes.down().stream()
-        .filter(node -> !nodes.awaited().contains(node))
-        .forEach(node -> lastDeadAt.put(node, now));
-    declaredDeadAt.keySet().forEach(node -> lastDeadAt.put(node, now));
-    lastDeadAt.values().removeIf(at -> now - at > KUBELET_DELAY.toNanos());
+    Set<String> dead = new HashSet<>(nodes.down());
+    dead.removeAll(nodes.awaited());
+    dead.addAll(declaredDeadAt.keySet());
     trackRemovedPods(table, now);
+    recordDeaths(dead, now);
     // Restart the wait before a dead node's connections are reset while this node may itself be cut
     // off from the network, because it would then not notice that a dead node has returned.
     if (!Collections.disjoint(nodes.awaited(), declaredDeadAt.keySet())
@@ -191,7 +197,8 @@ public final class DeadPodResets {
 
   /**
    * Records the pods that have stopped being ready since the last call. Such a pod is dropped from
-   * the record when a ready pod of the Service has its IP address. It is also dropped if its node is alive and it has not been listed for {@link #REMEMBERED_FOR}.
+   * the record when a ready pod of the Service has its IP address. It is also dropped if its node
+   * is alive and it has not been listed for {@link #REMEMBERED_FOR}.
    */
   private void trackRemovedPods(List<NodeRulesAddress> table, long now) {
     Map<IpAddress, NodeRulesAddress> next = new HashMap<>();
@@ -221,12 +228,29 @@ public final class DeadPodResets {
                   !pod.listed
                       && now - pod.listedAt > REMEMBERED_FOR.toNanos()
                       && !deadSince.containsKey(pod.node));
-      for (Removed pod : pods.values()) {
-        pod.nodeDied |= lastDeadAt.containsKey(pod.node);
-      }
     }
     forgetSurplus();
     removed.values().removeIf(Map::isEmpty);
+  }
+
+  /** Records which pods may have lost their connections, because they were on these nodes. */
+  private void recordDeaths(Set<String> dead, long now) {
+    onDeadNodeAt.values().removeIf(at -> now - at > KUBELET_DELAY.toNanos());
+    for (NodeRulesAddress entry : dead.isEmpty() ? List.<NodeRulesAddress>of() : listed.values()) {
+      nodesOfPods(entry)
+          .forEach(
+              (destination, node) -> {
+                if (dead.contains(node)) {
+                  onDeadNodeAt.put(destination.pod(), now);
+                }
+              });
+    }
+    for (Map<Destination, Removed> pods : removed.values()) {
+      pods.forEach(
+          (destination, pod) ->
+              pod.nodeDied |=
+                  dead.contains(pod.node) || onDeadNodeAt.containsKey(destination.pod()));
+    }
   }
 
   /**

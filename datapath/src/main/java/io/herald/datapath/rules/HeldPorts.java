@@ -36,7 +36,9 @@ public final class HeldPorts {
   static final Duration RETURN_DELAY = Duration.ofSeconds(10);
 
   /**
-   * The time after a pod has answered a probe until it counts as reachable although its node's speaker is silent. Without this delay, the pod of a returning node would end the dropping before packets are passed to that node again.
+   * The time after a pod has answered a probe until it counts as reachable although its node's
+   * speaker is silent. Without this delay, the pod of a returning node would end the dropping
+   * before packets are passed to that node again.
    */
   static final Duration CONFIRMATION_DELAY = Duration.ofSeconds(2);
 
@@ -47,7 +49,9 @@ public final class HeldPorts {
    * The decision for this node.
    *
    * @param ports the ports whose unknown packets are dropped, sorted by address
-   * @param probes for each silent node that these ports wait for, a pod to probe. An answer ends the dropping, because it shows that the pod network still works through a different interface
+   * @param probes for each silent node that these ports wait for, a pod to probe. An answer ends
+   *     the dropping, because it shows that the pod network still works through a different
+   *     interface
    */
   public record Result(Set<Port> ports, Map<String, Pod> probes) {}
 

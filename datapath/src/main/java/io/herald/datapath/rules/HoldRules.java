@@ -10,7 +10,8 @@ import java.util.List;
 
 /**
  * Generates the nftables rules that drop the packets of unknown TCP connections to the {@link
- * HeldPorts}. The rules run after those of {@link SearchRules}, so they see only the packets whose connection no other node knows, and before kube-proxy translates them.
+ * HeldPorts}. The rules run after those of {@link SearchRules}, so they see only the packets whose
+ * connection no other node knows, and before kube-proxy translates them.
  */
 public final class HoldRules {
   public static final String TABLE = "inet herald-held";

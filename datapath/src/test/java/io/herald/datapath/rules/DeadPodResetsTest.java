@@ -128,6 +128,7 @@ class DeadPodResetsTest {
     "new labels and then a reboot, 0:READY:up 1:GONE:up 100:GONE:dead 108:GONE:up, 100",
     "new labels long after a pause, 0:READY:up 1:READY:dead 2:READY:up 123:GONE:up, ''",
     "not ready for long before a reboot, 0:READY:up 1:PRESENT:up 9000:PRESENT:dead 9008:GONE:up, 9008",
+    "new labels on a pod that started after a reboot, 0:GONE:dead 9:READY:up 30:GONE:up, ''",
     "an allocator of 0.6.0,       0:READY:up 1:READY:dead 2:UNLISTED:dead 9:UNLISTED:up, ''",
     "most nodes reboot without a vote, 0:READY:up 1:READY:down 9:GONE:up, 9",
     "this node was cut off,       0:READY:up 1:GONE:awaited 9:GONE:up, ''",
