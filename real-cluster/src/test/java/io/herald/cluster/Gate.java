@@ -22,6 +22,7 @@ import org.junit.platform.suite.api.Suite;
   SpreadIT.class,
   MovesIT.class,
   SilentPodsIT.class,
+  OnePodIT.class,
   InterruptionsIT.class,
   RoutedServicesIT.class,
   MigrationIT.class

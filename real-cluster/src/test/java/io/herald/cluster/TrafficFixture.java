@@ -87,12 +87,16 @@ abstract class TrafficFixture {
   }
 
   void installAsTheReadmeSays() {
+    installWithTheNodeRules();
+    serve();
+    workload.awaitRings();
+  }
+
+  void installWithTheNodeRules() {
     if (!terminal.run("bin/installed-overlay").output().strip().equals("overlays/node-rules")) {
       herald.uninstall();
       assertThat(terminal.succeed("bin/install")).contains("the node rules are on");
     }
-    serve();
-    workload.awaitRings();
   }
 
   void serve() {

@@ -18,6 +18,7 @@ import org.junit.platform.suite.api.Suite;
   MovesIT.class,
   SilentPodAssumptionsIT.class,
   SilentPodsIT.class,
+  OnePodIT.class,
   InterruptionsIT.class,
   MistakesIT.class,
   BadUpdateIT.class,

@@ -3,17 +3,22 @@ package io.herald.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.herald.cluster.onepod.Clients;
+import io.herald.cluster.onepod.OnePod;
+import io.herald.cluster.spread.EchoConnections;
 import io.herald.cluster.spread.OpenConnections;
 import io.herald.cluster.spread.Target;
 import io.herald.cluster.spread.Target.Policy;
 import io.herald.cluster.spread.Workload;
 import io.herald.lab.Checkout;
+import io.herald.lab.node.Node;
 import io.herald.lab.probe.ProbeSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +49,8 @@ class UpgradeIT {
   private static final Release RELEASE_0_2 = new Release("0.2.0", "c4d2f7ad");
   private static final Release RELEASE_0_3 = new Release("0.3.0", "cf43331a");
   private static final Release RELEASE_0_4 = new Release("0.4.0", "1d0770fe");
-  private static final Release LAST_RELEASE = new Release("0.5.0", "256b4623");
+  private static final Release RELEASE_0_5 = new Release("0.5.0", "256b4623");
+  private static final Release LAST_RELEASE = new Release("0.6.0", "a8156776");
 
   /** Version 0.2.0 cannot keep its Lease with this delay. */
   private static final Duration WRITE_DELAY = Duration.ofMillis(1200);
@@ -119,6 +125,64 @@ class UpgradeIT {
   void version04_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
       throws Exception {
     upgradeAndGoBack(RELEASE_0_4, folder);
+  }
+
+  @Test
+  @Order(5)
+  void version05_isUpgradedAndRestored_withoutLosingARequest(@TempDir Path folder)
+      throws Exception {
+    upgradeAndGoBack(RELEASE_0_5, folder);
+  }
+
+  /** Version 0.6.0 places addresses without regard to their pod. */
+  @Test
+  @Order(5)
+  void onePod_upgradeAndRollback_cutNoConnection_andMoveNoAddressWithUdpOrAffinity(
+      @TempDir Path folder) throws Exception {
+    var cluster = herald.cluster();
+    cluster.load(earlierImage(LAST_RELEASE.commit()));
+    var release = releaseManifests(LAST_RELEASE, folder);
+    use(release, "overlays/node-rules");
+    herald.pool("192.168.1.208/28", "'fd00:192:168:1::210/124'");
+    herald.apply(OnePod.manifest(cluster.nodes()));
+    var application = new OnePod(herald.api(), cluster.nodes());
+    var podsNode = application.awaitNode();
+    var other = application.otherThan(podsNode);
+    herald.service(
+        "affinity", OnePod.APP, "sessionAffinity: ClientIP", "ipFamilyPolicy: RequireDualStack");
+    herald.apply(
+        TestCluster.balanced("udp", OnePod.APP, "ipFamilyPolicy: RequireDualStack")
+            .replace("{port: 80}", "{port: 7, protocol: UDP}"));
+    var services = List.of(OnePod.PLACED, "udp", "affinity");
+    var all = services.stream().flatMap(name -> application.awaitAddresses(name).stream()).toList();
+    services.forEach(name -> application.pin(name, other));
+    awaitOwner(all, other);
+    services.forEach(name -> application.pin(name, null));
+    new Workload(cluster, herald.api()).awaitRings();
+    var tcp = all.subList(0, 2);
+    var staying = all.subList(2, all.size());
+
+    long begun = System.nanoTime();
+    try (var clients = Clients.open(cluster.clientHost(), tcp, List.of(Clients.Kind.values()))) {
+      use(THIS_VERSION, "overlays/node-rules");
+      awaitOwner(tcp, podsNode);
+      awaitOwner(staying, other);
+      use(release, "overlays/node-rules");
+      awaitOwner(staying, other);
+
+      assertThat(clients.finish().values().stream().flatMap(List::stream))
+          .allMatch(outcome -> outcome.ending() == EchoConnections.Ending.FINISHED);
+    }
+    staying.forEach(
+        address -> assertThat(cluster.client().answers(address, begun).moves()).isZero());
+  }
+
+  private void awaitOwner(List<String> addresses, Node node) {
+    TestCluster.poll(
+        addresses + " on " + node,
+        () ->
+            Optional.of(herald.cluster().answerers().of(addresses).values())
+                .filter(owners -> Collections.frequency(owners, node) == addresses.size()));
   }
 
   @Test

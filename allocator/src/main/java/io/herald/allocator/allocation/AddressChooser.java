@@ -478,7 +478,8 @@ final class AddressChooser {
   /**
    * Finds an address of the pool, and prefers one that the Service had before. If that is taken,
    * the search starts at the pool's end. In a restore, the first free addresses probably belong to
-   * Services that are still to come, and each of those would displace the next. A DHCP pool is searched as usual, because no other Service can get this Service's leases.
+   * Services that are still to come, and each of those would displace the next. A DHCP pool is
+   * searched as usual, because no other Service can get this Service's leases.
    */
   private Optional<IpAddress> find(Service service, AddressPool pool, IpFamily family) {
     boolean leased = family == IpFamily.IPV4 && pool.network().provides(family);

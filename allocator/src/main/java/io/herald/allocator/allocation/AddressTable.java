@@ -328,7 +328,9 @@ final class AddressTable {
   }
 
   /**
-   * Returns whether the address may be a broadcast address, which a search from the pool's end must skip. A pool such as {@code 192.168.1.240/28} ends with its LAN's broadcast address, and a search from the start gets there only when the pool is full.
+   * Returns whether the address may be a broadcast address, which a search from the pool's end must
+   * skip. A pool such as {@code 192.168.1.240/28} ends with its LAN's broadcast address, and a
+   * search from the start gets there only when the pool is full.
    */
   private static boolean mayBeBroadcast(IpAddress address, IpRange range) {
     boolean endsSubnet = address.isIpv4() && (address.low() & 7) == 7;

@@ -655,7 +655,8 @@ final class AllocationPass {
 
   /**
    * Publishes a warning if a returning Service gets other addresses than its previous ones, without
-   * having asked for them. The write of the new addresses replaces the record of the old ones. The warning is published once, even if that write has to be repeated.
+   * having asked for them. The write of the new addresses replaces the record of the old ones. The
+   * warning is published once, even if that write has to be repeated.
    */
   private void warnOfLostAddresses(ManagedService managed, AllocatedAddresses allocated) {
     Service service = managed.service();

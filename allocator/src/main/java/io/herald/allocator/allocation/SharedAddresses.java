@@ -36,9 +36,9 @@ final class SharedAddresses {
   private final Map<IpFamily, IpAddress> furthest = new EnumMap<>(IpFamily.class);
 
   /**
-   * For each IP family, how often a shared address was added in the part that a search has already passed. The
-   * search for an address to share normally resumes where it last ended. It starts over when this
-   * count changes, since it may have gone past the new address.
+   * For each IP family, how often a shared address was added in the part that a search has already
+   * passed. The search for an address to share normally resumes where it last ended. It starts over
+   * when this count changes, since it may have gone past the new address.
    */
   private final Map<IpFamily, Integer> additionsBehind = new EnumMap<>(IpFamily.class);
 

@@ -109,7 +109,8 @@ public final class ServiceExplainer {
   }
 
   /**
-   * Puts a statement that all pods are on dead nodes, if they are, in front of the reason why the Service is not announced. An existing reason keeps its code, because scripts match on it.
+   * Puts a statement that all pods are on dead nodes, if they are, in front of the reason why the
+   * Service is not announced. An existing reason keeps its code, because scripts match on it.
    */
   private Reason withDeadNodes(Reason reason, AllocatorProblems problems) {
     return problems

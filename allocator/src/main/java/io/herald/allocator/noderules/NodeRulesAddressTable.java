@@ -40,7 +40,8 @@ import java.util.stream.Stream;
 public final class NodeRulesAddressTable {
   /**
    * The size limit for each of the parts in which the table of announced addresses is replicated,
-   * so that a part fits into one Akka message. Each source range counts as one, and so does each pod that is not ready, and each combination of a ready pod and a port.
+   * so that a part fits into one Akka message. Each source range counts as one, and so does each
+   * pod that is not ready, and each combination of a ready pod and a port.
    */
   public static final int MAX_PER_PART = 3000;
 
@@ -80,8 +81,10 @@ public final class NodeRulesAddressTable {
   }
 
   /**
-   * Records a Service's pods that are present but not ready. It stops once an address has more than {@link #MAX_PER_SERVICE}, since none is listed then. The caller passes every Service, and not only those of the plan, because the plan omits a Service
-   * without a ready pod if it shares its address with another.
+   * Records a Service's pods that are present but not ready. It stops once an address has more than
+   * {@link #MAX_PER_SERVICE}, since none is listed then. The caller passes every Service, and not
+   * only those of the plan, because the plan omits a Service without a ready pod if it shares its
+   * address with another.
    */
   private void addUnreadyPods(Service service) {
     for (IpAddress address :

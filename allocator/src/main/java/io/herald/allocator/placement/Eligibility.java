@@ -129,8 +129,10 @@ final class Eligibility {
   /**
    * Returns the node that has all pods of all the given Services, if the address should prefer it.
    * There is no preference while that node's speaker is unreachable, because Kubernetes lists a
-   * dead node's pods for minutes. There is none for a node that {@code herald drain} has drained, because the address would return there if all other nodes had the exclusion label too. There is also none if a Service has several addresses
-   * of this IP family, since their purpose is to use several nodes.
+   * dead node's pods for minutes. There is none for a node that {@code herald drain} has drained,
+   * because the address would return there if all other nodes had the exclusion label too. There is
+   * also none if a Service has several addresses of this IP family, since their purpose is to use
+   * several nodes.
    */
   private Optional<String> podNode(IpAddress address, List<AddressUser> users) {
     List<Service> services = users.stream().map(AddressUser::service).toList();

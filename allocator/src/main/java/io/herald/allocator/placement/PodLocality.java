@@ -114,7 +114,10 @@ final class PodLocality {
    * Returns the effects of a move that keep the address from following its pods. There are none
    * once all pods that had clients have ended.
    *
-   * <p>After a reboot, the new pods can get clients before their node's speaker runs. If the owner has the node rules, the move waits until those TCP connections would survive it. Without the node rules, the address moves at once, as it does with MetalLB, because nothing else would reset the connections to the old pods.
+   * <p>After a reboot, the new pods can get clients before their node's speaker runs. If the owner
+   * has the node rules, the move waits until those TCP connections would survive it. Without the
+   * node rules, the address moves at once, as it does with MetalLB, because nothing else would
+   * reset the connections to the old pods.
    */
   private List<Effect> effects(EvaluatedAddress evaluated, String owner, EligibleNode next) {
     return switch (replacement(evaluated).orElse(Replacement.OLD_PODS_REMAIN)) {
@@ -128,7 +131,8 @@ final class PodLocality {
   }
 
   /**
-   * Returns empty unless the pods of all Services at the address have just been replaced. Otherwise it returns the result of the Service that is most likely to have clients.
+   * Returns empty unless the pods of all Services at the address have just been replaced. Otherwise
+   * it returns the result of the Service that is most likely to have clients.
    */
   private Optional<Replacement> replacement(EvaluatedAddress evaluated) {
     List<Replacement> replacements =

@@ -22,7 +22,10 @@ public record PodTimeline(
 
   public static final PodTimeline NONE = new PodTimeline(Map.of(), Map.of(), Set.of());
 
-  /** The state of a Service's pods just after they were replaced. The constants are ordered from the most to the least likely to have clients. */
+  /**
+   * The state of a Service's pods just after they were replaced. The constants are ordered from the
+   * most to the least likely to have clients.
+   */
   public enum Replacement {
     /** An old pod may still be running and have clients. */
     OLD_PODS_REMAIN,

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 
 /**
  * Compares the Services' endpoints from one allocation pass to the next. It finds the Services
- * whose pods have just been replaced, and those that have been without a ready pod for a long time. The
- * pods of the first snapshot count as old, since they may have had clients for long. Not
+ * whose pods have just been replaced, and those that have been without a ready pod for a long time.
+ * The pods of the first snapshot count as old, since they may have had clients for long. Not
  * thread-safe; times are those of {@link System#nanoTime}.
  */
 final class PodChanges {

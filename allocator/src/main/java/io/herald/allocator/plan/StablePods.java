@@ -47,7 +47,8 @@ final class StablePods {
   }
 
   /**
-   * Keeps an address from returning to a node through which its Service did not answer. The node does not count as stable until the pods move or the node's speaker restarts.
+   * Keeps an address from returning to a node through which its Service did not answer. The node
+   * does not count as stable until the pods move or the node's speaker restarts.
    */
   void avoid(IpAddress address, String node) {
     avoided.put(address, node);

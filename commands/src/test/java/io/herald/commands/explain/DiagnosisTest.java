@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The diagnosis names every cause of {@code <pending>} and of an unanswered address. */
 class DiagnosisTest {
+  private static final String PREFERRED = "it is preferred, because all pods are there";
 
   private static final String SERVICE =
       """
@@ -202,7 +203,7 @@ class DiagnosisTest {
     String web = web("", TYPE, ADDRESS);
     String rackA = "spec: {nodeSelectors: [{matchLabels: {rack: a}}]}\n";
     return List.of(
-        Arguments.of("", List.of(POOL, ADVERTISEMENT, web, ON_N1)),
+        Arguments.of(PREFERRED, List.of(POOL, ADVERTISEMENT, web, ON_N1)),
         Arguments.of("no endpoint of default/web serves", List.of(POOL, ADVERTISEMENT, web)),
         Arguments.of(
             "no L2Advertisement covers pool lan for default/web", List.of(POOL, web, ON_N1)),
@@ -220,7 +221,7 @@ class DiagnosisTest {
 
     assertThat(NodeEligibility.of(web, scene.answer(), scene.asked()))
         .containsExactly(
-            new ServiceAnswer.Eligibility("n1", reason.isEmpty() ? "yes" : "no", reason),
+            new ServiceAnswer.Eligibility("n1", reason.equals(PREFERRED) ? "yes" : "no", reason),
             new ServiceAnswer.Eligibility("n2", "no", "it has no speaker"));
   }
 
