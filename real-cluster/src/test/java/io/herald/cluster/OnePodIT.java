@@ -255,20 +255,20 @@ class OnePodIT extends TrafficFixture {
           var routed = Clients.open(far, both(), List.of(Kind.STREAMING))) {
         assertThat(placed).allMatch(this::answersPing);
         long begun = System.nanoTime();
-        terminal.run("curl -s -m 5 http://" + placed.get(0) + "/busy/73");
-        herald.kubectl("wait service/one-pod --for=condition=Announced=false --timeout=60s");
+        terminal.run("curl -s -m 5 http://" + placed.get(0) + "/busy/85");
+        herald.kubectl("wait service/one-pod --for=condition=Announced=false --timeout=90s");
         assertThat(placed).noneMatch(this::answersPing);
         assertThat(SpeakerExpectations.ask(c, "/metrics"))
             .doesNotContain("metallb_speaker_announced{");
         assertThat(SpeakerExpectations.ask(herald.allocator(), "/metrics"))
             .contains("herald_allocator_addresses_without_node{reason=\"NoEndpoints\"} 4");
-        Sleep.until(begun + Duration.ofSeconds(70).toNanos());
+        Sleep.until(begun + Duration.ofSeconds(75).toNanos());
         assertThat(cluster.answerers().of(placed).values()).containsExactly(c, c);
 
         assertThat(endings(near.finish())).containsOnly(Ending.FINISHED);
         assertThat(endings(routed.finish())).containsOnly(Ending.FINISHED);
         Figures.print(
-            "the only pod is not ready for 70 s",
+            "the only pod is not ready for 80 s",
             "a byte a second, with pauses of at most %s on the LAN, and %s behind a router"
                 .formatted(
                     Figures.seconds(near.longestPause()), Figures.seconds(routed.longestPause())));

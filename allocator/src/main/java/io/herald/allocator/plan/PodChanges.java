@@ -54,7 +54,10 @@ final class PodChanges {
     /** The time at which each new pod stops counting as new. */
     final Map<IpAddress, Long> newUntil = new HashMap<>();
 
-    /** The number of ready endpoints when the Service was last stable. */
+    /**
+     * The number of endpoints, apart from those that were starting, when the Service was last
+     * stable.
+     */
     int replicas;
 
     long changedAt;
@@ -118,9 +121,9 @@ final class PodChanges {
     }
     Rollout rollout =
         rollouts.computeIfAbsent(service, key -> new Rollout(countReady(before), now));
-    if (now - rollout.changedAt >= StablePods.STABILIZATION_TIMEOUT.toNanos()
-        && countReady(before) > 0) {
-      rollout.replicas = countReady(before);
+    int started = count(before) - rollout.starting.size();
+    if (now - rollout.changedAt >= StablePods.STABILIZATION_TIMEOUT.toNanos() && started > 0) {
+      rollout.replicas = started;
     }
     rollout.changedAt = now;
     Map<IpAddress, PodState> old = before.podStates();

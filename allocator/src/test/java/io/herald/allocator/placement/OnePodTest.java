@@ -142,6 +142,7 @@ class OnePodTest {
     "tcp,      scaling down,      0:a1:a 1:a1+b1:a 60:b1:a 69:b1:a 70:b1:b",
     "udp,      scaling down,      0:a1:a 1:a1+b1:a 60:a1!+b1:a 61:b1:a 200:b1:a",
     "tcp,      a pod crashes,     0:a1:a 1:a1+b1:a 60:a1?+b1:a 90:a1?+b1:a 95:a1+b1:a",
+    "tcp,      two replicas are updated after one was not ready, 0:a1:a 1:a1+c1:a 20:a1?+c1:a 55:a1+c1:a 60:a1!+c1:a 62:b1+c1!:a 65:a2+b1:a",
     "tcp,      two replicas are updated, 0:a1:a 1:a1+c1:a 60:a1!+c1:a 61:c1:a 62:b1+c1:a 62:b1+c1!:a 63:b1:a 65:a2+b1:a 99:a2+b1:a",
   })
   void address_followsItsPods_whenNoClientNotices(String kind, String what, String steps) {
