@@ -75,6 +75,31 @@ class OnePodIT extends TrafficFixture {
     }
   }
 
+  /**
+   * The client keeps sending to the rebooting node, as it does if no other node can take over. Its
+   * retransmissions then arrive before the speaker runs, and while kube-proxy lists the old pod.
+   */
+  @Test
+  @Order(1)
+  void packetsReachTheRebootedNodeBeforeItsSpeaker_everyConnectionIsReset() {
+    start();
+    var client = cluster.clientHost().namespace();
+    var neighbor =
+        "neigh replace %s lladdr " + c.host().addresses().mac() + " dev eth0 nud permanent";
+    try {
+      for (int seconds : List.of(1, 7)) {
+        placed.forEach(address -> client.ip(neighbor.formatted(address)));
+        try (var clients = open(placed, CLIENTS)) {
+          reboot(c, Duration.ofSeconds(seconds));
+          assertAllReset("clients send to a node that is off for " + seconds + " s", clients);
+        }
+        awaitSettled();
+      }
+    } finally {
+      placed.forEach(address -> client.run("ip", "neigh", "delete", address, "dev", "eth0"));
+    }
+  }
+
   private void assertCommandsNameTheDeadNode() {
     var message = "all its pods are on nodes that are down: " + c;
     await()

@@ -12,6 +12,7 @@ import io.herald.datapath.rules.HeldPorts;
 import io.herald.datapath.rules.HoldRules;
 import io.herald.datapath.rules.HostState;
 import io.herald.datapath.rules.PingRules;
+import io.herald.datapath.rules.StartupEntries;
 import io.herald.model.net.IpAddress;
 import io.herald.model.net.Link;
 import io.herald.model.net.MacAddress;
@@ -39,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,6 +130,7 @@ public final class AddressRules implements AutoCloseable {
   private final GatewayTable gatewayTable;
   private final Detours detours = new Detours();
   private final DeadPodResets resets;
+  private final StartupEntries startupEntries = new StartupEntries();
   private final HeldPorts heldPorts = new HeldPorts();
   private final PodProbes podProbes = new PodProbes();
   private final Map<String, String> problems = new HashMap<>();
@@ -389,6 +392,7 @@ public final class AddressRules implements AutoCloseable {
                 redirectFlows(skipped);
               }
               resetConnections(options.skipDeadPods() ? current : List.of(), declaredDeadAt, now);
+              deleteStartupEntries(options.skipDeadPods() ? current : List.of(), now);
             });
     return loaded ? skipped : Map.of();
   }
@@ -430,6 +434,27 @@ public final class AddressRules implements AutoCloseable {
       log.atInfo()
           .addKeyValue("connections", count)
           .log("resetting the connections to the pods of dead nodes");
+    }
+  }
+
+  /** Deletes the unanswered conntrack entries that {@link StartupEntries} selects. */
+  private void deleteStartupEntries(List<NodeRulesAddress> current, long now) throws IOException {
+    Optional<Predicate<Destination>> unwanted = startupEntries.due(current, now);
+    if (unwanted.isEmpty()) {
+      return;
+    }
+    int count =
+        Conntrack.delete(
+            flow ->
+                flow.isTcp()
+                    && !flow.answered()
+                    && unwanted
+                        .get()
+                        .test(new Destination(flow.destination(), flow.port(), flow.pod())));
+    if (count > 0) {
+      log.atInfo()
+          .addKeyValue("connections", count)
+          .log("resetting the connections that lead to no pod");
     }
   }
 
