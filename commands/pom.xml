@@ -38,6 +38,18 @@
   </dependencies>
 
   <build>
+    <resources>
+      <!-- The commands install and uninstall carry the manifests, so that a release's plugin needs no clone. -->
+      <resource>
+        <directory>../manifests</directory>
+        <targetPath>manifests</targetPath>
+        <excludes>
+          <exclude>chart/**</exclude>
+          <exclude>monitoring/**</exclude>
+          <exclude>samples/**</exclude>
+        </excludes>
+      </resource>
+    </resources>
     <plugins>
       <!-- Builds herald.jar, which bin/herald and the image run. Its manifest puts the libraries in lib/ on the class path. -->
       <plugin>

@@ -10,6 +10,8 @@ import io.herald.commands.cli.Version;
 import io.herald.commands.client.TokenCommand;
 import io.herald.commands.doctor.DoctorCommand;
 import io.herald.commands.explain.ExplainCommand;
+import io.herald.commands.install.InstallCommand;
+import io.herald.commands.install.UninstallCommand;
 import io.herald.commands.move.DrainCommand;
 import io.herald.commands.move.MoveCommand;
 import io.herald.commands.move.RebalanceCommand;
@@ -59,6 +61,8 @@ public final class HeraldCommand implements Callable<Integer> {
   /** Returns the picocli parser with all subcommands. */
   public static CommandLine commandLine() {
     return speakerOnly()
+        .addSubcommand(new InstallCommand())
+        .addSubcommand(new UninstallCommand())
         .addSubcommand(new StatusCommand())
         .addSubcommand(new ExplainCommand())
         .addSubcommand(new UiCommand())

@@ -6,6 +6,8 @@ import io.herald.commands.FakeCluster.Answer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -77,7 +79,9 @@ class StoppedUpdateTest {
 
   private int herald(String command) throws IOException {
     Commands commands = new Commands(folder);
-    int status = commands.herald(command, cluster.option(folder));
+    List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
+    arguments.add(cluster.option(folder));
+    int status = commands.herald(arguments.toArray(String[]::new));
     out = commands.out() + commands.err();
     return status;
   }
@@ -135,6 +139,47 @@ class StoppedUpdateTest {
     assertThat(herald("undo")).as(out).isZero();
 
     assertThat(out).contains("nothing to undo");
+    assertThat(cluster.get("configmaps/herald-settings").toString()).contains("warn");
+  }
+
+  @Test
+  void undo_asADryRun_namesTheChanges_andMakesNone() throws IOException {
+    assertThat(herald("undo --dry-run")).as(out).isZero();
+
+    assertThat(out)
+        .contains(
+            "Would restore HERALD_LOG_LEVEL=debug", "discards spec.containers[speaker].image: bad");
+    assertThat(cluster.get("daemonsets/speaker").toString()).contains("bad");
+    assertThat(cluster.get("configmaps/herald-settings").toString()).contains("warn");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Unknown, warn", "True, debug"})
+  void undo_withOnlyAnUnreadyPod_actsUnlessItsNodeIsDown(String ready, String level)
+      throws IOException {
+    template("good");
+    pod("n2", "good", 400, false, RUNNING);
+    cluster.put(
+        "nodes/n2",
+        "{metadata: {name: n2}, status: {conditions: [{type: Ready, status: '%s'}]}}"
+            .formatted(ready));
+
+    assertThat(herald("undo")).as(out).isZero();
+
+    assertThat(cluster.get("configmaps/herald-settings").toString()).contains(level);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"undo, helm rollback lb", "uninstall, helm uninstall lb"})
+  void helmsRelease_isLeftToHelm(String command, String advice) throws IOException {
+    cluster.put(
+        "daemonsets/speaker",
+        "{metadata: {name: speaker, namespace: herald-system, annotations: {meta.helm.sh/release-name: lb}}}");
+    cluster.put("secrets/release", "{metadata: {name: release}}");
+
+    assertThat(herald(command)).as(out).isEqualTo(1);
+
+    assertThat(out).contains(advice);
     assertThat(cluster.get("configmaps/herald-settings").toString()).contains("warn");
   }
 

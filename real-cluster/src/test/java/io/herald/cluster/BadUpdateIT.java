@@ -113,7 +113,7 @@ class BadUpdateIT {
     var result = new Terminal(herald.cluster(), folder).run("bin/install --force");
 
     assertThat(result.exit()).as(result.output()).isEqualTo(1);
-    assertThat(result.output()).contains("has a fault: the allocator (", "are ready again");
+    assertThat(result.output()).contains("for its new one: the allocator (", "are ready again");
     assertRestored();
   }
 

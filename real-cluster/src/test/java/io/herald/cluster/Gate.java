@@ -25,6 +25,7 @@ import org.junit.platform.suite.api.Suite;
   OnePodIT.class,
   InterruptionsIT.class,
   RoutedServicesIT.class,
+  InstallerIT.class,
   MigrationIT.class
 })
 class Gate {}

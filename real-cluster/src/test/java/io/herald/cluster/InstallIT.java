@@ -247,8 +247,8 @@ class InstallIT {
     try {
       assertThat(fail(1, "bin/install --bgp"))
           .contains(
-              "Deployment default/controller is MetalLB",
-              "Deployment default/vip is another load balancer",
+              "default/controller: MetalLB runs as well",
+              "default/vip: kube-vip runs as well",
               "--disable servicelb",
               "ValidatingWebhookConfiguration",
               "set ipvs.strictARP: true",
@@ -292,42 +292,22 @@ class InstallIT {
           "{apiVersion: cilium.io/v2, kind: CiliumLoadBalancerIPPool, metadata: {name: lan}}");
       assertThat(fail(1, "bin/install --check")).contains("CiliumLoadBalancerIPPool lan");
 
-      // This kubectl lists the pools as a user who has no permissions.
+      // This user may read everything that the checks need, except for Cilium's pools.
       var restricted =
           """
-          mkdir -p restricted
-          cat >restricted/kubectl <<END
-          #!/bin/sh
-          case "\\$*" in *ciliumloadbalancerippools*) set -- --as nobody "\\$@" ;; esac
-          exec $(command -v kubectl) "\\$@"
-          END
-          chmod +x restricted/kubectl
-          PATH=$PWD/restricted:$PATH copy/bin/install --check
+          set -e
+          kubectl create clusterrole checker --verb=get,list --resource=daemonsets,deployments,namespaces,nodes,pods,configmaps,validatingwebhookconfigurations
+          kubectl patch clusterrole checker --type=json -p '[{"op": "add", "path": "/rules/-", "value": {"verbs": ["get", "list"], "resources": ["*"],
+            "apiGroups": ["", "metallb.io", "apiextensions.k8s.io", "rbac.authorization.k8s.io", "admissionregistration.k8s.io"]}}]'
+          kubectl create clusterrolebinding checker --clusterrole=checker --user=checker
+          kubectl config view --raw --flatten | sed 's/^  user:$/&\\n    as: checker/' >checker.yaml
+          KUBECONFIG=checker.yaml copy/bin/install --check
           """;
       assertThat(terminal.run(restricted).orThrow("bin/install"))
-          .contains("not checked: whether Cilium", "forbidden");
+          .contains("whether Cilium assigns addresses", "in what could be checked");
     } finally {
       kubectl("delete -f-", definition);
     }
-  }
-
-  @Test
-  @Order(2)
-  void check_withMoreNodesThanSpeakersAreSupported_saysHowToSelectAFew() {
-    var manyNodes =
-        """
-        mkdir -p many
-        cat >many/kubectl <<END
-        #!/bin/sh
-        [ "\\$*" != "get nodes -l kubernetes.io/os=linux -o name" ] || exec seq 200
-        exec $(command -v kubectl) "\\$@"
-        END
-        chmod +x many/kubectl
-        PATH=$PWD/many:$PATH copy/bin/install --check
-        """;
-
-    assertThat(terminal.run(manyNodes).orThrow("bin/install"))
-        .contains("200 nodes would run a speaker", "nodeSelector", "no problems found");
   }
 
   @Test
@@ -338,7 +318,7 @@ class InstallIT {
       awaitDryRun(said -> said.contains("no-host-network"));
 
       assertThat(fail(1, "bin/install --check"))
-          .contains("the host network is not allowed", "exempt namespace herald-system");
+          .contains("the host network is not allowed", "exempt the namespace herald-system");
     } finally {
       kubectl("delete -f-", NO_HOST_NETWORK);
     }
@@ -378,7 +358,7 @@ class InstallIT {
                   .filter(said -> said.contains(reason)));
 
       assertThat(fail(1, "bin/install --image registry.invalid/herald:refused"))
-          .contains("refuses the speakers' pods", reason, "delete the " + kind);
+          .contains("refuses the speakers' pods", reason, kind);
       assertThat(kubectl(IMAGES)).isEqualTo(before);
     } finally {
       kubectl("delete -f-", object);
@@ -470,24 +450,70 @@ class InstallIT {
   }
 
   @Test
-  @Order(2)
-  void check_withTaintedNodes_namesTheTaint_andFailsIfNoNodeIsLeft() {
-    var node =
-        "{apiVersion: v1, kind: Node, metadata: {name: %s, labels: {kubernetes.io/os: linux}}, spec: {taints: [{key: %s, effect: NoSchedule}]}}";
-    try {
-      kubectl("create -f-", node.formatted("server", "CriticalAddonsOnly"));
-      assertThat(fail(1, "bin/install --check"))
-          .contains("no node can run a speaker", "off server", "--tolerate CriticalAddonsOnly");
-      assertThat(succeed("bin/install --check --tolerate CriticalAddonsOnly"))
-          .doesNotContain("taint");
+  @Order(4)
+  void install_withAMistypedPullSecret_changesNothing() {
+    var versions =
+        "get clusterrole/herald-speaker crd/bgppeers.metallb.io -o jsonpath={.items[*].metadata.resourceVersion}";
+    kubectl("label clusterrole herald-speaker --overwrite app.kubernetes.io/name=edited");
+    var before = kubectl(versions);
 
-      kubectl("create -f-", node.formatted("control", "node-role.kubernetes.io/control-plane"));
-      assertThat(succeed("bin/install --check"))
-          .contains("CriticalAddonsOnly keeps the speakers off server")
-          .doesNotContain("control-plane");
-    } finally {
-      kubectl("delete nodes --all");
+    for (var options : List.of("--check", "")) {
+      assertThat(fail(1, INSTALL_IMAGE + "--pull-secret regsitry " + options))
+          .contains("has no Secret regsitry", "nothing was changed");
     }
+
+    assertThat(kubectl(versions)).isEqualTo(before);
+    assertThat(succeed(INSTALL_IMAGE))
+        .containsSubsequence(
+            "overwrites your edits of ClusterRole herald-speaker: metadata.labels",
+            "installing registry");
+    assertThat(succeed(INSTALL_IMAGE)).doesNotContain("overwrites");
+  }
+
+  @Test
+  @Order(4)
+  void install_thatFailsAfterTheFirstChange_restoresTheObjects() {
+    var failing =
+        """
+        mkdir -p failing
+        cat >failing/kubectl <<END
+        #!/bin/sh
+        case "\\$*" in 'apply --dry-run=server -o json'* ) exit 1 ;; esac
+        exec $(command -v kubectl) "\\$@"
+        END
+        chmod +x failing/kubectl
+        PATH=$PWD/failing:$PATH copy/%s --bgp
+        """;
+    succeed(INSTALL_IMAGE + "--no-bgp");
+    kubectl("label clusterrole herald-speaker --overwrite app.kubernetes.io/name=edited");
+
+    var result = terminal.run(failing.formatted(INSTALL_IMAGE));
+
+    assertThat(result.exit()).as(result.output()).isEqualTo(1);
+    assertThat(result.output())
+        .contains("herald-speaker-bgp created", "the other objects are restored");
+    assertThat(kubectl("-n herald-system get roles,rolebindings -o name")).doesNotContain("bgp");
+    assertThat(kubectl("get clusterrole herald-speaker --show-labels")).contains("name=edited");
+    succeed(INSTALL_IMAGE);
+  }
+
+  @Test
+  @Order(4)
+  void install_throughAServerAddressWithAPath_works() {
+    var proxied =
+        """
+        kubectl proxy --port=0 --address=127.0.0.1 --api-prefix=/k8s/clusters/a/ >proxy.log &
+        trap 'kill $!' EXIT
+        timeout 30 sh -c 'until grep -q 127.0.0.1 proxy.log; do sleep 0.1; done'
+        export KUBECONFIG=$PWD/proxied.yaml
+        kubectl config set-cluster a --server="http://$(grep -o '127.0.0.1:[0-9]*' proxy.log)/k8s/clusters/a"
+        kubectl config set-context a --cluster=a && kubectl config use-context a
+        copy/%1$s && HERALD_INSTALLER=kubectl copy/%1$s
+        """;
+
+    assertThat(terminal.succeed(proxied.formatted(INSTALL_IMAGE)))
+        .contains("/k8s/clusters/a", "herald-keep-pools")
+        .doesNotContain("before Kubernetes 1.30");
   }
 
   @Test
@@ -599,6 +625,7 @@ class InstallIT {
     succeed(INSTALL_IMAGE + "--namespace edge --bgp");
     succeed(INSTALL_IMAGE + "--no-bgp");
     assertOnlyHerald("edge").doesNotContain("herald-frr");
+    assertThat(kubectl("-n edge get roles,rolebindings -o name")).doesNotContain("bgp");
 
     kubectl("-n edge annotate daemonset speaker meta.helm.sh/release-name=lb");
     kubectl(

@@ -17,6 +17,7 @@ import org.junit.platform.suite.api.Suite;
   ManualIT.class,
   RoutedServicesIT.class,
   UpgradePageIT.class,
+  InstallerIT.class,
   UninstallIT.class,
   NetworkPoolsIT.class,
   ChartIT.class,

@@ -145,7 +145,7 @@ final class StatusRegistration {
     Supplier<String> spreadProblem =
         () -> settings.spread().enabled() ? rules.status().problem() : "";
     speakerState.forwardedAddresses(() -> forwardedAddresses(rules.connectionRules()));
-    SpreadMetrics.register(registrar, shares, spreadProblem);
+    SpreadMetrics.register(registrar, shares, () -> rules.status().problem());
     SpreadMetrics.registerAddressRules(registrar, rules.addressRules()::status);
     SpreadMetrics.registerSilentPods(registrar, rules.silentPods()::report);
     StateSections.registerSpread(state, shares, spreadProblem);

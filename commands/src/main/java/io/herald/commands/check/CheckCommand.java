@@ -77,6 +77,23 @@ public final class CheckCommand extends Subcommand {
     return problems.stream().anyMatch(ConfigurationProblem::isError) ? PROBLEMS : SUCCESS;
   }
 
+  /** Returns the errors in a file for herald-system, each as a sentence with its field and fix. */
+  public static List<String> errorsIn(String file) throws IOException {
+    ClusterOptions defaults = new ClusterOptions();
+    Documents documents = InputFiles.read(List.of(file), defaults.configMap(), note -> {});
+    return ConfigurationChecks.of(
+            documents, "herald-system", defaults.configMap(), defaults.preview())
+        .stream()
+        .filter(ConfigurationProblem::isError)
+        .map(problem -> ConfigurationChecks.row(problem, documents))
+        .map(
+            row ->
+                "%s: %s: %s; %s"
+                    .formatted(
+                        row.get("object"), row.get("field"), row.get("reason"), row.get("fix")))
+        .toList();
+  }
+
   /**
    * Prints a problem and its fix in the layout that {@code status} and {@code doctor} use. Those
    * commands end the line with a problem code in brackets, whereas this one puts the file and line

@@ -231,6 +231,11 @@ public final class HeraldClient implements AutoCloseable {
     return pods.stream().map(SpeakerPod::of).toList();
   }
 
+  /** Returns the speakers' DaemonSet in Herald's namespace. */
+  public Optional<Tree> daemonSet() throws AccessException {
+    return daemonSets(namespace).stream().findFirst();
+  }
+
   /** Lists the speakers' pods with their revisions. */
   public PodList podList() throws AccessException {
     List<Tree> pods =

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Finds out from the events of the speakers' DaemonSet why the API server refuses to create its
  * pods. It does no I/O.
  */
-final class PodCreationFailures {
+public final class PodCreationFailures {
 
   private static final String REFUSED = "FailedCreate";
 
@@ -89,7 +89,8 @@ final class PodCreationFailures {
             .formatted(remedy(namespace, message), namespace, name));
   }
 
-  private static String remedy(String namespace, String message) {
+  /** Returns what to do about the API server's reason for refusing a speaker's pod. */
+  public static String remedy(String namespace, String message) {
     if (message.contains("violates PodSecurity")) {
       return "run kubectl label --overwrite namespace %s pod-security.kubernetes.io/enforce=privileged"
           .formatted(namespace);

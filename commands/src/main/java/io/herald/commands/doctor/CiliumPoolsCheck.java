@@ -1,17 +1,17 @@
 package io.herald.commands.doctor;
 
-import io.herald.commands.cli.ProgressLine;
 import io.herald.kubernetes.access.AccessException;
 import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.model.problem.Problem;
 import io.herald.model.problem.ProblemCode;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Checks whether Cilium assigns addresses to Services too. Cilium starts to do so for every
  * LoadBalancer Service as soon as one CiliumLoadBalancerIPPool exists.
  */
-final class CiliumPoolsCheck {
+public final class CiliumPoolsCheck {
   private static final String GROUP = "/apis/cilium.io";
   private static final List<String> VERSIONS = List.of("v2", "v2alpha1");
 
@@ -19,9 +19,10 @@ final class CiliumPoolsCheck {
 
   /**
    * Returns one warning if a CiliumLoadBalancerIPPool exists, and none if there is no such pool or
-   * its CRD is not installed. If the user may not list the pools, it prints a note instead.
+   * its CRD is not installed. If the user may not list the pools, it passes a message to {@code
+   * note} instead.
    */
-  static List<Problem> findings(ClusterAccess cluster, ProgressLine progress)
+  public static List<Problem> findings(ClusterAccess cluster, Consumer<String> note)
       throws AccessException {
     for (String version : VERSIONS) {
       try {
@@ -32,7 +33,7 @@ final class CiliumPoolsCheck {
       } catch (AccessException e) {
         if (e.isUnauthorizedOrForbidden()) {
           if (mayBeInstalled(cluster)) {
-            progress.note(
+            note.accept(
                 "skipped the check of whether Cilium assigns addresses; it needs the permission to list CiliumLoadBalancerIPPools");
           }
           return List.of();

@@ -98,7 +98,7 @@ public final class DoctorCommand extends ClusterSubcommand {
                 ? DeadEndpointsCheck::findingWhenEnabled
                 : DeadEndpointsCheck::findingWhenDisabled)
         .ifPresent(findings::add);
-    findings.addAll(CiliumPoolsCheck.findings(client.cluster(), progress));
+    findings.addAll(CiliumPoolsCheck.findings(client.cluster(), progress::note));
     if (speakers.allocator().flatMap(view -> view.document().problems()).isEmpty()) {
       // The allocator has not reported its problems, so derive the Services' problems from the
       // Service objects in the API.

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Checks whether another load balancer, such as MetalLB or kube-vip, runs in the cluster. It
  * recognises them by the names of their container images.
  */
-final class OtherLoadBalancersCheck {
+public final class OtherLoadBalancersCheck {
 
   /** Maps a substring of a container image's name to the name of the load balancer. */
   private static final Map<String, String> IMAGES =
@@ -31,7 +31,7 @@ final class OtherLoadBalancersCheck {
    * Returns one warning for each other load balancer that runs in these DaemonSets, Deployments and
    * pods.
    */
-  static List<Problem> in(List<Tree> workloads) {
+  public static List<Problem> in(List<Tree> workloads) {
     Map<String, Problem> found = new LinkedHashMap<>();
     for (Tree workload : workloads) {
       program(workload)
@@ -51,7 +51,9 @@ final class OtherLoadBalancersCheck {
   }
 
   private static Optional<String> program(Tree workload) {
+    // Herald's own images may be in a registry's directory that is named after its predecessor.
     return containers(workload)
+        .filter(container -> !container.text("image").matches("(.*/)?herald(-frr)?[:@].*"))
         .flatMap(
             container ->
                 IMAGES.entrySet().stream()

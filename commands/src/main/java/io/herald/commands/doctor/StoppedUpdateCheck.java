@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds a rolling update that waits for a pod that does not become ready. It does no I/O. */
-final class StoppedUpdateCheck {
+public final class StoppedUpdateCheck {
   /**
    * The age by which a new speaker pod should be ready, even after the longest trial period for
    * which {@link UpdateTrial} keeps it unready.
@@ -26,7 +26,7 @@ final class StoppedUpdateCheck {
    * unless its speaker reports that itself. The problem is only a warning while the pod has just
    * begun to start, because it may still recover.
    */
-  static List<Problem> findings(PodList pods, Speakers speakers) {
+  public static List<Problem> findings(PodList pods, Speakers speakers) {
     return pods.awaited().stream()
         .flatMap(pod -> speakers.all().stream().filter(v -> v.pod().name().equals(pod.name())))
         .flatMap(view -> finding(view).stream())

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * Finds the taints that keep the speakers' pods off nodes, so that a problem can name its cause.
  */
-final class UntoleratedTaints {
+public final class UntoleratedTaints {
 
   /**
    * The prefix of the taints that Kubernetes sets for a node's conditions, which end by themselves.
@@ -23,7 +23,7 @@ final class UntoleratedTaints {
    * Collects the taints of {@code nodes}, which have no speaker, that the speakers' DaemonSet does
    * not tolerate.
    */
-  UntoleratedTaints(List<Tree> nodes, Tree daemonSet) {
+  public UntoleratedTaints(List<Tree> nodes, Tree daemonSet) {
     List<Tree> tolerations = daemonSet.at("spec", "template", "spec").objects("tolerations");
     keys =
         nodes.stream()
@@ -39,6 +39,11 @@ final class UntoleratedTaints {
             .sorted()
             .limit(MAX_NAMED)
             .toList();
+  }
+
+  /** Returns the keys of the first few taints, sorted. */
+  public List<String> keys() {
+    return keys;
   }
 
   private static boolean tolerates(Tree toleration, Tree taint) {

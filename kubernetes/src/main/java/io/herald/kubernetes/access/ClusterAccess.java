@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -85,6 +86,23 @@ public final class ClusterAccess implements AutoCloseable {
   /** Creates an object in the collection at {@code path}. */
   public void create(String path, Map<String, ?> object) throws AccessException {
     write("create", "POST", path, object, ApiConnection.OBJECT);
+  }
+
+  /** Returns the object at {@code path}, or empty if it or its kind does not exist. */
+  public Optional<Tree> find(String path) throws AccessException {
+    try {
+      return Optional.of(get(path));
+    } catch (AccessException e) {
+      if (e.isNotFound()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Replaces the whole object at {@code path}. */
+  public void replace(String path, Tree object) throws AccessException {
+    write("change", "PUT", path, object.fields(), ApiConnection.OBJECT);
   }
 
   /** Deletes the object at {@code path}, without waiting until it is gone. */

@@ -95,13 +95,12 @@ class ScriptsTest {
   }
 
   @Test
-  void installerAndManual_stateTheNumberOfSpeakersThatDoctorAccepts() throws IOException {
+  void manual_statesTheNumberOfSpeakersThatDoctorAccepts() throws IOException {
     var supported =
         all(
             "MAX_SPEAKERS = (\\d+)",
             "commands/src/main/java/io/herald/commands/doctor/DoctorChecks.java");
 
-    assertThat(all("local supported=(\\d+)", "bin/install")).isEqualTo(supported);
     assertThat(all("supports (\\d+) speakers", "README.md")).isEqualTo(supported);
     assertThat(all("supports (\\d+) speakers", "docs/limits.md")).isEqualTo(supported);
   }

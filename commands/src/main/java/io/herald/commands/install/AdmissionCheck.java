@@ -1,0 +1,80 @@
+package io.herald.commands.install;
+
+import io.herald.kubernetes.access.Tree;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Tests with dry runs whether the cluster admits the speakers' DaemonSet and its pods. */
+final class AdmissionCheck {
+
+  private static final Pattern REFUSED =
+      Pattern.compile("is forbidden|is invalid|denied the request");
+
+  /** The errors that concern the user or the ServiceAccount, and say nothing about the pod. */
+  private static final Pattern UNRELATED =
+      Pattern.compile("cannot [a-z]+ resource|looking up service account");
+
+  private final KubectlRunner kubectl;
+  private final boolean upgrade;
+
+  AdmissionCheck(KubectlRunner kubectl, boolean upgrade) {
+    this.kubectl = kubectl;
+    this.upgrade = upgrade;
+  }
+
+  /**
+   * Returns why the cluster refuses the DaemonSet or its pod. The pod is tested separately, because
+   * many admission policies check only pods.
+   *
+   * @param namespace an existing namespace in which to try the pod
+   * @param account an existing ServiceAccount of that namespace
+   */
+  Optional<String> refusal(Tree daemonSet, String namespace, String account) throws IOException {
+    if (namespace.equals(daemonSet.at("metadata").text("namespace"))) {
+      Optional<String> refusal = dryRun("apply", daemonSet);
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+    }
+    Tree template = daemonSet.at("spec", "template");
+    Map<String, Object> spec = new HashMap<>(template.at("spec").fields());
+    spec.put("serviceAccountName", account);
+    Map<String, Object> metadata =
+        Map.of(
+            "generateName",
+            "speaker-",
+            "namespace",
+            namespace,
+            "labels",
+            template.at("metadata", "labels").fields());
+    return dryRun(
+        "create",
+        new Tree(Map.of("apiVersion", "v1", "kind", "Pod", "metadata", metadata, "spec", spec)));
+  }
+
+  private Optional<String> dryRun(String verb, Tree object) throws IOException {
+    KubectlRunner.Result result =
+        kubectl.run(verb, "--dry-run=server", "-f", kubectl.file(List.of(object)));
+    return result.status() == 0 ? Optional.empty() : reason(result.err(), upgrade);
+  }
+
+  /** Extracts the reason for a refusal from kubectl's error, or returns empty for other errors. */
+  static Optional<String> reason(String error, boolean upgrade) {
+    String text =
+        error
+            .replaceAll("(?m)^Warning: .*", "")
+            .replaceFirst("(?s).*error when (creating|patching) \"[^\"]*\": ", "")
+            .replaceAll("\\s+", " ")
+            .strip();
+    // An exceeded quota does not stop an upgrade, which deletes each pod before it creates the
+    // replacement.
+    boolean harmless = upgrade && text.contains("exceeded quota");
+    return REFUSED.matcher(text).find() && !UNRELATED.matcher(text).find() && !harmless
+        ? Optional.of(text)
+        : Optional.empty();
+  }
+}

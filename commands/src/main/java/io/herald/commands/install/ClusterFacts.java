@@ -1,0 +1,152 @@
+package io.herald.commands.install;
+
+import com.google.gson.JsonObject;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
+import io.herald.speaker.status.SpeakerPod;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the installer reads from a cluster before it changes anything.
+ *
+ * @param version the API server's version, such as v1.31.2+k3s1
+ * @param namespace the namespace into which Herald is installed
+ * @param namespaceObject that Namespace, if it exists
+ * @param speakers the DaemonSets that have Herald's label, in any namespace
+ * @param workloads all DaemonSets and Deployments
+ * @param speakerNodes the nodes that have a speaker's pod
+ * @param webhooks the names of the ValidatingWebhookConfigurations
+ * @param kubeProxyConfig the text of kube-proxy's ConfigMap, or empty if it cannot be read
+ * @param hasConfigMap whether the namespace has pools in MetalLB's old format
+ * @param finalizedServices the Services that have the finalizer of a cloud provider's load
+ *     balancer, as namespace/name
+ */
+record ClusterFacts(
+    String version,
+    boolean openShift,
+    boolean hasAdmissionPolicies,
+    String namespace,
+    Optional<Tree> namespaceObject,
+    List<Tree> speakers,
+    List<Tree> workloads,
+    List<Tree> nodes,
+    Set<String> speakerNodes,
+    List<String> webhooks,
+    String kubeProxyConfig,
+    List<Tree> pools,
+    boolean hasConfigMap,
+    List<String> finalizedServices) {
+
+  static final String CLEANUP_FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
+
+  private static final String ADMISSION = "/apis/admissionregistration.k8s.io/v1";
+
+  /** Returns the facts of a current cluster without any objects. */
+  static ClusterFacts assumed(@Nullable String givenNamespace) {
+    return new ClusterFacts(
+        "",
+        false,
+        true,
+        givenNamespace == null ? ManifestRenderer.DEFAULT_NAMESPACE : givenNamespace,
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        List.of(),
+        Set.of(),
+        List.of(),
+        "",
+        List.of(),
+        false,
+        List.of());
+  }
+
+  static ClusterFacts read(ClusterAccess cluster, String version, @Nullable String givenNamespace)
+      throws AccessException {
+    List<Tree> workloads = new ArrayList<>(cluster.list("/apis/apps/v1/daemonsets"));
+    List<Tree> speakers =
+        workloads.stream()
+            .filter(
+                set -> set.at("metadata", "labels").text("app.kubernetes.io/name").equals("herald"))
+            .toList();
+    workloads.addAll(cluster.list("/apis/apps/v1/deployments"));
+    String namespace =
+        Stream.concat(
+                Stream.ofNullable(givenNamespace),
+                speakers.stream().map(set -> set.at("metadata").text("namespace")))
+            .findFirst()
+            .orElse(ManifestRenderer.DEFAULT_NAMESPACE);
+    String core = "/api/v1/namespaces/" + namespace;
+    return new ClusterFacts(
+        version,
+        cluster.find("/apis/security.openshift.io").isPresent(),
+        cluster.get(ADMISSION).objects("resources").stream()
+            .anyMatch(resource -> resource.text("name").equals("validatingadmissionpolicies")),
+        namespace,
+        cluster.find(core),
+        speakers,
+        workloads,
+        cluster.list("/api/v1/nodes"),
+        cluster.list(core + "/pods", Map.of("labelSelector", SpeakerPod.LABELS)).stream()
+            .map(pod -> pod.at("spec").text("nodeName"))
+            .collect(Collectors.toSet()),
+        cluster.list(ADMISSION + "/validatingwebhookconfigurations").stream()
+            .map(webhook -> webhook.at("metadata").text("name"))
+            .toList(),
+        kubeProxyConfig(cluster),
+        cluster
+            .find("/apis/metallb.io/v1beta1/namespaces/" + namespace + "/ipaddresspools")
+            .orElse(Tree.EMPTY)
+            .objects("items"),
+        cluster.find(core + "/configmaps/config").isPresent(),
+        finalizedServices(cluster));
+  }
+
+  /** Returns the speakers' DaemonSet, if Herald is installed. */
+  Optional<Tree> installed() {
+    return speakers.stream().findFirst();
+  }
+
+  boolean hasAddresses() {
+    return hasConfigMap || !pools.isEmpty();
+  }
+
+  private static String kubeProxyConfig(ClusterAccess cluster) {
+    try {
+      Tree data = cluster.get("/api/v1/namespaces/kube-system/configmaps/kube-proxy").at("data");
+      return data.fields().keySet().stream().map(data::text).collect(Collectors.joining("\n"));
+    } catch (AccessException e) {
+      // InstallChecks reports that kube-proxy's mode was not checked.
+      return "";
+    }
+  }
+
+  private static List<String> finalizedServices(ClusterAccess cluster) throws AccessException {
+    List<String> names = new ArrayList<>();
+    try {
+      cluster.each(
+          "/api/v1/services",
+          Map.of(),
+          service -> {
+            JsonObject metadata = Json.child(service, "metadata");
+            if (Json.texts(metadata, "finalizers").contains(CLEANUP_FINALIZER)) {
+              names.add(Json.text(metadata, "namespace") + "/" + Json.text(metadata, "name"));
+            }
+          });
+    } catch (AccessException e) {
+      // The list only serves a warning, so a missing permission does not stop the installation.
+      if (!e.isDenied()) {
+        throw e;
+      }
+    }
+    return names;
+  }
+}

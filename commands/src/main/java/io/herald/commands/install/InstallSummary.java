@@ -1,0 +1,60 @@
+package io.herald.commands.install;
+
+import io.herald.speaker.status.SpeakerView;
+import io.herald.speaker.status.Speakers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Writes the last lines of a successful installation. It does no I/O. */
+final class InstallSummary {
+
+  private InstallSummary() {}
+
+  /**
+   * Returns a line that says whether connections survive when an address moves. It promises that
+   * only if every speaker reports that its node rules are loaded.
+   */
+  static String nodeRules(InstallFeatures features, Speakers speakers) {
+    if (features.rules() == InstallFeatures.Rules.OFF) {
+      return "the node rules are off, so every move of an address cuts its connections, even if its node was only briefly"
+          + " unreachable; --node-rules turns them on, and gives the speakers NET_ADMIN";
+    }
+    Optional<SpeakerView> failing =
+        speakers.answering().stream()
+            .filter(view -> !view.document().rings().problem().isEmpty())
+            .findFirst();
+    if (failing.isPresent()) {
+      return "warning: connections will not survive when an address moves, because the node rules do not work on %s: %s"
+          .formatted(failing.get().node(), failing.get().document().rings().problem());
+    }
+    boolean confirmed =
+        !speakers.all().isEmpty()
+            && speakers.all().stream().allMatch(view -> view.document().rings().enabled());
+    return "the node rules are on"
+        + (confirmed
+            ? ": speakers have NET_ADMIN, and keep TCP connections when an address moves"
+            : ", but not every speaker has confirmed that they are loaded; kubectl herald doctor checks that")
+        + "; --no-node-rules turns them off";
+  }
+
+  /** Returns the lines that say what works now, and what to try next. */
+  static List<String> result(InstallOptions options, InstallFeatures features, ClusterFacts facts) {
+    List<String> lines = new ArrayList<>();
+    if (features.frr() != InstallFeatures.Frr.NOWHERE) {
+      lines.add("Herald announces to the routers that BGPPeers name: see docs/bgp.md");
+    }
+    if (facts.nodes().isEmpty()) {
+      lines.add("Herald is installed, and starts when the cluster has a node");
+    } else if (!options.wantsPool() && !facts.hasAddresses()) {
+      lines.add(
+          "Herald is ready, but has no addresses: run this command again with a range or --dhcp, or see docs/pools.md");
+    } else {
+      lines.add(
+          "Herald is ready: Services of type LoadBalancer get an address"
+              + (options.dhcp ? " if a DHCP server answers" : ""));
+    }
+    lines.add("Next, run: kubectl herald doctor");
+    return lines;
+  }
+}

@@ -1,0 +1,120 @@
+package io.herald.commands.install;
+
+import io.herald.kubernetes.access.Tree;
+import io.herald.kubernetes.documents.DocumentReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+
+/** Renders a version's manifests for one namespace, with kubectl's kustomize. */
+final class ManifestRenderer {
+
+  static final String DEFAULT_NAMESPACE = "herald-system";
+
+  private final KubectlRunner kubectl;
+  private final ManifestSource source;
+  private final String namespace;
+  private final Map<Path, List<Tree>> rendered = new HashMap<>();
+
+  ManifestRenderer(KubectlRunner kubectl, ManifestSource source, String namespace) {
+    this.kubectl = kubectl;
+    this.source = source;
+    this.namespace = namespace;
+  }
+
+  /** Returns the objects that must exist before the DaemonSet: the namespace, CRDs and roles. */
+  List<Tree> prerequisites(InstallFeatures features, boolean openShift) throws IOException {
+    List<Tree> objects = new ArrayList<>(overlay(features));
+    objects.removeIf(ManifestRenderer::isDaemonSet);
+    if (openShift) {
+      objects.addAll(render(source.directory().resolve("openshift"), namespace));
+    }
+    return objects;
+  }
+
+  /** Returns whether this version can have the node rules without spreading. */
+  boolean hasRulesComponent() {
+    return Files.exists(rulesPatch());
+  }
+
+  /** Returns the speakers' DaemonSet without any edits, and without the installer's marker. */
+  Tree daemonSet(InstallFeatures features) throws IOException {
+    Tree daemonSet =
+        overlay(features).stream().filter(ManifestRenderer::isDaemonSet).findFirst().orElseThrow();
+    if (!features.needsRulesComponent()) {
+      return daemonSet;
+    }
+    // The component's patch is applied directly, because Debian 12's kubectl is too old for
+    // kustomize components.
+    String file = kubectl.file(List.of(daemonSet));
+    String patch = Files.readString(rulesPatch());
+    return Tree.parse(
+        kubectl.output("patch", "--local", "-f", file, "--type=json", "-p", patch, "-o", "json"));
+  }
+
+  /**
+   * Returns the admission policies and the permission that they restrict, in groups that must be
+   * applied one after another. A failure then never leaves the permission without its policy.
+   */
+  List<List<Tree>> policies() throws IOException {
+    // The policies already name metallb-system, so relocating them would name it twice.
+    String inPolicies = namespace.equals("metallb-system") ? DEFAULT_NAMESPACE : namespace;
+    List<List<Tree>> groups = new ArrayList<>();
+    for (String name : List.of("keep-pools", "dead-endpoints/policy", "dead-endpoints/right")) {
+      Path directory = source.directory().resolve(name);
+      if (Files.exists(directory)) {
+        groups.add(render(directory, name.endsWith("right") ? namespace : inPolicies));
+      }
+    }
+    return groups;
+  }
+
+  private Path rulesPatch() {
+    return source.overlays().resolve("components/node-rules/speaker.yaml");
+  }
+
+  private List<Tree> overlay(InstallFeatures features) throws IOException {
+    String name = features.withRules(InstallFeatures.Rules.OFF).overlay();
+    return render(source.overlays().resolve(name), namespace);
+  }
+
+  private List<Tree> render(Path directory, String inNamespace) throws IOException {
+    List<Tree> known = rendered.get(directory);
+    if (known != null) {
+      return known;
+    }
+    KubectlRunner.Result result = kubectl.run("kustomize", directory.toAbsolutePath().toString());
+    if (result.status() != 0) {
+      throw new InstallException(
+          InstallException.UNAVAILABLE,
+          "kubectl cannot read %s; --bgp and --spread need kubectl 1.21 or newer: %s"
+              .formatted(directory, result.err().strip()));
+    }
+    String text = result.out().replace(DEFAULT_NAMESPACE, inNamespace);
+    text = withImage(withImage(text, "herald", source.image()), "herald-frr", source.frrImage());
+    List<Tree> objects = parse(text);
+    rendered.put(directory, objects);
+    return objects;
+  }
+
+  private static String withImage(String text, String name, String image) {
+    return image.isEmpty()
+        ? text
+        : text.replaceAll("image: " + name + ":.*", Matcher.quoteReplacement("image: " + image));
+  }
+
+  static List<Tree> parse(String yaml) throws IOException {
+    return DocumentReader.read("the manifests", yaml).stream()
+        .map(document -> Tree.of(document.content()))
+        .toList();
+  }
+
+  private static boolean isDaemonSet(Tree object) {
+    return object.text("kind").equals("DaemonSet");
+  }
+}

@@ -1,0 +1,122 @@
+package io.herald.commands.install;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.herald.commands.undo.FieldValues;
+import io.herald.commands.undo.InstallRecord;
+import io.herald.kubernetes.access.Tree;
+import io.herald.model.json.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides which of an operator's edits an upgrade keeps. A field is edited if it differs from the
+ * manifest that was last applied, so a field that nobody has edited follows the new version. It
+ * does no I/O.
+ */
+final class OperatorEdits {
+
+  private static final List<String> KEPT_FIELDS =
+      List.of("tolerations", "nodeSelector", "affinity", "imagePullSecrets");
+
+  /**
+   * The DaemonSet to apply.
+   *
+   * @param kept the names of the edited fields that it keeps
+   */
+  record Edited(Tree daemonSet, List<String> kept) {}
+
+  private OperatorEdits() {}
+
+  /** Adds the installed DaemonSet's edits, and those that the options ask for, to a manifest. */
+  static Edited addTo(Tree manifest, Optional<Tree> installed, InstallOptions options) {
+    JsonObject daemonSet = manifest.json();
+    JsonObject spec = podSpec(daemonSet);
+    List<String> kept = new ArrayList<>();
+    if (installed.isPresent()) {
+      JsonObject live = podSpec(installed.get().json());
+      // Without a last applied manifest, every difference from the new one counts as an edit.
+      JsonObject applied = podSpec(InstallRecord.manifest(installed.get()).orElse(manifest).json());
+      for (String field : KEPT_FIELDS) {
+        if (keep(field, applied, live, spec)) {
+          kept.add(field);
+        }
+      }
+      for (JsonObject container : Json.objects(spec, "containers")) {
+        String name = Json.text(container, "name");
+        JsonObject running = container(live, name);
+        if (!running.isEmpty() && keep("resources", container(applied, name), running, container)) {
+          kept.add("resources for " + name);
+        }
+      }
+    }
+    if (options.pullSecret != null) {
+      JsonArray secrets = new JsonArray();
+      secrets.add(Json.object(Json.field("name", options.pullSecret)));
+      spec.add("imagePullSecrets", secrets);
+    }
+    options.taints.forEach(key -> tolerate(spec, key));
+    return new Edited(Tree.of(daemonSet), kept);
+  }
+
+  /** Returns the paths of the edits of {@code live} that applying {@code manifest} overwrites. */
+  static List<String> overwritten(Tree manifest, Tree live) {
+    Map<String, String> applied = FieldValues.of(InstallRecord.manifest(live).orElse(manifest));
+    Map<String, String> wanted = FieldValues.of(manifest);
+    Map<String, String> present = FieldValues.of(live);
+    return Stream.concat(applied.keySet().stream(), wanted.keySet().stream())
+        .distinct()
+        .filter(path -> !Objects.equals(present.get(path), applied.get(path)))
+        .filter(path -> !Objects.equals(present.get(path), wanted.get(path)))
+        // An option only ever appends to the tolerations.
+        .filter(path -> !path.startsWith("spec.template.spec.tolerations"))
+        .sorted()
+        .toList();
+  }
+
+  /**
+   * Copies a field from {@code live} to {@code target} if it is edited, and returns whether it is.
+   */
+  private static boolean keep(
+      String field, JsonObject applied, JsonObject live, JsonObject target) {
+    if (values(applied, field).equals(values(live, field))) {
+      return false;
+    }
+    target.remove(field);
+    if (live.has(field)) {
+      target.add(field, live.get(field));
+    }
+    return true;
+  }
+
+  private static Map<String, String> values(JsonObject object, String field) {
+    JsonObject part = new JsonObject();
+    part.add(field, object.get(field));
+    return FieldValues.of(Tree.of(part));
+  }
+
+  private static void tolerate(JsonObject spec, String key) {
+    JsonObject toleration = Json.object(Json.field("key", key), Json.field("operator", "Exists"));
+    JsonArray tolerations =
+        spec.has("tolerations") ? spec.getAsJsonArray("tolerations") : new JsonArray();
+    if (!tolerations.contains(toleration)) {
+      tolerations.add(toleration);
+    }
+    spec.add("tolerations", tolerations);
+  }
+
+  private static JsonObject container(JsonObject spec, String name) {
+    return Json.objects(spec, "containers").stream()
+        .filter(container -> Json.text(container, "name").equals(name))
+        .findFirst()
+        .orElseGet(JsonObject::new);
+  }
+
+  private static JsonObject podSpec(JsonObject daemonSet) {
+    return Json.child(Json.child(Json.child(daemonSet, "spec"), "template"), "spec");
+  }
+}

@@ -1,0 +1,176 @@
+package io.herald.commands.install;
+
+import io.herald.commands.client.HeraldClient;
+import io.herald.commands.doctor.StoppedUpdateCheck;
+import io.herald.kubernetes.access.AccessException;
+import io.herald.model.problem.Problem;
+import io.herald.model.problem.ProblemCode;
+import io.herald.speaker.status.SpeakerPod;
+import io.herald.speaker.status.Speakers;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Waits for one rollout of the speakers, prints its progress, and notices when it has stopped. */
+final class RolloutWatch {
+
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration NO_PROGRESS = Duration.ofMinutes(5);
+
+  /** How long an upgrade waits for an image. Its node has no speaker during that time. */
+  private static final Duration NO_IMAGE = Duration.ofMinutes(1);
+
+  /**
+   * The interval at which the speakers and the events are asked why a pod is missing or unready.
+   */
+  private static final Duration DIAGNOSIS_INTERVAL = Duration.ofSeconds(15);
+
+  private final HeraldClient client;
+  private final Consumer<String> print;
+  private final boolean upgrade;
+  private String progress = "";
+  private boolean imageReported;
+  private Instant progressed = Instant.now();
+  private Instant hadImages = progressed;
+  private Instant hadPods = progressed;
+  private Instant diagnosed = progressed;
+
+  /**
+   * @param upgrade whether working speakers are being replaced, so that giving up early helps
+   */
+  RolloutWatch(HeraldClient client, Consumer<String> print, boolean upgrade) {
+    this.client = client;
+    this.print = print;
+    this.upgrade = upgrade;
+  }
+
+  /**
+   * Returns the final state once all speakers are ready.
+   *
+   * @throws InstallException if the rollout has stopped
+   */
+  RolloutState await() throws IOException {
+    String hint = "";
+    while (!hasPassed(progressed, NO_PROGRESS)) {
+      try {
+        RolloutState state = read();
+        if (state.isComplete()) {
+          return state;
+        }
+        examine(state);
+        hint = "see kubectl -n " + client.namespace() + " get events, and kubectl herald doctor";
+      } catch (AccessException e) {
+        // The wait goes on, because the API server may be restarting, or its address may be moving.
+        hint = String.valueOf(e.getMessage());
+      }
+      pause();
+    }
+    throw new InstallException("no progress for " + NO_PROGRESS.toMinutes() + " minutes; " + hint);
+  }
+
+  static void pause() throws InterruptedIOException {
+    try {
+      Thread.sleep(POLL_INTERVAL.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting");
+    }
+  }
+
+  private RolloutState read() throws AccessException {
+    String namespace = "/namespaces/" + client.namespace();
+    return new RolloutState(
+        client.cluster().get("/apis/apps/v1" + namespace + "/daemonsets/speaker"),
+        client
+            .cluster()
+            .list("/api/v1" + namespace + "/pods", Map.of("labelSelector", SpeakerPod.LABELS)));
+  }
+
+  private void examine(RolloutState state) throws IOException {
+    Instant now = Instant.now();
+    if (!state.progress().equals(progress)) {
+      progress = state.progress();
+      progressed = now;
+      print.accept("  " + progress);
+    }
+    if (!state.lacksImage()) {
+      hadImages = now;
+    } else if (!imageReported) {
+      imageReported = true;
+      print.accept(
+          "  a node cannot get the image; check that bin/load reached every node, or that the nodes can pull from the registry");
+    } else if (upgrade && hasPassed(hadImages, NO_IMAGE)) {
+      throw new InstallException("the update has stopped, because a node cannot get the image");
+    }
+    Optional<RolloutState.Crash> crash = state.crash();
+    if (crash.isPresent()) {
+      throw new InstallException(describe(crash.get()));
+    }
+    if (!state.lacksPods()) {
+      hadPods = now;
+    }
+    if (hasPassed(diagnosed, DIAGNOSIS_INTERVAL)) {
+      diagnosed = now;
+      diagnose(state);
+    }
+  }
+
+  /** Throws an exception if {@code doctor} would report refused pods or a stopped update. */
+  private void diagnose(RolloutState state) throws IOException {
+    Speakers speakers = client.speakersEvenIfForbidden((pod, document) -> {});
+    // Every update briefly leaves a node without a pod, so that alone is not a reason to look.
+    Optional<Problem> refusal =
+        hasPassed(hadPods, DIAGNOSIS_INTERVAL)
+            ? client.refusedPods(speakers, note -> {})
+            : Optional.empty();
+    if (refusal.isPresent()) {
+      throw new InstallException(
+          refusal.get().subject() + ": " + refusal.get().message() + "; " + refusal.get().fix());
+    }
+    Optional<Problem> stop =
+        Stream.concat(
+                speakers.answering().stream().flatMap(view -> view.problems().stream()),
+                StoppedUpdateCheck.findings(client.podList(), speakers).stream())
+            .filter(problem -> problem.is(ProblemCode.UPDATE_STOPPED) && problem.isError())
+            .filter(problem -> state.startingNodes().contains(problem.subject()))
+            .findFirst();
+    if (upgrade && stop.isPresent()) {
+      throw new InstallException(stop.get().subject() + ": " + stop.get().message());
+    }
+  }
+
+  private String describe(RolloutState.Crash crash) {
+    String text =
+        "container %s of the new pod %s on %s keeps dying (%s, exit code %d)"
+            .formatted(
+                crash.container(), crash.pod(), crash.node(), crash.reason(), crash.exitCode());
+    if (crash.reason().equals("OOMKilled")) {
+      text +=
+          "; it needs more memory, so raise its resources.limits.memory in DaemonSet "
+              + client.namespace()
+              + "/speaker";
+    }
+    try {
+      String log =
+          client
+              .cluster()
+              .text(
+                  "/api/v1/namespaces/%s/pods/%s/log".formatted(client.namespace(), crash.pod()),
+                  Map.of("container", crash.container(), "tailLines", "5", "limitBytes", "4000"),
+                  Map.of(),
+                  Duration.ofSeconds(10));
+      return log.isBlank() ? text : text + ". The end of its log:\n" + log.indent(2);
+    } catch (AccessException e) {
+      return text;
+    }
+  }
+
+  private static boolean hasPassed(Instant since, Duration duration) {
+    return Instant.now().isAfter(since.plus(duration));
+  }
+}

@@ -1,0 +1,102 @@
+package io.herald.commands.install;
+
+import io.herald.commands.cli.ProgressLine;
+import io.herald.commands.cli.Subcommand;
+import io.herald.commands.client.ClusterSubcommand;
+import io.herald.commands.client.HelmRelease;
+import io.herald.commands.client.HeraldClient;
+import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.kubernetes.access.Tree;
+import io.herald.speaker.status.SpeakerPod;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code herald uninstall}: removes the speakers and their permissions. */
+@Command(
+    name = "uninstall",
+    description = {
+      "Removes the speakers and their permissions. Nothing answers for the Services' addresses afterwards.",
+      "",
+      "It keeps the namespace, the CRDs, the pools, the settings and each Service's address, so that a new installation continues where this one has ended."
+    },
+    exitCodeList = {
+      "0:removed, or there was nothing to remove",
+      "1:Helm manages Herald",
+      ClusterSubcommand.NO_ANSWER,
+      Subcommand.INTERNAL_ERROR
+    })
+public final class UninstallCommand extends ClusterSubcommand {
+
+  /**
+   * The files with the objects to delete. The permissions go before the policy that restricts them.
+   */
+  private static final List<String> FILES =
+      List.of("uninstall/objects.yaml", "dead-endpoints/policy/policy.yaml");
+
+  @Option(names = "--dry-run", description = "Print the objects without deleting them.")
+  private boolean dryRun;
+
+  @Override
+  protected int run(HeraldClient client, ProgressLine progress) throws IOException {
+    ClusterAccess cluster = client.cluster();
+    String namespace = client.namespace();
+    List<Tree> daemonSets =
+        cluster.list("/apis/apps/v1/daemonsets", Map.of("labelSelector", SpeakerPod.LABELS));
+    for (Tree daemonSet : daemonSets) {
+      Tree metadata = daemonSet.at("metadata");
+      Optional<String> release = HelmRelease.of(cluster, daemonSet);
+      if (release.isPresent()) {
+        printLine(
+            "Helm manages Herald, so nothing was changed. Run \"helm uninstall %s -n %s\"."
+                .formatted(release.get(), metadata.text("namespace")));
+        return PROBLEMS;
+      }
+      // Deleting the ClusterRoles would take the permissions from speakers that go on running.
+      if (!metadata.text("namespace").equals(namespace)
+          || !metadata.text("name").equals("speaker")) {
+        throw new IOException(
+            "Herald runs as DaemonSet %s/%s, not as %s/speaker, so nothing was changed; correct --herald-namespace, or delete your own manifests"
+                .formatted(metadata.text("namespace"), metadata.text("name"), namespace));
+      }
+    }
+    boolean found = false;
+    for (Tree object : objects(namespace)) {
+      if (cluster.find(ObjectNames.path(object)).isPresent()) {
+        found = true;
+        if (!dryRun) {
+          cluster.delete(ObjectNames.path(object));
+        }
+        printLine((dryRun ? "Would delete " : "Deleted ") + ObjectNames.describe(object) + ".");
+      }
+    }
+    if (!found) {
+      printLine("There is nothing to remove: Herald is not installed.");
+    } else if (!dryRun) {
+      printLine(
+          "Herald is removed. The pools remain in namespace "
+              + namespace
+              + ", and Services keep their addresses.");
+    }
+    return SUCCESS;
+  }
+
+  private static List<Tree> objects(String namespace) throws IOException {
+    List<Tree> objects = new ArrayList<>();
+    try (TemporaryFolder folder = new TemporaryFolder()) {
+      Path manifests = ManifestSource.extract(folder.path());
+      for (String file : FILES) {
+        String text = Files.readString(manifests.resolve(file));
+        objects.addAll(
+            ManifestRenderer.parse(text.replace(ManifestRenderer.DEFAULT_NAMESPACE, namespace)));
+      }
+    }
+    return objects;
+  }
+}

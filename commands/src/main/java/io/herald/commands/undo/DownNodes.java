@@ -1,0 +1,39 @@
+package io.herald.commands.undo;
+
+import io.herald.kubernetes.access.AccessException;
+import io.herald.kubernetes.access.ClusterAccess;
+import io.herald.kubernetes.access.Tree;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Finds the nodes that Kubernetes does not report as ready. */
+public final class DownNodes {
+
+  private DownNodes() {}
+
+  public static Set<String> among(List<Tree> nodes) {
+    return nodes.stream()
+        .filter(
+            node -> node.at("status").objects("conditions").stream().noneMatch(DownNodes::isReady))
+        .map(node -> node.at("metadata").text("name"))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Asks the API server. The result is empty if the user may not list the Nodes. */
+  static Set<String> read(ClusterAccess cluster) throws AccessException {
+    try {
+      return among(cluster.list("/api/v1/nodes"));
+    } catch (AccessException e) {
+      if (e.isDenied()) {
+        return Set.of();
+      }
+      throw e;
+    }
+  }
+
+  private static boolean isReady(Tree condition) {
+    return condition.text("type").equals("Ready") && condition.text("status").equals("True");
+  }
+}

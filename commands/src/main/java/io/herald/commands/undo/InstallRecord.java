@@ -1,0 +1,74 @@
+package io.herald.commands.undo;
+
+import io.herald.kubernetes.access.Tree;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The annotations that record how an object was installed. The installer compares an object with
+ * its last applied manifest to tell an operator's edits from a version's defaults.
+ */
+public final class InstallRecord {
+
+  /** The annotation in which {@code kubectl apply} stores the manifest. */
+  public static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+
+  /**
+   * The annotation with which the installer marks the speakers' DaemonSet in herald-system. It is
+   * part of the manifest, so it disappears when somebody applies other manifests.
+   */
+  public static final String MARKER = "herald.io/bin-install";
+
+  /**
+   * The marker in any other namespace. An early {@code bin/install} must not recognize it, because
+   * that script knows only herald-system and would install a second Herald.
+   */
+  public static final String RELOCATED_MARKER = MARKER + "-relocated";
+
+  private InstallRecord() {}
+
+  /** Returns whether the installer was the last to apply manifests to this DaemonSet. */
+  public static boolean isMarked(Tree daemonSet) {
+    return annotations(daemonSet).has(MARKER) || annotations(daemonSet).has(RELOCATED_MARKER);
+  }
+
+  /** Returns the manifest that was last applied, or empty if it is missing or overwritten. */
+  public static Optional<Tree> manifest(Tree object) {
+    return parse(object).filter(unused -> !isOverwritten(object));
+  }
+
+  /**
+   * Returns whether the last applied manifest is a copy of the stored object, with the operator's
+   * edits. {@code kubectl replace} writes such a copy, and version 0.6.0 undoes upgrades with it.
+   */
+  public static boolean isOverwritten(Tree object) {
+    return parse(object).filter(manifest -> manifest.at("metadata").has("uid")).isPresent();
+  }
+
+  /**
+   * Returns the metadata for a patch that gives another object the same record as {@code object}. A
+   * null value removes an annotation. The result is empty if {@code object} has no record.
+   */
+  static Map<String, Object> asMetadata(Tree object) {
+    Tree present = annotations(object);
+    Map<String, @Nullable Object> annotations = new HashMap<>();
+    Stream.of(LAST_APPLIED, MARKER, RELOCATED_MARKER)
+        .forEach(name -> annotations.put(name, present.fields().get(name)));
+    return present.has(LAST_APPLIED) ? Map.of("annotations", annotations) : Map.of();
+  }
+
+  private static Optional<Tree> parse(Tree object) {
+    try {
+      return Optional.of(Tree.parse(annotations(object).text(LAST_APPLIED)));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Tree annotations(Tree object) {
+    return object.at("metadata", "annotations");
+  }
+}

@@ -1,0 +1,183 @@
+package io.herald.commands.install;
+
+import static io.herald.commands.install.InstallFixtures.daemonSet;
+import static io.herald.commands.install.InstallFixtures.options;
+import static io.herald.commands.install.InstallFixtures.yaml;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.herald.kubernetes.access.Tree;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class InstallChecksTest {
+
+  private static final String NODE =
+      "{metadata: {name: %s, labels: {kubernetes.io/os: linux, kubernetes.io/arch: amd64}}, spec: {%s}}";
+
+  private String version = "v1.31.0";
+  private String kubeProxy = "mode: iptables";
+  private final List<Tree> speakers = new ArrayList<>();
+  private final List<Tree> workloads = new ArrayList<>();
+  private final List<Tree> nodes = new ArrayList<>();
+  private final List<String> finalized = new ArrayList<>();
+
+  private ClusterFacts facts() {
+    return new ClusterFacts(
+        version,
+        false,
+        true,
+        "herald-system",
+        Optional.empty(),
+        speakers,
+        workloads,
+        nodes,
+        Set.of("a"),
+        List.of(),
+        kubeProxy,
+        List.of(),
+        false,
+        finalized);
+  }
+
+  private String check(String line) {
+    InstallOptions options = options(line);
+    Tree manifest =
+        daemonSet(
+            "nodeSelector: {kubernetes.io/os: linux}, tolerations: [{key: control-plane, operator: Exists}]");
+    List<String> lines = new ArrayList<>();
+    new InstallChecks(facts(), new InstallFindings(lines::add))
+        .run(
+            options,
+            InstallFeatures.of(options, facts().installed()),
+            new ManifestSource(Path.of(""), Path.of(""), "", "", Set.of("amd64")),
+            OperatorEdits.addTo(manifest, Optional.empty(), options).daemonSet());
+    return String.join("\n", lines);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "v1.9.3, true",
+    "v1.25.16, true",
+    "v1.26.8+k3s1, true",
+    "v1.26.15, false",
+    "v1.28.1, true",
+    "v1.28.10-eks, false",
+    "v1.29.0, false",
+    "v1.100.0, false"
+  })
+  void kubernetesThatRejectsTheCrds_isAProblem(String given, boolean rejects) {
+    version = given;
+
+    assertThat(check("").startsWith("problem: Kubernetes 1.")).isEqualTo(rejects);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "quay.io/metallb/speaker:v0.14, true",
+    "registry.example/metallb/herald:1.2.3, false",
+    "registry.example/metallb/herald-frr:1.2.3, false",
+    "ghcr.io/kube-vip/kube-vip:v1, false"
+  })
+  void anotherLoadBalancer_isAProblem(String image, boolean other) {
+    workloads.add(daemonSet("containers: [{image: '" + image + "'}]"));
+
+    assertThat(check("").contains("runs as well")).isEqualTo(other);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          mode: ""                        | ''
+          mode: ipvs;ipvs:;  strictARP: true | ''
+          mode: "ipvs"                    | problem: ConfigMap kube-system/kube-proxy has mode ipvs
+          ''                              | note: not checked: kube-proxy's mode
+          """)
+  void kubeProxy_needsStrictArpWithIpvs(String config, String finding) {
+    kubeProxy = config.replace(';', '\n');
+
+    assertThat(check("").replaceFirst("( without|, which).*", "")).isEqualTo(finding);
+  }
+
+  @Test
+  void taints_areNamed_andAreAProblemIfNoNodeIsLeft() {
+    nodes.add(
+        yaml(NODE.formatted("server", "taints: [{key: CriticalAddonsOnly, effect: NoSchedule}]")));
+    assertThat(check(""))
+        .contains("no node can run a speaker", "off server", "--tolerate CriticalAddonsOnly");
+    assertThat(check("--tolerate CriticalAddonsOnly")).isEmpty();
+
+    nodes.add(
+        yaml(NODE.formatted("control", "taints: [{key: control-plane, effect: NoSchedule}]")));
+    assertThat(check(""))
+        .contains("keeps the speakers off server")
+        .doesNotContain("problem", "control");
+  }
+
+  @Test
+  void moreNodesThanSpeakersAreSupported_saysHowToSelectAFew() {
+    for (int i = 0; i < 200; i++) {
+      nodes.add(yaml(NODE.formatted("n" + i, "")));
+    }
+
+    assertThat(check(""))
+        .contains("warning: 200 nodes would run a speaker", "nodeSelector")
+        .doesNotContain("problem");
+  }
+
+  @Test
+  void speakersNodeThatIsDown_stopsAnUpgrade() {
+    speakers.add(daemonSet(""));
+    nodes.addAll(List.of(yaml(NODE.formatted("a", "")), yaml(NODE.formatted("b", ""))));
+
+    assertThat(check(""))
+        .contains("problem: node a is down", "installed in another way")
+        .doesNotContain("node b");
+  }
+
+  @Test
+  void finalizerOfK3s_andKind_areWarnings() {
+    finalized.add("kube-system/traefik");
+    nodes.add(yaml(NODE.formatted("a", "providerID: 'kind://docker/kind/a'")));
+
+    assertThat(check(""))
+        .contains(
+            "load-balancer-cleanup on Service kube-system/traefik",
+            "patch service",
+            "Docker Desktop")
+        .doesNotContain("problem");
+  }
+
+  @Test
+  void secondHerald_isRefused() {
+    speakers.add(yaml("{metadata: {name: speaker, namespace: edge}}"));
+
+    assertThatThrownBy(() -> InstallChecks.requireOneHerald(facts()))
+        .hasMessageContaining("a second one");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          error when creating "f": pods "p" is forbidden: violates PodSecurity | false | true
+          pods "p" is forbidden: exceeded quota: strict                        | false | true
+          pods "p" is forbidden: exceeded quota: strict                        | true  | false
+          pods is forbidden: User "u" cannot create resource "pods"            | false | false
+          pods "p" is forbidden: error looking up service account              | false | false
+          connection refused                                                   | false | false
+          """)
+  void dryRunsError_isARefusalOnlyIfItIsAboutThePod(
+      String error, boolean upgrade, boolean refusal) {
+    assertThat(AdmissionCheck.reason(error, upgrade).isPresent()).isEqualTo(refusal);
+  }
+}
