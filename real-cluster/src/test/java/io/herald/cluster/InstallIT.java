@@ -516,6 +516,22 @@ class InstallIT {
         .doesNotContain("before Kubernetes 1.30");
   }
 
+  /** Version 0.6.0 undoes an upgrade with {@code kubectl replace}. */
+  @Test
+  @Order(4)
+  void install_afterKubectlReplace_keepsWhatTheOperatorHasAdded() {
+    succeed(INSTALL_IMAGE + "--bgp");
+    kubectl("-n herald-system set env daemonset/speaker -c speaker ADDED=yes");
+    kubectl("-n herald-system label serviceaccount speaker added=yes");
+    var objects = "-n herald-system get daemonset/speaker serviceaccount/speaker -o yaml";
+    kubectl("replace -f-", kubectl(objects).replaceAll(" +resourceVersion: .*\n", ""));
+
+    succeed(INSTALL_IMAGE + "--no-bgp");
+
+    assertThat(kubectl(objects)).contains("name: ADDED", "added: \"yes\"");
+    assertThat(kubectl(IMAGES)).doesNotContain("frr");
+  }
+
   @Test
   @Order(5)
   void install_afterOtherManifestsWereApplied_needsForce() {

@@ -50,7 +50,7 @@ record ClusterFacts(
 
   private static final String ADMISSION = "/apis/admissionregistration.k8s.io/v1";
 
-  /** Returns the facts of a current cluster without any objects. */
+  /** Returns the facts of an empty cluster that runs Kubernetes 1.30 or later. */
   static ClusterFacts assumed(@Nullable String givenNamespace) {
     return new ClusterFacts(
         "",

@@ -63,8 +63,8 @@ final class ClusterInstaller {
   }
 
   /**
-   * Notes that the program is ending, so that no undoing begins which could not finish. Returns
-   * what the cluster is left with.
+   * Records that the program is exiting, so that the installer does not start a rollback that it
+   * cannot finish. Returns what the cluster is left with.
    */
   String interrupt() {
     interrupted = true;
@@ -100,6 +100,11 @@ final class ClusterInstaller {
         upgrade ? WorkingRevision.find(client, SPEAKER) : Optional.empty();
     RolloutState rollout;
     try {
+      if (facts.installed().filter(InstallRecord::isOverwritten).isPresent()) {
+        // The record has the installed features, so that kubectl removes those that are turned off.
+        InstallFeatures present = InstallFeatures.of(new InstallOptions(), facts.installed());
+        writer.repairRecord(facts.installed().get(), plan(present).manifest());
+      }
       if (working.isPresent()) {
         working.get().updateRecord();
       }
@@ -243,7 +248,9 @@ final class ClusterInstaller {
         "the namespace, CRDs and roles may have the new version, and the speakers were not changed; "
             + AGAIN
             + " to finish";
-    writer.removeOverwrittenRecords(saved);
+    for (SavedObjects.Saved object : saved.all()) {
+      writer.repairRecord(object.before().orElse(Tree.EMPTY), object.manifest());
+    }
     writer.apply(plan.prerequisites());
     if (!admitted) {
       requireAdmission();

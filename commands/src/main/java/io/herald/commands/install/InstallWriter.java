@@ -7,7 +7,6 @@ import io.herald.kubernetes.access.ClusterAccess;
 import io.herald.kubernetes.access.Tree;
 import io.herald.model.json.Json;
 import java.io.IOException;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -31,18 +30,16 @@ final class InstallWriter {
   }
 
   /**
-   * Removes each last applied manifest that is a copy of its object. With that manifest, kubectl
-   * would delete whatever the operator has added to the object.
+   * Records {@code manifest} as the last applied one, if the record of {@code live} is a copy of
+   * the stored object. With that copy, kubectl would delete whatever the operator has added.
    */
-  void removeOverwrittenRecords(SavedObjects saved) throws AccessException {
-    for (SavedObjects.Saved object : saved.all()) {
-      if (object.before().filter(InstallRecord::isOverwritten).isPresent()) {
-        cluster.patch(
-            ObjectNames.path(object.manifest()),
-            Map.of(
-                "metadata",
-                Map.of("annotations", Collections.singletonMap(InstallRecord.LAST_APPLIED, null))));
-      }
+  void repairRecord(Tree live, Tree manifest) throws AccessException {
+    if (InstallRecord.isOverwritten(live)) {
+      cluster.patch(
+          ObjectNames.path(manifest),
+          Map.of(
+              "metadata",
+              Map.of("annotations", Map.of(InstallRecord.LAST_APPLIED, manifest.json() + "\n"))));
     }
   }
 

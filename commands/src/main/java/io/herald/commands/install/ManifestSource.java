@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
  * The manifests and the images of the version to install.
  *
  * @param directory a copy of the repository's {@code manifests/}
- * @param overlays the directory with the base, the components and the overlays, which a build
- *     copies to set the image's tag
+ * @param overlays the directory with the base, the components and the overlays. For a built clone
+ *     it is target/manifests, which has the image's tag
  * @param image the speaker's image, or empty for the one that the manifests name
  * @param frrImage FRR's image, or empty for the one that the manifests name
  * @param architectures those for which a clone's image was built, or none if they are unknown

@@ -55,11 +55,14 @@ final class OperatorEdits {
       }
     }
     if (options.pullSecret != null) {
-      JsonArray secrets = new JsonArray();
-      secrets.add(Json.object(Json.field("name", options.pullSecret)));
-      spec.add("imagePullSecrets", secrets);
+      append(spec, "imagePullSecrets", Json.object(Json.field("name", options.pullSecret)));
     }
-    options.taints.forEach(key -> tolerate(spec, key));
+    for (String key : options.taints) {
+      append(
+          spec,
+          "tolerations",
+          Json.object(Json.field("key", key), Json.field("operator", "Exists")));
+    }
     return new Edited(Tree.of(daemonSet), kept);
   }
 
@@ -72,7 +75,8 @@ final class OperatorEdits {
         .distinct()
         .filter(path -> !Objects.equals(present.get(path), applied.get(path)))
         .filter(path -> !Objects.equals(present.get(path), wanted.get(path)))
-        // An option only ever appends to the tolerations.
+        // Edited tolerations are always kept. A difference comes from --tolerate, which only adds
+        // one.
         .filter(path -> !path.startsWith("spec.template.spec.tolerations"))
         .sorted()
         .toList();
@@ -99,14 +103,12 @@ final class OperatorEdits {
     return FieldValues.of(Tree.of(part));
   }
 
-  private static void tolerate(JsonObject spec, String key) {
-    JsonObject toleration = Json.object(Json.field("key", key), Json.field("operator", "Exists"));
-    JsonArray tolerations =
-        spec.has("tolerations") ? spec.getAsJsonArray("tolerations") : new JsonArray();
-    if (!tolerations.contains(toleration)) {
-      tolerations.add(toleration);
+  private static void append(JsonObject spec, String list, JsonObject item) {
+    JsonArray items = spec.has(list) ? spec.getAsJsonArray(list) : new JsonArray();
+    if (!items.contains(item)) {
+      items.add(item);
     }
-    spec.add("tolerations", tolerations);
+    spec.add(list, items);
   }
 
   private static JsonObject container(JsonObject spec, String name) {

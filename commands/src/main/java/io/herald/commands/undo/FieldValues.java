@@ -17,7 +17,7 @@ public final class FieldValues {
   private static final Set<String> NAMED_LISTS =
       Set.of("containers", "initContainers", "env", "ports", "volumes", "volumeMounts");
 
-  /** The values that the API server leaves out of a stored object. */
+  /** These values count as absent, because the API server omits them from most fields. */
   private static final Set<Object> EMPTY_VALUES = Set.of("", false, 0L, List.of());
 
   private FieldValues() {}

@@ -26,7 +26,7 @@ class OperatorEditsTest {
           nodeSelector: {os: a}     | nodeSelector: {os: a, role: x}   | nodeSelector: {os: b}     | ''              | nodeSelector: {os: a, role: x}
           affinity: {a: b}          | dnsPolicy: Default               | affinity: {a: b}          | ''              | ''
           ''                        | imagePullSecrets: [{name: a}]    | ''                        | ''              | imagePullSecrets: [{name: a}]
-          ''                        | imagePullSecrets: [{name: a}]    | ''                        | --pull-secret b | imagePullSecrets: [{name: b}]
+          ''                        | imagePullSecrets: [{name: a}]    | ''                        | --pull-secret b | imagePullSecrets: [{name: a}, {name: b}]
           ''                        | tolerations: [{key: a}]          | ''                        | --tolerate b    | tolerations: [{key: a}, {key: b, operator: Exists}]
           ''                        | tolerations: [{key: a, operator: Exists}] | ''               | --tolerate a    | tolerations: [{key: a, operator: Exists}]
           containers: [{name: s}]   | containers: [{name: s, resources: {}}] | containers: [{name: s, resources: {a: b}}] | '' | containers: [{name: s, resources: {a: b}}]
