@@ -86,16 +86,17 @@ class OnePodIT extends TrafficFixture {
     var client = cluster.clientHost().namespace();
     var neighbor =
         "neigh replace %s lladdr " + c.host().addresses().mac() + " dev eth0 nud permanent";
-    try {
-      for (int seconds : List.of(1, 7)) {
-        placed.forEach(address -> client.ip(neighbor.formatted(address)));
-        try (var clients = open(placed, CLIENTS)) {
-          reboot(c, Duration.ofSeconds(seconds));
-          assertAllReset("clients send to a node that is off for " + seconds + " s", clients);
-        }
-        awaitSettled();
-      }
+    var software = cluster.rig().software(c);
+    placed.forEach(address -> client.ip(neighbor.formatted(address)));
+    try (var clients = open(placed, CLIENTS)) {
+      software.stop("kubelet");
+      reboot(c, Duration.ofSeconds(1));
+      // The kubelet starts late, so that the retransmission after 13 s comes before its report.
+      Sleep.during(Duration.ofSeconds(15));
+      software.start("kubelet");
+      assertAllReset("clients send to the rebooting node", clients);
     } finally {
+      software.start("kubelet");
       placed.forEach(address -> client.run("ip", "neigh", "delete", address, "dev", "eth0"));
     }
   }
