@@ -89,10 +89,13 @@ class OnePodIT extends TrafficFixture {
     var software = cluster.rig().software(c);
     placed.forEach(address -> client.ip(neighbor.formatted(address)));
     try (var clients = open(placed, CLIENTS)) {
-      software.stop("kubelet");
       reboot(c, Duration.ofSeconds(1));
       // The kubelet starts late, so that the retransmission after 13 s comes before its report.
-      Sleep.during(Duration.ofSeconds(15));
+      // It is stopped repeatedly, because the boot itself starts every program.
+      for (int i = 0; i < 30; i++) {
+        software.stop("kubelet");
+        Sleep.during(Duration.ofMillis(500));
+      }
       software.start("kubelet");
       assertAllReset("clients send to the rebooting node", clients);
     } finally {

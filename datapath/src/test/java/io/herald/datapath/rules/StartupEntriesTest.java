@@ -2,6 +2,7 @@ package io.herald.datapath.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.herald.datapath.ThreeNodes;
 import io.herald.model.net.IpAddress;
 import io.herald.model.noderules.NodeRulesAddress;
 import java.time.Duration;
