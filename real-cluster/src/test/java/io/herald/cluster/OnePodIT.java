@@ -86,7 +86,7 @@ class OnePodIT extends TrafficFixture {
     var client = cluster.clientHost().namespace();
     var neighbor =
         "neigh replace %s lladdr " + c.host().addresses().mac() + " dev eth0 nud permanent";
-    var software = cluster.rig().software(c);
+    var software = cluster.machine(c);
     placed.forEach(address -> client.ip(neighbor.formatted(address)));
     try (var clients = open(placed, CLIENTS)) {
       reboot(c, Duration.ofSeconds(1));
