@@ -110,6 +110,8 @@ class OperatorIT {
         .isLessThan(2);
     assertAllocatorAnswers();
 
+    // The address starts on the node of the first ready pod, which may be the example's target.
+    terminal.succeed("kubectl herald move " + WEB + " --to k8s-master");
     type(terminal, "## move");
     assertThat(herald.awaitAnnouncer(WEB).name()).isEqualTo("k8s-node");
     assertThat(herald.kubectl("get service web -o yaml")).doesNotContain("preferred-node");
