@@ -46,11 +46,9 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
     Map<String, Part> remaining = byKey(present);
     Map<String, Part> wanted = byKey(desired);
     List<Change> updates = new ArrayList<>();
-    for (Part part : instancesAndNeighbors(present)) {
+    for (Part part : neighborsAndInstances(present)) {
       Part next = wanted.get(part.key());
-      if (!remaining.containsKey(part.key())) {
-        continue;
-      }
+
       if (next == null) {
         // Remove an unwanted BGP instance or neighbor before anything is added. FRR allows only one
         // instance per VRF, and new bgpextras lines may define a neighbor with the same address.
@@ -89,11 +87,16 @@ record ConfigDiff(List<Change> updates, List<Change> removals) {
     return Stream.concat(updates.stream(), removals.stream()).toList();
   }
 
-  /** Returns the BGP instances among these parts, followed by the neighbors. */
-  private static List<Part> instancesAndNeighbors(Collection<Part> parts) {
+  /**
+   * Returns the neighbors among these parts, followed by the BGP instances. Neighbors must be
+   * removed first, because only then does FRR tell the router that the session has ended for good.
+   * The router otherwise waits for a graceful restart, and an FRR router with dynamic neighbors
+   * crashes when that wait ends.
+   */
+  private static List<Part> neighborsAndInstances(Collection<Part> parts) {
     return parts.stream()
         .filter(part -> part.kind() == Kind.INSTANCE || part.kind() == Kind.NEIGHBOR)
-        .sorted(Comparator.comparing(Part::kind))
+        .sorted(Comparator.comparing(Part::kind).reversed())
         .toList();
   }
 

@@ -84,6 +84,7 @@ class ConfigDiffTest {
   void differentAs_removesTheOldInstanceFirst() {
     assertThat(steps(parts(64512, OLD), parts(64513, OLD)))
         .containsExactly(
+            "- router bgp 64512 neighbor 10.0.0.1",
             "- router bgp 64512",
             "+ router bgp 64513",
             "+ router bgp 64513 network 192.0.2.1/32",

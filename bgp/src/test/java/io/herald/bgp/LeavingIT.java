@@ -77,6 +77,15 @@ class LeavingIT {
         herald.apply(routing(left));
         awaitRoute(false, Duration.ofSeconds(4));
         assertThat(recorder.problem()).isEmpty();
+        // A router with dynamic neighbors would crash when its graceful restart timer expires.
+        String session =
+            await()
+                .until(
+                    () -> router.ask("bgpd", "show bgp neighbors json"),
+                    text -> !text.contains("\"Established\""));
+        assertThat(session)
+            .contains("\"lastNotificationHardReset\":true")
+            .doesNotContain("restartTimerRemaining");
       }
     }
   }
