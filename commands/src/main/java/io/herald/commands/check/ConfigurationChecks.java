@@ -315,7 +315,14 @@ final class ConfigurationChecks {
    */
   static Map<String, Object> row(ConfigurationProblem problem, Documents documents) {
     Optional<Document> document = documents.find(problem.object());
-    String field = problem.object().kind().equals("ConfigMap") ? "data.config" : problem.field();
+    // The fields of MetalLB's old configuration, such as "address-pools", lie in the text under
+    // data.config. All other fields are paths in the object itself.
+    boolean inText =
+        problem.object().kind().equals("ConfigMap")
+            && document
+                .filter(found -> found.content().has(problem.field().split("\\.", 2)[0]))
+                .isEmpty();
+    String field = inText ? "data.config" : problem.field();
     // The line number of a problem in MetalLB's old ConfigMap counts from the start of the text
     // under data.config. Convert it to a position in the file.
     Optional<String> exact =

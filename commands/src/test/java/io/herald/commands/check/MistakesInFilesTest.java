@@ -46,7 +46,7 @@ class MistakesInFilesTest {
           {name: w, annotation: {a: b}}    | {}                                  | metadata.annotation          | unknown key          | write annotations
           {name: Web_1}                    | {}                                  | metadata.name                | is not a valid object name           | letters a to z
           {name: a.b}                      | {}                                  | metadata.name                | is not a valid object name           | letters a to z
-          {name: 1web}                     | {}                                  | metadata.name                | is not a valid name for a Service    | begin it with a letter
+          {name: 1web}                     | {}                                  | metadata.name                | Kubernetes before 1.36               | begin it with a letter
           {namespace: b}                   | {}                                  | metadata.name                | is missing           | give it a name
           7                                | {}                                  | metadata                     | 7 is not a map       | write a map
           {name: w, labels: {metallb.io/address-pool: a}} | {}                   | metadata.labels.metallb.io/address-pool | as a label | metadata.annotations
@@ -390,5 +390,46 @@ class MistakesInFilesTest {
 
     assertThat(commands.herald("check", "-f", file)).as(commands.out()).isEqualTo(status);
     assertThat(commands.out()).contains(words).doesNotContain("no available IPs");
+  }
+
+  @Test
+  void serviceWhoseNameBeginsWithADigit_isAcceptedWithAWarning() throws Exception {
+    String service =
+        "{apiVersion: v1, kind: Service, metadata: {name: 3scale}, spec: {type: LoadBalancer, ports: [{port: 80}]}}\n";
+
+    assertThat(commands.herald("check", "-f", commands.file("objects.yaml", POOLS, service)))
+        .isZero();
+    assertThat(commands.out()).contains("WARNING", "1.36");
+  }
+
+  @Test
+  void errors_citeTheLineOfTheWrongField() throws Exception {
+    String objects =
+        """
+        apiVersion: v1
+        kind: ConfigMap
+        metadata:
+          name: wrong
+        data:
+          config: |
+            address-pools: []
+        ---
+        apiVersion: v1
+        kind: Service
+        metadata:
+          name: web
+          labels:
+            example.org/team: two words
+        spec:
+          ports:
+            - name: http
+              port: 70000
+              protocol: tcp
+        """;
+
+    commands.herald("check", "-f", commands.file("objects.yaml", objects));
+
+    assertThat(commands.out())
+        .contains("objects.yaml:4", "objects.yaml:14", "objects.yaml:18", "objects.yaml:19");
   }
 }

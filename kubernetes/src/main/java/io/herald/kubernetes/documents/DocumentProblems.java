@@ -212,11 +212,14 @@ public final class DocumentProblems {
             "\"" + name + "\" is not a valid object name",
             "use only the letters a to z, digits and -, at most " + (mayHaveDots ? 253 : 63));
       } else if (field.equals("name") && kind.equals("Service") && name.matches("[0-9].*")) {
-        add(
-            document,
-            "metadata.name",
-            "\"" + name + "\" is not a valid name for a Service",
-            "begin it with a letter");
+        problems.add(
+            ConfigurationProblem.warning(
+                document.ref(),
+                "metadata.name",
+                "\""
+                    + name
+                    + "\" begins with a digit, which Kubernetes before 1.36 refuses by default",
+                "for an older cluster, begin it with a letter"));
       }
     }
     checkLabels(document);

@@ -48,6 +48,11 @@ public final class DocumentReader {
   private static final int MAX_CODE_POINTS = 512 << 20;
   private static final Set<String> TRUE = Set.of("true", "yes", "on", "y");
 
+  /**
+   * The kinds besides the configuration whose fields can have problems, and so need line numbers.
+   */
+  private static final Set<String> CHECKED_KINDS = Set.of("Service", "Namespace", "Node");
+
   private final String source;
   private final long valueLimit;
   private long values;
@@ -113,12 +118,11 @@ public final class DocumentReader {
     }
     JsonObject content = (JsonObject) convert(node, 0);
     Map<String, Integer> lines = new HashMap<>(Map.of("", line(node)));
-    // Record the line of each field only for custom resources and ConfigMaps. There may be
-    // thousands of Services, and their problems are reported with the object's first line.
-    if (Documents.isConfiguration(Json.text(content, "apiVersion"), kind)) {
+    if (Documents.isConfiguration(Json.text(content, "apiVersion"), kind)
+        || CHECKED_KINDS.contains(kind)) {
       recordLines(node, "", lines);
     }
-    documents.add(new Document(source, content, lines, true));
+    documents.add(new Document(source, content, Map.copyOf(lines), true));
   }
 
   private static @Nullable Node value(MappingNode mapping, String key) {
@@ -133,12 +137,17 @@ public final class DocumentReader {
     return node.getStartMark() == null ? 0 : node.getStartMark().getLine() + 1;
   }
 
+  /**
+   * Records the line of each field. The paths are interned, because thousands of Services have the
+   * same ones.
+   */
   private static void recordLines(Node node, String path, Map<String, Integer> lines) {
     if (node instanceof MappingNode mapping) {
       for (NodeTuple tuple : mapping.getValue()) {
-        if (tuple.getKeyNode() instanceof ScalarNode key) {
+        if (tuple.getKeyNode() instanceof ScalarNode key
+            && !key.getValue().equals("managedFields")) {
           String field = path.isEmpty() ? key.getValue() : path + "." + key.getValue();
-          lines.put(field, line(key));
+          lines.put(field.intern(), line(key));
           if (tuple.getValueNode() instanceof ScalarNode text
               && text.getScalarStyle() == DumperOptions.ScalarStyle.LITERAL) {
             lines.put(field + "|", line(text));
@@ -149,7 +158,7 @@ public final class DocumentReader {
     } else if (node instanceof SequenceNode sequence) {
       for (int i = 0; i < sequence.getValue().size(); i++) {
         String field = path + "[" + i + "]";
-        lines.put(field, line(sequence.getValue().get(i)));
+        lines.put(field.intern(), line(sequence.getValue().get(i)));
         recordLines(sequence.getValue().get(i), field, lines);
       }
     }
