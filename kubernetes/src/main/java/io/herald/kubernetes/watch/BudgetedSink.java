@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 /**
  * Filters a watch, so that the cached objects stay within a memory {@link Budget}. A new {@link
  * Ledger} for each list request decides which objects are passed on. While a namespace exceeds its
- * limit, changes cause the kind to be listed again, because only a full list can show that the
- * namespace fits again.
+ * limit, the kind is listed again after that namespace has shrunk, because only a full list can
+ * show that it fits again.
  */
 final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
   /**
@@ -25,12 +25,27 @@ final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
    */
   private static final int PAUSE_FACTOR = 20;
 
+  /**
+   * The interval between list requests doubles up to this limit while the same namespaces stay over
+   * budget, so that a tenant cannot cause frequent lists by deleting objects.
+   */
+  private static final Duration MAX_LIST_INTERVAL = Duration.ofMinutes(5);
+
+  /**
+   * After this time, any change causes a list. A namespace can also fit again because others have
+   * shrunk, or because an object that is not cached has.
+   */
+  private static final Duration FALLBACK_INTERVAL = Duration.ofMinutes(10);
+
   private final Budget<K, V> budget;
   private final Sink<Stored<K, V>> target;
   private final Consumer<Set<String>> overBudget;
   private final LongSupplier nanoTime;
   private Ledger<K, V> ledger;
   private boolean changedSinceList;
+  private boolean shrunkSinceList;
+  private long interval = MIN_LIST_INTERVAL.toNanos();
+  private long listedAt;
   private long nextListAt;
 
   /**
@@ -67,8 +82,16 @@ final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
       @Override
       public void complete() {
         long now = nanoTime.getAsLong();
-        nextListAt = now + Math.max(MIN_LIST_INTERVAL.toNanos(), PAUSE_FACTOR * (now - begun));
+        boolean inVain =
+            !ledger.overBudget().isEmpty() && next.overBudget().containsAll(ledger.overBudget());
+        interval =
+            inVain
+                ? Math.min(2 * interval, MAX_LIST_INTERVAL.toNanos())
+                : MIN_LIST_INTERVAL.toNanos();
+        listedAt = now;
+        nextListAt = now + Math.max(interval, PAUSE_FACTOR * (now - begun));
         changedSinceList = false;
+        shrunkSinceList = false;
         ledger = next;
         overBudget.accept(Set.copyOf(next.overBudget()));
         target.replaceAll(next.all());
@@ -85,14 +108,21 @@ final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
 
   @Override
   public boolean needsList() {
-    return changedSinceList
-        && !ledger.overBudget().isEmpty()
-        && nanoTime.getAsLong() - nextListAt >= 0;
+    long now = nanoTime.getAsLong();
+    return !ledger.overBudget().isEmpty()
+        && now - nextListAt >= 0
+        && (shrunkSinceList || (changedSinceList && now - listedAt >= FALLBACK_INTERVAL.toNanos()));
   }
 
   @Override
   public void put(Stored<K, V> object) {
     changedSinceList = true;
+    shrunkSinceList |=
+        isOverBudget(object)
+            && ledger
+                .get(object.key())
+                .filter(cached -> budget.bytes(object.value()) < budget.bytes(cached.value()))
+                .isPresent();
     int before = ledger.overBudget().size();
     Set<K> changed = ledger.put(object, this::isKept);
     if (ledger.overBudget().size() > before) {
@@ -109,6 +139,7 @@ final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
   @Override
   public void remove(Stored<K, V> object) {
     changedSinceList = true;
+    shrunkSinceList |= isOverBudget(object);
     ledger.remove(object.key());
     target.remove(object);
   }
@@ -120,5 +151,9 @@ final class BudgetedSink<K, V> implements Sink<Stored<K, V>> {
 
   private boolean isKept(K key) {
     return ledger.get(key).isPresent();
+  }
+
+  private boolean isOverBudget(Stored<K, V> object) {
+    return ledger.overBudget().contains(budget.namespace(object.key()));
   }
 }

@@ -33,7 +33,6 @@ import io.herald.bootstrap.connections.HttpHead;
 import io.herald.bootstrap.connections.PlainText;
 import io.herald.bootstrap.keys.SpeakerKey;
 import io.herald.bootstrap.merge.SummaryClient;
-import io.herald.model.threads.TokenBucket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -74,16 +73,12 @@ final class HttpPort {
    */
   private static final int BACKLOG = 100;
 
-  private static final int HANDSHAKES_PER_SECOND = 10;
-  private static final int HANDSHAKE_BURST = 100;
-
   private final ActorSystem<?> system;
   private final HttpConnections connections = new HttpConnections();
   private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
   private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> http;
   private final Optional<Supplier<SSLEngine>> tls;
-  private final TokenBucket handshakes =
-      new TokenBucket(HANDSHAKES_PER_SECOND, HANDSHAKE_BURST, System.nanoTime());
+  private final HandshakeAllowances handshakes = new HandshakeAllowances(System.nanoTime());
 
   /**
    * Prepares to serve {@code route}.
@@ -144,15 +139,16 @@ final class HttpPort {
         .addAttributes(TcpAttributes.tcpWriteBufferSize(1))
         .joinMat(
             inbound
-                .via(secured(exchange(socket.remoteAddress(), connection)))
+                .via(secured(client, exchange(socket.remoteAddress(), connection)))
                 .viaMat(outbound, (read, written) -> CompletableFuture.allOf(read, written)),
             Keep.right())
         .run(system)
         .whenComplete((closed, failure) -> connection.onClose());
   }
 
-  private synchronized Flow<ByteString, ByteString, NotUsed> admitHandshake() throws IOException {
-    if (!handshakes.tryTake(System.nanoTime())) {
+  private Flow<ByteString, ByteString, NotUsed> admitHandshake(InetAddress client)
+      throws IOException {
+    if (!handshakes.tryTake(client, System.nanoTime())) {
       throw new IOException("too many TLS handshakes");
     }
     return Flow.create();
@@ -201,7 +197,8 @@ final class HttpPort {
     return Flow.fromSinkAndSource(reader, writer);
   }
 
-  private Flow<ByteString, ByteString, ?> secured(Flow<ByteString, ByteString, ?> plain) {
+  private Flow<ByteString, ByteString, ?> secured(
+      InetAddress client, Flow<ByteString, ByteString, ?> plain) {
     if (tls.isEmpty()) {
       return plain;
     }
@@ -212,10 +209,11 @@ final class HttpPort {
             .via(plain)
             .<SslTlsOutbound>map(SendBytes::new)
             .join(TLS.create(tls.get(), TLSClosing.eagerClose()));
-    // Count a TLS handshake against HANDSHAKES_PER_SECOND only when its first bytes arrive, so that
-    // clients that connect and send nothing cannot use up that rate limit.
+    // Count a TLS handshake against the rate limit only when its first bytes arrive, so that
+    // clients that connect and send nothing cannot use it up.
     return Flow.of(ByteString.class)
         .initialTimeout(ConnectionLimiter.GRACE_PERIOD)
-        .flatMapPrefix(1, first -> admitHandshake().prepend(Source.from(first)).via(encrypted));
+        .flatMapPrefix(
+            1, first -> admitHandshake(client).prepend(Source.from(first)).via(encrypted));
   }
 }
