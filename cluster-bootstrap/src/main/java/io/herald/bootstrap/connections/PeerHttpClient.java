@@ -20,13 +20,20 @@ import io.herald.model.net.Hosts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends requests to the management port of other speakers. The host that answers may not be a
@@ -34,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * time or its bytes. Akka HTTP's connection pool limits neither. Thread-safe.
  */
 public final class PeerHttpClient {
+  private static final Logger log = LoggerFactory.getLogger(PeerHttpClient.class);
+
   /** A complete response. */
   public record Response(HttpResponse message, String body) {
     /** Returns the value of a header, or an empty string if the response lacks it. */
@@ -92,6 +101,31 @@ public final class PeerHttpClient {
         .mapAsync(1, this::read)
         .completionTimeout(timeout)
         .runWith(Sink.head(), system);
+  }
+
+  /**
+   * Sends a request to several hosts at once, and blocks until all have responded or the timeout
+   * has passed. Returns the responses by host, without the hosts whose request has failed.
+   */
+  public Map<String, Response> fetch(
+      Collection<String> hosts, HttpRequest request, long maxBytesEach) {
+    Map<String, Response> responses = new ConcurrentHashMap<>();
+    try {
+      CompletableFuture.allOf(
+              hosts.stream()
+                  .map(
+                      host ->
+                          send(host, request, new AtomicLong(maxBytesEach))
+                              .thenAccept(response -> responses.put(host, response))
+                              .toCompletableFuture())
+                  .toArray(CompletableFuture<?>[]::new))
+          // This timeout also ends the wait if the actor system terminates, and its timers with it.
+          .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+          .join();
+    } catch (RuntimeException e) {
+      log.debug("a speaker has not responded to {}", request.getUri(), e);
+    }
+    return Map.copyOf(responses);
   }
 
   /** Returns Akka HTTP's client layer, which is built at its first use because that is slow. */

@@ -1,14 +1,16 @@
 package io.herald.bootstrap.forming;
 
+import akka.actor.ActorSystem;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.StatusCodes;
+import io.herald.bootstrap.connections.PeerHttpClient;
 import io.herald.bootstrap.keys.PeerEncryption;
 import io.herald.bootstrap.settings.Settings;
-import io.herald.model.net.Hosts;
-import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +21,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Compatibility {
   private static final Logger log = LoggerFactory.getLogger(Compatibility.class);
-  private static final int TIMEOUT_MILLIS = 1000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final int MAX_RESPONSE_BYTES = 16 << 10;
 
   /**
    * The path of the status page. Releases before 0.0.2 answer it with 404, which is how they are
@@ -32,10 +35,12 @@ final class Compatibility {
           + " (docs/upgrade.md)";
 
   private final Settings settings;
+  private final PeerHttpClient http;
   private volatile String lastReason = "";
 
-  Compatibility(Settings settings) {
+  Compatibility(ActorSystem system, Settings settings) {
     this.settings = settings;
+    http = new PeerHttpClient(system, settings.network().managementPort(), TIMEOUT, Set.of());
   }
 
   /**
@@ -83,26 +88,10 @@ final class Compatibility {
   }
 
   private boolean lacksStatusPage(String host) {
-    URI page =
-        URI.create(
-            "http://"
-                + Hosts.inUrl(host)
-                + ":"
-                + settings.network().managementPort()
-                + STATUS_PAGE);
-    try {
-      HttpURLConnection connection =
-          (HttpURLConnection) page.toURL().openConnection(Proxy.NO_PROXY);
-      connection.setConnectTimeout(TIMEOUT_MILLIS);
-      connection.setReadTimeout(TIMEOUT_MILLIS);
-      connection.setInstanceFollowRedirects(false);
-      try {
-        return connection.getResponseCode() == HttpURLConnection.HTTP_NOT_FOUND;
-      } finally {
-        connection.disconnect();
-      }
-    } catch (IOException e) {
-      return false;
-    }
+    return http
+        .fetch(List.of(host), HttpRequest.GET(STATUS_PAGE), MAX_RESPONSE_BYTES)
+        .values()
+        .stream()
+        .anyMatch(response -> response.message().status().equals(StatusCodes.NOT_FOUND));
   }
 }

@@ -76,7 +76,7 @@ public final class FormingJoinDecider implements JoinDecider {
     this.cluster = Cluster.get(system);
     this.system = system;
     this.settings = FormingSetup.of(system).settings();
-    this.compatibility = new Compatibility(settings);
+    this.compatibility = new Compatibility(system, settings);
   }
 
   @Override

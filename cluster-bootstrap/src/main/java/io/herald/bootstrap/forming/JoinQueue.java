@@ -5,22 +5,25 @@ import akka.actor.CoordinatedShutdown;
 import akka.discovery.Discovery;
 import akka.discovery.Lookup;
 import akka.discovery.ServiceDiscovery.Resolved;
+import akka.http.javadsl.model.HttpRequest;
+import io.herald.bootstrap.connections.PeerHttpClient;
 import io.herald.bootstrap.forming.QueueRule.State;
 import io.herald.bootstrap.settings.Settings;
+import io.herald.health.probe.TcpProbe;
 import io.herald.model.net.Hosts;
 import io.herald.model.threads.Threads;
 import java.io.IOException;
-import java.net.Proxy;
-import java.net.URI;
-import java.net.URLConnection;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +44,8 @@ public final class JoinQueue {
   private static final Duration QUEUED_INTERVAL = Duration.ofSeconds(3);
 
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
-  private static final int CONNECT_TIMEOUT_MILLIS = 1000;
-  private static final int READ_TIMEOUT_MILLIS = 10_000;
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  private static final int MAX_RESPONSE_BYTES = 96 << 10;
 
   private record Speaker(String host, int port) {}
 
@@ -123,11 +126,13 @@ public final class JoinQueue {
 
   private void await(Speaker predecessor) {
     var rule = new QueueRule(settings.cluster().missingNodeGrace(), now());
-    State state = ask(predecessor);
+    var http =
+        new PeerHttpClient(system, predecessor.port(), REQUEST_TIMEOUT, Set.of(QueuePlace.HEADER));
+    State state = ask(http, predecessor, State.ABSENT);
     while (isRunning() && !rule.mayProceed(state, now())) {
       waitLog.waitsFor(predecessor.host() + " to join the cluster first");
       LockSupport.parkNanos((state == State.QUEUED ? QUEUED_INTERVAL : INTERVAL).toNanos());
-      state = ask(predecessor);
+      state = ask(http, predecessor, state);
     }
   }
 
@@ -135,26 +140,29 @@ public final class JoinQueue {
    * Asks another speaker over HTTP how far it has got with joining the cluster. The answer is not
    * authenticated, because a false one could only delay this speaker.
    */
-  private static State ask(Speaker other) {
-    var url = "http://" + Hosts.inUrl(other.host()) + ":" + other.port() + "/herald/cluster";
-    URLConnection connection;
-    try {
-      connection = URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
-      connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
-      connection.setReadTimeout(READ_TIMEOUT_MILLIS);
-      connection.connect();
-    } catch (IOException e) {
+  private static State ask(PeerHttpClient http, Speaker other, State previous) {
+    // The port is probed first unless the speaker has just answered, because a request to a node
+    // that is powered off would take its whole timeout.
+    if ((previous == State.ABSENT || previous == State.SILENT)
+        && TcpProbe.listening(List.of(other), at -> new InetSocketAddress(at.host(), at.port()))
+            .isEmpty()) {
       return State.ABSENT;
     }
-    try {
-      connection.getInputStream().close();
-      // Do not wait for a speaker that omits the queue header. It runs an older release, which has
-      // no join queue.
-      String state = connection.getHeaderField(QueuePlace.HEADER);
-      return state == null ? State.SETTLED : State.valueOf(state);
-    } catch (IOException | IllegalArgumentException e) {
+    var response =
+        http.fetch(List.of(other.host()), HttpRequest.GET("/herald/cluster"), MAX_RESPONSE_BYTES)
+            .get(other.host());
+    if (response == null || response.message().status().isFailure()) {
       return State.SILENT;
     }
+    // Do not wait for a speaker that omits the queue header. It runs an older release, which has
+    // no join queue.
+    String state = response.header(QueuePlace.HEADER);
+    return state.isEmpty()
+        ? State.SETTLED
+        : Stream.of(State.values())
+            .filter(known -> known.name().equals(state))
+            .findFirst()
+            .orElse(State.SILENT);
   }
 
   private boolean isRunning() {

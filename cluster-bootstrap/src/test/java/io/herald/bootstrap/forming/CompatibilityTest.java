@@ -2,6 +2,7 @@ package io.herald.bootstrap.forming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import com.sun.net.httpserver.HttpServer;
 import io.herald.bootstrap.testing.Loopback;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,8 +20,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a speaker that starts next to one that does not encrypt. */
 @Tag("io")
+@Tag("actors")
 class CompatibilityTest {
+  private static final ActorTestKit KIT = ActorTestKit.create();
+
   private final Loopback network = new Loopback();
+
+  @AfterAll
+  static void stop() {
+    KIT.shutdownTestKit();
+  }
 
   /**
    * Returns the incompatibility that is reported for the other speaker.
@@ -42,7 +52,7 @@ class CompatibilityTest {
       Thread plain = new Thread(() -> endAll(mesh));
       plain.start();
       var settings = network.settings(Map.of("HERALD_ENCRYPTION_FOLDER", keys), 2, 1, 2);
-      return new Compatibility(settings)
+      return new Compatibility(KIT.system().classicSystem(), settings)
           .incompatibility(List.of(Loopback.host(3), Loopback.host(1)))
           .orElse("");
     } finally {
