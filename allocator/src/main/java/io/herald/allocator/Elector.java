@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
+import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * An actor on every speaker that starts an {@link AllocatorSupervisor} while {@link Election} says
  * that this speaker should contend for the Lease, and stops it otherwise. A speaker whose allocator
  * keeps failing or is stuck stops contending for {@link #STEP_DOWN_TIME}, so that another one takes
- * over.
+ * over. So does one whose TCP connections are blocked; see {@link BlockedMesh}.
  */
 public final class Elector {
 
@@ -63,6 +64,7 @@ public final class Elector {
   private final AllocatorSettings settings;
   private final AllocatorPorts ports;
   private final Consumer<Set<Address>> listener;
+  private final BlockedMesh blockedMesh = new BlockedMesh();
   private Set<String> lostHosts = Set.of();
   private Election.Planners<Address> acting = new Election.Planners<>(Set.of(), Set.of());
   private long idleSince = System.nanoTime();
@@ -142,17 +144,25 @@ public final class Elector {
 
   private Behavior<Command> reconcile() {
     long now = System.nanoTime();
-    List<Election.Candidate<Address>> byAge = candidates();
+    CurrentClusterState state = cluster.state();
+    Set<Member> unreachable = trust.unreachable(state);
+    List<Election.Candidate<Address>> byAge = candidates(state, unreachable);
     if (Election.isHeld(byAge, acting)) {
       idleSince = now;
     }
-    boolean others = byAge.stream().filter(member -> !member.lost()).count() > 1;
-    if (supervisor != null && !stopping && ports.health().shouldStepDown() && others) {
+    long live = byAge.stream().filter(member -> !member.lost()).count();
+    if (supervisor != null && !stopping && ports.health().shouldStepDown() && live > 1) {
       log.warn(
           "this speaker's allocator keeps failing or is stuck: leaving the Lease to other speakers for a minute");
       steppedDownUntil = now + STEP_DOWN_TIME.toNanos();
     }
     Address self = cluster.selfMember().address();
+    if (blockedMesh.shouldStepDown(
+        acting.holds(self), live, countBlocked(state, unreachable), now)) {
+      log.warn(
+          "this speaker has no TCP connection to most speakers, although their heartbeats arrive: leaving the Lease to them");
+      steppedDownUntil = now + BlockedMesh.STEP_DOWN_TIME.toNanos();
+    }
     boolean contends =
         now - steppedDownUntil >= 0
             && Election.contends(self, byAge, acting, Duration.ofNanos(now - idleSince));
@@ -170,16 +180,27 @@ public final class Elector {
     return Behaviors.same();
   }
 
-  private List<Election.Candidate<Address>> candidates() {
-    Set<Member> unreachable = cluster.state().getUnreachable();
-    return Members.byAge(cluster.state()).stream()
+  /**
+   * Counts the unreachable members whose UDP heartbeats arrive. A member that has seen the latest
+   * gossip does not count, because it is connected, and only some other member cannot reach it.
+   */
+  private long countBlocked(CurrentClusterState state, Set<Member> unreachable) {
+    return unreachable.stream()
+        .filter(member -> !state.seenBy().contains(member.address()))
+        .filter(
+            member -> trust.hasRecentHeartbeat(member) && !lostHosts.contains(Members.host(member)))
+        .count();
+  }
+
+  private List<Election.Candidate<Address>> candidates(
+      CurrentClusterState state, Set<Member> unreachable) {
+    return Members.byAge(state).stream()
         .filter(member -> member.status().equals(MemberStatus.up()))
         .map(
             member ->
                 new Election.Candidate<>(
                     member.address(),
-                    (unreachable.contains(member) && !trust.overrulesMark(member))
-                        || lostHosts.contains(Members.host(member))))
+                    unreachable.contains(member) || lostHosts.contains(Members.host(member))))
         .toList();
   }
 

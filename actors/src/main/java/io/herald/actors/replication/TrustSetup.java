@@ -2,9 +2,13 @@ package io.herald.actors.replication;
 
 import akka.actor.ClassicActorSystemProvider;
 import akka.actor.setup.Setup;
+import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import io.herald.model.net.IpAddress;
 import io.herald.model.nodes.HeartbeatTrust;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * An Akka {@link Setup} that gives all parts of a speaker's actor system the same {@link
@@ -35,11 +39,24 @@ public final class TrustSetup extends Setup {
   }
 
   /**
-   * Returns whether a member that Akka lists as unreachable counts as reachable anyway, because its
-   * UDP heartbeats arrive. This applies only shortly after some member has returned, whose gossip
-   * may carry outdated reachability.
+   * Returns the members that Akka lists as unreachable, except those whose UDP heartbeats overrule
+   * that. Call this method regularly, also while all members are reachable, because it tracks the
+   * age of each mark.
    */
-  public boolean overrulesMark(Member member) {
-    return IpAddress.tryParse(Members.host(member)).filter(trust::overrulesMark).isPresent();
+  public Set<Member> unreachable(CurrentClusterState state) {
+    Set<Member> marked = state.getUnreachable();
+    trust.retainMarks(
+        marked.stream().flatMap(member -> address(member).stream()).collect(Collectors.toSet()));
+    return marked.stream()
+        .filter(member -> address(member).filter(trust::overrulesMark).isEmpty())
+        .collect(Collectors.toSet());
+  }
+
+  public boolean hasRecentHeartbeat(Member member) {
+    return address(member).filter(trust::hasRecentHeartbeat).isPresent();
+  }
+
+  private static Optional<IpAddress> address(Member member) {
+    return IpAddress.tryParse(Members.host(member));
   }
 }

@@ -92,6 +92,7 @@ public final class Downing {
 
   private Behavior<Command> onPoll(TimerScheduler<Command> timers) {
     var state = cluster.state();
+    Set<Member> unreachable = trust.unreachable(state);
     // Pass no members to the downing rule if all are reachable and this speaker is Up. That is the
     // usual case, and describing hundreds of members at each poll would waste CPU time.
     boolean settled =
@@ -99,7 +100,8 @@ public final class Downing {
     if (!settled) {
       timers.startSingleTimer("unsettled", Command.POLL, TICK);
     }
-    List<DowningRule.MemberView<UniqueAddress>> members = settled ? List.of() : memberViews(state);
+    List<DowningRule.MemberView<UniqueAddress>> members =
+        settled ? List.of() : memberViews(state, unreachable);
     for (var address : rule.membersToRemove(members, allocator(), now())) {
       log.atWarn()
           .addKeyValue("member", address.address().hostPort())
@@ -121,7 +123,8 @@ public final class Downing {
         : speakers.isEmpty() ? DowningRule.Allocator.NOWHERE : DowningRule.Allocator.ELSEWHERE;
   }
 
-  private List<DowningRule.MemberView<UniqueAddress>> memberViews(CurrentClusterState state) {
+  private List<DowningRule.MemberView<UniqueAddress>> memberViews(
+      CurrentClusterState state, Set<Member> unreachable) {
     var views = new ArrayList<DowningRule.MemberView<UniqueAddress>>();
     var announcing = memberIds.get();
     var unreachableFrom = AkkaInternals.unreachableByObserver(cluster);
@@ -132,7 +135,7 @@ public final class Downing {
           new DowningRule.MemberView<>(
               address,
               address.equals(cluster.selfUniqueAddress()),
-              !state.unreachable().contains(member) || trust.overrulesMark(member),
+              !unreachable.contains(member),
               lostHosts.contains(Members.host(member)),
               state.seenBy().contains(member.address()),
               stage(member, announcing),

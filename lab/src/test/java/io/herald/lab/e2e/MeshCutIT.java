@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The speakers cannot reach each other, but the LAN on which they answer is intact. This happens
@@ -79,13 +81,15 @@ class MeshCutIT {
    * The allocator's heartbeats still arrive, so the other speakers trust it at first, although its
    * plans no longer reach them. They must stop doing so, and keep answering.
    */
-  @Test
-  void onlyTcpOfTheAllocatorIsBlocked_itBecomesUnreachable_andAddressesStayAnswered() {
+  @ParameterizedTest(name = "the pod starts beside the allocator: {0}")
+  @ValueSource(booleans = {false, true})
+  void onlyTcpOfTheAllocatorIsBlocked_anotherSpeakerAllocates_andAddressesFollowTheirPods(
+      boolean besideAllocator) {
     var workload = new Workload(lab);
     var allocator = workload.awaitAllocator(Cluster.WAIT_TIMEOUT);
     var others = lab.nodes().stream().filter(node -> node != allocator).toList();
     workload.pods(Cluster.WAIT_TIMEOUT);
-    cluster.configure(localService(others.get(0)));
+    cluster.configure(localService(besideAllocator ? allocator : others.get(0)));
     var address = cluster.serve("local");
     var questions = cluster.client().start(ProbeSpec.neighbor(address).every(50));
 
@@ -96,12 +100,13 @@ class MeshCutIT {
       assertThat(workload.speakerLogs())
           .allSatisfy(log -> assertThat(log).content().doesNotContain("heartbeat interval"));
 
-      lab.lan().heal();
       cluster.configure(localService(others.get(1)));
       Lab.poll(
           "the address to follow its pod",
           Cluster.WAIT_TIMEOUT,
           () -> lab.announcer(address).filter(others.get(1)::equals));
+      cluster.serveNew("later");
+      assertThat(workload.awaitAllocator(Cluster.WAIT_TIMEOUT)).isIn(others);
     } finally {
       lab.lan().heal();
       lab.nodes().forEach(node -> lab.api().delete("v1", "Pod", "default", Workload.podName(node)));

@@ -3,6 +3,7 @@ package io.herald.model.nodes;
 import io.herald.model.net.IpAddress;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
@@ -53,6 +54,9 @@ public final class HeartbeatTrust {
   private final LongSupplier nanoTime;
   private final Map<IpAddress, Arrivals> members = new ConcurrentHashMap<>();
 
+  /** When this speaker first saw the current mark of each member that Akka lists as unreachable. */
+  private final Map<IpAddress, Long> markedAt = new ConcurrentHashMap<>();
+
   public HeartbeatTrust(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
@@ -92,12 +96,26 @@ public final class HeartbeatTrust {
    * Returns whether a member whose UDP heartbeats arrive counts as reachable, although another
    * member has marked it as unreachable in Akka. That holds for a grace period after any member has
    * returned from a partition, because a returning member still gossips the marks that it made
-   * while it was cut off.
+   * while it was cut off. Each mark is overruled for only one grace period, however often other
+   * members return.
    */
   public boolean overrulesMark(IpAddress member) {
     long now = nanoTime.getAsLong();
+    return excusesSilence(member, markedAt.computeIfAbsent(member, unused -> now))
+        && returnedWithin(grace(now), now) > 0;
+  }
+
+  /**
+   * Forgets the marks of all other members, so that a later mark gets a grace period of its own.
+   */
+  public void retainMarks(Set<IpAddress> marked) {
+    markedAt.keySet().retainAll(marked);
+  }
+
+  /** Returns whether a UDP heartbeat of the member has arrived within {@link #RECENT}. */
+  public boolean hasRecentHeartbeat(IpAddress member) {
     Arrivals arrivals = members.get(member);
-    return arrivals != null && isRecent(arrivals, now) && returnedWithin(grace(now), now) > 0;
+    return arrivals != null && isRecent(arrivals, nanoTime.getAsLong());
   }
 
   private long grace(long now) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.herald.model.net.IpAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -73,5 +74,20 @@ class HeartbeatTrustTest {
 
     assertThat(trust.excusesSilence(LAST, now) || trust.overrulesMark(LAST)).isFalse();
     assertThat(secondsWhile(() -> trust.excusesSilence(FIRST, 0), 1)).isEqualTo(8);
+  }
+
+  @ParameterizedTest(name = "{0} other members keep returning")
+  @CsvSource({"1, 15", "5, 120"})
+  void markOfAMemberWithBlockedTcp_isOverruledOnlyWhileItIsNew(int flapping, int limit) {
+    pass(300, 0);
+    int overruled = 0;
+    for (int second = 9; second < 1000; second++) {
+      pass(1, second % 14 < 9 ? flapping : 0);
+      overruled += second > 28 && trust.overrulesMark(LAST) ? 1 : 0;
+    }
+
+    assertThat(overruled).isEqualTo(limit);
+    trust.retainMarks(Set.of());
+    assertThat(trust.overrulesMark(LAST)).as("a later mark").isTrue();
   }
 }
